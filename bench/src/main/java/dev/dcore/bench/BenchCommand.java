@@ -79,7 +79,8 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--quick",
       description =
-          "Runs a short version that finishes within a minute and writes no report. " + "For the benchmark all, runs each part once as a smoke test.")
+          "Runs a short version that finishes within a minute and writes no report. "
+              + "For the benchmark all, runs each part once as a smoke test.")
   private boolean quick;
 
   @Option(
@@ -92,7 +93,9 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--part",
       paramLabel = "PART",
       description =
-          "Measures only this part of the benchmark; repeatable. Each benchmark has its own parts. " + "all: store, etcd, failover, membership, locks, queues, simulator, " + "and these optional parts, which do not run by default: "
+          "Measures only this part of the benchmark; repeatable. Each benchmark has its own parts. "
+              + "all: store, etcd, failover, membership, locks, queues, simulator, "
+              + "and these optional parts, which do not run by default: "
               + "messaging, crdt-puts, crdt-simulated, aggregates, log, races, "
               + "seeds, detection, redis, killed-holders, crdt. "
               + "ground: starts, idle, simulator. "
@@ -110,21 +113,25 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--peer",
       paramLabel = "STORE",
       description =
-          "For kv: the store to compare with in the 'load' part (etcd, zookeeper, ratis, jraft or" + " aeron); repeatable. The default is all of them, or only etcd with --quick.")
+          "For kv: the store to compare with in the 'load' part (etcd, zookeeper, ratis, jraft or"
+              + " aeron); repeatable. The default is all of them, or only etcd with --quick.")
   private List<String> peers = new ArrayList<>();
 
   @Option(
       names = "--curve",
       paramLabel = "DIRECTORY",
       description =
-          "For membership: measures only the trade-off between detection time and false positives," + " and writes membership-curve.md and membership-curve.json to this directory.")
+          "For membership: measures only the trade-off between detection time and false positives,"
+              + " and writes membership-curve.md and membership-curve.json to this directory.")
   private @Nullable Path curve;
 
   @Option(
       names = "--report",
       paramLabel = "DIRECTORY",
       description =
-          "Saves the results of each finished part to NAME-bench.json and NAME-bench.md in this " + "directory. Parts that are not run keep their earlier results. " + "The benchmark all writes only the JSON file.")
+          "Saves the results of each finished part to NAME-bench.json and NAME-bench.md in this "
+              + "directory. Parts that are not run keep their earlier results. "
+              + "The benchmark all writes only the JSON file.")
   private @Nullable Path report;
 
   @Override

@@ -104,7 +104,8 @@ final class OptionsFile {
     String rest = line.substring(name.end());
     String value = value(rest, location);
     if (value.indexOf(REPLACEMENT) >= 0) {
-      throw CommandFailed.usage(location + ": '" + value + "' is not UTF-8: save the file as UTF-8");
+      throw CommandFailed.usage(
+          location + ": '" + value + "' is not UTF-8: save the file as UTF-8");
     }
     String option = "--" + name.group(1).toLowerCase(Locale.ROOT).replace('_', '-');
     boolean nameOnly = name.group(2) == null && (rest.isEmpty() || rest.charAt(0) == '#');
@@ -127,7 +128,8 @@ final class OptionsFile {
     Matcher comment = COMMENT.matcher(rest);
     String value = TypedText.word(comment.find() ? rest.substring(0, comment.start()) : rest);
     if (LIST.matcher(value).matches()) {
-      throw CommandFailed.usage(location + ": write a list as a, b, c, without brackets and quotes");
+      throw CommandFailed.usage(
+          location + ": write a list as a, b, c, without brackets and quotes");
     }
     return value;
   }

@@ -47,6 +47,7 @@ final class Secrets {
   private static final Pattern TOKEN = Pattern.compile("\\b[0-9a-f]{32}\\b");
 
   private final Set<String> ids = new TreeSet<>();
+
   /// The known secrets, longest first, so that a secret that contains another is redacted whole.
   private final TreeSet<String> words =
       new TreeSet<>(

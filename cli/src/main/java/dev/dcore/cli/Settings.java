@@ -198,7 +198,12 @@ final class Settings {
       Integer earlierLine = firstLineByOption.putIfAbsent(name, line.number());
       if (earlierLine != null && !option.isMultiValue()) {
         throw CommandFailed.usage(
-            location + ": " + name + " is already set in line " + earlierLine + ": delete one of them");
+            location
+                + ": "
+                + name
+                + " is already set in line "
+                + earlierLine
+                + ": delete one of them");
       }
       String value = value(option, line.value());
       boolean isPath = option.auxiliaryTypes()[0] == Path.class;

@@ -143,8 +143,7 @@ final class Training {
   }
 
   /// Gives the cache its final name, but only if it was built completely.
-  private void renameIfBuilt(Process build, String cache)
-      throws IOException, InterruptedException {
+  private void renameIfBuilt(Process build, String cache) throws IOException, InterruptedException {
     if (await(build) == 0) {
       Files.move(scratch.resolve(cache + ".new"), scratch.resolve(cache));
     }

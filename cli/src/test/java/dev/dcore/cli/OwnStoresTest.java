@@ -169,7 +169,8 @@ class OwnStoresTest {
 
     String merged = dcore.run("reconcile", "--rule", "last").out();
 
-    assertTrue(merged.contains("deleted: old at n2; not merged: n1 may have deleted the key"), merged);
+    assertTrue(
+        merged.contains("deleted: old at n2; not merged: n1 may have deleted the key"), merged);
     assertTrue(merged.contains("later: new at n2 => new"), merged);
   }
 

@@ -132,7 +132,10 @@ final class SimCheckTest {
 
   @Test
   void whatTheSearchCannotFollowIsRefusedWithItsLine() throws IOException {
-    assertEnds(1, "Count.java:24: the model checker does not support", run("check", "cluster.simulation();"));
+    assertEnds(
+        1,
+        "Count.java:24: the model checker does not support",
+        run("check", "cluster.simulation();"));
   }
 
   @Test

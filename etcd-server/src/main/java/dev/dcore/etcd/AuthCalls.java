@@ -218,8 +218,10 @@ final class AuthCalls {
             passwords.matches(oldHash, password),
             (newHash, samePassword) ->
                 current -> {
-                  boolean keepOldHash = samePassword && Arrays.equals(oldHash, hashOf(current, name));
-                  return AccountChange.changePassword(name, keepOldHash ? oldHash : newHash).apply(current);
+                  boolean keepOldHash =
+                      samePassword && Arrays.equals(oldHash, hashOf(current, name));
+                  return AccountChange.changePassword(name, keepOldHash ? oldHash : newHash)
+                      .apply(current);
                 });
   }
 

@@ -168,7 +168,8 @@ final class Call {
         () -> onAdmitted(request, currentHandler),
         denial -> {
           // An unauthenticated client may not keep a stream open.
-          if (!exchange.connection().isAuthenticated() || currentHandler.onDenied(request, denial)) {
+          if (!exchange.connection().isAuthenticated()
+              || currentHandler.onDenied(request, denial)) {
             finish(Status.of(denial));
           }
           onDecided();

@@ -139,7 +139,8 @@ final class CallAudit {
       // The call changed nothing if no request arrived, or if it was a failed login.
       boolean mayHaveChanged =
           !readOnly && request != null && (code == 0 || !operation.equals("Authenticate"));
-      AuditEntry entry = new AuditEntry(operation.isEmpty() ? "request" : operation, mayHaveChanged);
+      AuditEntry entry =
+          new AuditEntry(operation.isEmpty() ? "request" : operation, mayHaveChanged);
       if (request != null) {
         describe(entry, request);
       }

@@ -78,7 +78,8 @@ final class Connection extends ByteToMessageDecoder {
         new Caller(
             local ? Caller.Proof.LOCAL : Caller.Proof.NONE,
             null,
-            Objects.requireNonNullElse((InetSocketAddress) channel.remoteAddress(), UNKNOWN_ADDRESS));
+            Objects.requireNonNullElse(
+                (InetSocketAddress) channel.remoteAddress(), UNKNOWN_ADDRESS));
     this.memory = new ConnectionMemory(port.tls() != null, () -> port.later(this::close));
     var _ = channel.closeFuture().addListener(_ -> memory.close());
   }

@@ -150,14 +150,16 @@ public final class EtcdDoor implements AutoCloseable {
     return security::tls;
   }
 
-  private synchronized void serve(Node servedNode, EtcdOptions options, @Nullable Supplier<Tls> tls) {
+  private synchronized void serve(
+      Node servedNode, EtcdOptions options, @Nullable Supplier<Tls> tls) {
     if (closed || service != null) {
       throw new IllegalStateException("this etcd server was already used: open another");
     }
     EtcdService newService = MemberNode.of(servedNode).etcd(options.limits());
     service = newService;
     InetSocketAddress bound = port.address();
-    String advertisedHost = bound.getAddress().isAnyLocalAddress() ? servedNode.address().host() : host;
+    String advertisedHost =
+        bound.getAddress().isAnyLocalAddress() ? servedNode.address().host() : host;
     URI uri =
         URI.create(
             (tls == null ? "http://" : "https://")

@@ -120,7 +120,11 @@ final class EtcdMetrics {
         "Total size of the requests received.",
         Tags.empty(),
         bytesReceived);
-    counter("etcd.network.client.grpc.sent.bytes", "Total size of the responses sent.", Tags.empty(), bytesSent);
+    counter(
+        "etcd.network.client.grpc.sent.bytes",
+        "Total size of the responses sent.",
+        Tags.empty(),
+        bytesSent);
     gauge("dcore.etcd.watch.streams", "Open watch streams.", watchStreams::get);
     gauge("dcore.etcd.watches", "Watches in all streams.", service::watchCount);
     add(
@@ -133,7 +137,10 @@ final class EtcdMetrics {
   private void addReplica(EtcdService service) {
     CachedQuery<Integer> leases = new CachedQuery<>(service::leaseCount);
     CachedQuery<Figures> figures = new CachedQuery<>(service.members()::figures);
-    gauge("dcore.etcd.leases", "Leases that were granted through etcd's API.", leases.of(count -> count));
+    gauge(
+        "dcore.etcd.leases",
+        "Leases that were granted through etcd's API.",
+        leases.of(count -> count));
     gauge(
         "etcd.server.has.leader",
         "1 if the member has a leader, else 0.",
@@ -320,7 +327,8 @@ final class EtcdMetrics {
     private synchronized @Nullable T refreshAndGet() {
       if (System.nanoTime() - lastQueryNanos >= CACHE_TIME.toNanos()) {
         try {
-          cachedResult = query.get().orTimeout(QUERY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
+          cachedResult =
+              query.get().orTimeout(QUERY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
         } catch (CompletionException _) {
           // Keep the cached result. The node is overloaded, has stopped, or is still catching up.
         }

@@ -219,7 +219,9 @@ final class Gate {
                 result.complete(value);
               } else if (sender != null && retriesLeft > 0 && isOutdated(failure)) {
                 call.later(
-                    () -> refreshAndRetry(sender, () -> attempt(request, start, result, retriesLeft - 1)));
+                    () ->
+                        refreshAndRetry(
+                            sender, () -> attempt(request, start, result, retriesLeft - 1)));
               } else {
                 result.completeExceptionally(failure);
               }
@@ -270,7 +272,8 @@ final class Gate {
     } catch (EtcdFailed e) {
       // Ask a watch client to log in again, so that it can resume its watches. That helps only if
       // its identity was derived from etcd's users and roles.
-      boolean resumable = request instanceof Wire.WatchRequest && identity.accountsVersion() != null;
+      boolean resumable =
+          request instanceof Wire.WatchRequest && identity.accountsVersion() != null;
       call.finish(resumable ? Status.LOG_IN_AGAIN : Status.of(e));
       return false;
     }

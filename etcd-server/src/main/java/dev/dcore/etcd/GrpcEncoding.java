@@ -45,7 +45,8 @@ final class GrpcEncoding implements Encoding {
   /// because the same message is often sent to many watchers in a row. Used only on the server's
   /// event loop.
   static final class Frames {
-    private final LastResult<CachedFrame> last = new LastResult<>(new CachedFrame(null, new byte[0]));
+    private final LastResult<CachedFrame> last =
+        new LastResult<>(new CachedFrame(null, new byte[0]));
 
     private record CachedFrame(@Nullable Message message, byte[] frame) {}
 
@@ -54,7 +55,8 @@ final class GrpcEncoding implements Encoding {
       CachedFrame previous = last.get();
       return response == previous.message
           ? previous.frame
-          : last.offer(new CachedFrame(response, frame(response)), response.getSerializedSize()).frame;
+          : last.offer(new CachedFrame(response, frame(response)), response.getSerializedSize())
+              .frame;
     }
   }
 

@@ -61,7 +61,8 @@ final class HealthProbe implements Encoding {
     }
     String root = path.startsWith("/livez") ? "/livez" : "/readyz";
     List<Check> checks =
-        new ArrayList<>(root.equals("/livez") ? livenessChecks(service) : readinessChecks(service, readiness));
+        new ArrayList<>(
+            root.equals("/livez") ? livenessChecks(service) : readinessChecks(service, readiness));
     if (path.equals(root)) {
       checks.removeIf(each -> parameters.contains("exclude=" + each.name));
       return new HealthProbe(exchange, service, readiness, parameters, checks);

@@ -169,7 +169,8 @@ final class Identities {
     if (name == null) {
       return Identity.unauthenticated(EtcdError.USER_EMPTY, stored);
     }
-    return stored.accounts()
+    return stored
+        .accounts()
         .user(name)
         .map(user -> of(user, stored, premises, true))
         .orElseGet(() -> Identity.unauthenticated(EtcdError.PERMISSION_DENIED, stored));

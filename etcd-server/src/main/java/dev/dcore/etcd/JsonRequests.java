@@ -97,7 +97,9 @@ final class JsonRequests {
       // Accept a non-numeric string or an unquoted integer, but not a quoted integer.
       case ENUM ->
           require(
-              scalar != null && scalar.isString() != isInteger(scalar), field, "a name or an integer");
+              scalar != null && scalar.isString() != isInteger(scalar),
+              field,
+              "a name or an integer");
       case STRING -> require(scalar != null && scalar.isString(), field, "a string");
       case FLOAT, DOUBLE -> require(scalar != null, field, "a number");
     }

@@ -177,7 +177,8 @@ final class Methods {
         UnaryCall.ofCall(
             Wire.TimeToLiveRequest.getDefaultInstance(),
             Needs::user,
-            call -> in -> AllowedLeases.timeToLive(service, call.identity(), in.getID(), in.getKeys()),
+            call ->
+                in -> AllowedLeases.timeToLive(service, call.identity(), in.getID(), in.getKeys()),
             responses::timeToLive));
     add(
         "etcdserverpb.Lease/LeaseLeases",

@@ -34,7 +34,8 @@ final class Needs {
 
   /// Allows root, and any user who has the requested role.
   static void rootOrHolder(Wire.RoleRequest in, Demands demands) throws EtcdFailed {
-    demands.require(demands.identity().roles().contains(in.getRole()) || demands.identity().isRoot());
+    demands.require(
+        demands.identity().roles().contains(in.getRole()) || demands.identity().isRoot());
   }
 
   static void range(Wire.RangeRequest in, Demands demands) throws EtcdFailed {
@@ -68,7 +69,8 @@ final class Needs {
     operations(in.getFailureList(), demands);
   }
 
-  private static void operations(List<Wire.Operation> operations, Demands demands) throws EtcdFailed {
+  private static void operations(List<Wire.Operation> operations, Demands demands)
+      throws EtcdFailed {
     for (Wire.Operation operation : operations) {
       switch (operation.getKindCase()) {
         case REQUEST_RANGE -> range(operation.getRequestRange(), demands);
@@ -133,13 +135,15 @@ final class Needs {
     demands.snapshot();
   }
 
-  private static void requireQueueAccess(ByteString name, long lease, Demands demands) throws EtcdFailed {
+  private static void requireQueueAccess(ByteString name, long lease, Demands demands)
+      throws EtcdFailed {
     demands.keys(READ, queue(name));
     demands.keys(WRITE, queue(name));
     demands.lease(lease);
   }
 
-  private static void requireLeaderKeyAccess(Wire.LeaderKey leader, Demands demands) throws EtcdFailed {
+  private static void requireLeaderKeyAccess(Wire.LeaderKey leader, Demands demands)
+      throws EtcdFailed {
     demands.key(READ, leader.getKey());
     demands.key(WRITE, leader.getKey());
   }

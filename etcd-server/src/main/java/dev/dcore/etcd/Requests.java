@@ -24,7 +24,8 @@ final class Requests {
   private Requests() {}
 
   static EtcdRequest.Range range(Wire.RangeRequest in) throws Status.Refusal {
-    if (!isValidOrdinal(ORDERS, in.getSortOrderValue()) || !isValidOrdinal(SORT_TARGETS, in.getSortTargetValue())) {
+    if (!isValidOrdinal(ORDERS, in.getSortOrderValue())
+        || !isValidOrdinal(SORT_TARGETS, in.getSortTargetValue())) {
       throw new Status.Refusal(EtcdError.INVALID_SORT_OPTION);
     }
     return new EtcdRequest.Range(
@@ -86,7 +87,8 @@ final class Requests {
   /// Converts a comparison. As in etcd, if the client sets the wrong operand for the target, such
   /// as a version for `MOD`, the target is compared with zero.
   private static EtcdRequest.Compare compare(Wire.Compare in) throws Status.Refusal {
-    if (!isValidOrdinal(TARGETS, in.getTargetValue()) || !isValidOrdinal(RESULTS, in.getResultValue())) {
+    if (!isValidOrdinal(TARGETS, in.getTargetValue())
+        || !isValidOrdinal(RESULTS, in.getResultValue())) {
       throw new Status.Refusal(
           Status.INVALID_ARGUMENT, "dcore: a comparison has an unknown target or result");
     }

@@ -79,8 +79,8 @@ public abstract class Cluster {
   /// ```
   ///
   /// @param name 1 to 64 characters of `a-z A-Z 0-9 . _ -`
-  /// @param supplier supplies a number or a short string. It is called on a virtual thread
-  ///   whenever a member requests an overview, and may take up to a second
+  /// @param supplier supplies a number or a short string. It is called on a virtual thread whenever
+  ///   a member requests an overview, and may take up to a second
   /// @return a subscription; close it to remove the value
   /// @throws IllegalArgumentException if the name is already in use
   public abstract Subscription report(String name, Supplier<?> supplier);

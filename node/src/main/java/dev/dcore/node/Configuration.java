@@ -119,7 +119,8 @@ public class Configuration implements AutoCloseable {
   /// @param author the author to record in the history
   /// @return the change, or empty if the key had no value
   /// @throws ChangeRefused if a concurrent change wins
-  public Optional<Change> delete(String key, String author) throws KvStoreFailed, InterruptedException {
+  public Optional<Change> delete(String key, String author)
+      throws KvStoreFailed, InterruptedException {
     return delegate().delete(key, author);
   }
 

@@ -279,7 +279,11 @@ public abstract class Group {
   ///
   /// @throws IllegalArgumentException if `revisionMin` is negative or too high
   public static void restore(
-      Path backup, List<Path> dataDirectories, List<NodeId> voters, String storageEngine, long revisionMin)
+      Path backup,
+      List<Path> dataDirectories,
+      List<NodeId> voters,
+      String storageEngine,
+      long revisionMin)
       throws IOException, InterruptedException {
     Implementation.of(NodeProvider.class)
         .restore(backup, dataDirectories, voters, storageEngine, revisionMin);

@@ -105,7 +105,8 @@ public abstract class JobQueue<T> {
   /// @return the jobs, or an empty list if the wait expires or the node or client starts to shut
   ///   down. Cancelling the future, or completing it as `orTimeout` does, ends the wait; jobs that
   ///   still arrive are returned to the queue
-  public abstract CompletableFuture<List<Job<T>>> take(int max, Duration visibilityTimeout, Duration wait);
+  public abstract CompletableFuture<List<Job<T>>> take(
+      int max, Duration visibilityTimeout, Duration wait);
 
   /// Acknowledges a job as done, so that no worker receives it again.
   ///

@@ -99,7 +99,8 @@ public abstract class Messages {
   /// @return a stream that is not thread-safe, and that you must close. Like the futures of this
   ///   class, it reports failures with [java.util.concurrent.CompletionException].
   /// @throws java.util.concurrent.CompletionException if the member does not start the stream
-  public <A> Stream<A> stream(String member, Object message, Class<A> responseType, Duration timeout) {
+  public <A> Stream<A> stream(
+      String member, Object message, Class<A> responseType, Duration timeout) {
     return stream(member, Names.ofMessage(message), message, responseType, timeout);
   }
 
@@ -115,7 +116,11 @@ public abstract class Messages {
   ///
   /// @return each member's response or failure, by member name
   public abstract <A> Map<String, CompletableFuture<A>> query(
-      Map<String, String> tags, String name, Object message, Class<A> responseType, Duration timeout);
+      Map<String, String> tags,
+      String name,
+      Object message,
+      Class<A> responseType,
+      Duration timeout);
 
   /// Returns a durable channel, whose messages are delivered even if both ends crash.
   public abstract ReliableChannel reliable(String name);

@@ -58,5 +58,10 @@ public abstract class Requests {
 
   /// Like [#toKey(String, String, Object, Class, Duration)], with an explicit message name.
   public abstract <A> CompletableFuture<A> toKey(
-      String type, String key, String name, Object message, Class<A> responseType, Duration timeout);
+      String type,
+      String key,
+      String name,
+      Object message,
+      Class<A> responseType,
+      Duration timeout);
 }

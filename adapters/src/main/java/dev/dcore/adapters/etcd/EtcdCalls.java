@@ -156,7 +156,8 @@ final class EtcdCalls implements AutoCloseable {
       throws KvStoreFailed, StatusException, InterruptedException {
     if (System.nanoTime() - operationStart() > CALL_TIMEOUT_NANOS) {
       Status timedOut = Status.DEADLINE_EXCEEDED.withDescription(REQUEST_TIMED_OUT);
-      throw new KvStoreFailed(ErrorCode.UNAVAILABLE, Failures.describeUnreachable(servers, timedOut));
+      throw new KvStoreFailed(
+          ErrorCode.UNAVAILABLE, Failures.describeUnreachable(servers, timedOut));
     }
     return await(beginWrite(method, request));
   }
@@ -231,7 +232,8 @@ final class EtcdCalls implements AutoCloseable {
     /// Sends the request without waiting for the response.
     ///
     /// @param operationStart the start time of the whole operation
-    private Attempt(MethodDescriptor<Q, A> method, Q request, boolean idempotent, long operationStart) {
+    private Attempt(
+        MethodDescriptor<Q, A> method, Q request, boolean idempotent, long operationStart) {
       this.method = method;
       this.request = request;
       this.idempotent = idempotent;
@@ -272,7 +274,8 @@ final class EtcdCalls implements AutoCloseable {
       long now = System.nanoTime();
       if (!sent && now - startNanos > CONNECT_TIMEOUT_NANOS) {
         call.cancel("the connection attempt timed out", null);
-      } else if (now - operationStart > CALL_TIMEOUT_NANOS || (idempotent && now - startNanos > READ_TIMEOUT_NANOS)) {
+      } else if (now - operationStart > CALL_TIMEOUT_NANOS
+          || (idempotent && now - startNanos > READ_TIMEOUT_NANOS)) {
         call.cancel(REQUEST_TIMED_OUT, null);
       }
     }
@@ -315,7 +318,8 @@ final class EtcdCalls implements AutoCloseable {
         AuthenticateRequest request =
             AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
         token =
-            await(new Attempt<>(AuthGrpc.getAuthenticateMethod(), request, true, operationStart)).getToken();
+            await(new Attempt<>(AuthGrpc.getAuthenticateMethod(), request, true, operationStart))
+                .getToken();
       }
     } catch (StatusException e) {
       // If authentication is disabled, the credentials are not needed.

@@ -55,8 +55,7 @@ public final class EtcdConnector implements KvConnector {
       return null;
     }
     try {
-      SslContextBuilder builder =
-          GrpcSslContexts.forClient().trustManager(requireReadable(caFile));
+      SslContextBuilder builder = GrpcSslContexts.forClient().trustManager(requireReadable(caFile));
       if (certificate != null && key != null) {
         ClientCertificate clientCertificate = ClientCertificate.read(certificate, key);
         builder.keyManager(clientCertificate.key(), clientCertificate.chain());

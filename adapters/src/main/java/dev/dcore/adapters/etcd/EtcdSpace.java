@@ -177,7 +177,9 @@ final class EtcdSpace {
     return new KvAnswer.Decided(
         revision,
         response.getSucceeded(),
-        response.getResponsesList().stream().map(operation -> answer(revision, operation)).toList());
+        response.getResponsesList().stream()
+            .map(operation -> answer(revision, operation))
+            .toList());
   }
 
   private KvAnswer.OfOp answer(long revision, ResponseOp operation) {

@@ -121,7 +121,8 @@ final class EtcdStore implements KvStore {
       // Puts are the most frequent writes, so they have a fast path. The caller's thread sends the
       // request, and the virtual thread starts only when the response has arrived.
       var attempt = calls.beginWrite(KVGrpc.getPutMethod(), space.put(put));
-      return run(attempt::onCompletion, translatingErrors(command, () -> putAnswer(calls.await(attempt))));
+      return run(
+          attempt::onCompletion, translatingErrors(command, () -> putAnswer(calls.await(attempt))));
     }
     return run(translatingErrors(command, () -> apply(command)));
   }
@@ -142,7 +143,8 @@ final class EtcdStore implements KvStore {
     return command instanceof KvMutation.Compact
         ? new Refusal(
             ErrorCode.UNSUPPORTED,
-            "compaction is not supported because other programs may need etcd's history;" + " use `etcdctl compact`")
+            "compaction is not supported because other programs may need etcd's history;"
+                + " use `etcdctl compact`")
         : validator.codedRefusal(command);
   }
 
@@ -151,7 +153,8 @@ final class EtcdStore implements KvStore {
     return switch (command) {
       case KvOp.Put put -> put(put);
       case KvOp.Delete(KeyRange range) -> delete(space.delete(range));
-      case KvMutation.Txn txn -> space.txnAnswer(calls.write(KVGrpc.getTxnMethod(), space.txn(txn)));
+      case KvMutation.Txn txn ->
+          space.txnAnswer(calls.write(KVGrpc.getTxnMethod(), space.txn(txn)));
       case KvMutation.PutForTime(byte[] key, byte[] value, long ttlNanos) ->
           // If the put fails, no cleanup is needed: the unused lease will expire.
           put(new KvOp.Put(key, value, grant(0, ttlNanos).lease()));
@@ -246,7 +249,8 @@ final class EtcdStore implements KvStore {
     LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
     return run(
         () -> {
-          LeaseKeepAliveResponse response = calls.read(LeaseGrpc.getLeaseKeepAliveMethod(), request);
+          LeaseKeepAliveResponse response =
+              calls.read(LeaseGrpc.getLeaseKeepAliveMethod(), request);
           long revision = response.getHeader().getRevision();
           return response.getTTL() > 0
               ? new KvAnswer.Granted(revision, lease, response.getTTL() * SECOND_NANOS)
@@ -256,7 +260,9 @@ final class EtcdStore implements KvStore {
 
   @Override
   public CompletableFuture<List<byte[]>> leaseKeys(long lease) {
-    return run(() -> attachedKeys(lease).stream().filter(space::contains).map(space::stripPrefix).toList());
+    return run(
+        () ->
+            attachedKeys(lease).stream().filter(space::contains).map(space::stripPrefix).toList());
   }
 
   private List<ByteString> attachedKeys(long lease)
@@ -301,7 +307,8 @@ final class EtcdStore implements KvStore {
             case KvQuery.Leases _ ->
                 throw new KvStoreFailed(
                     ErrorCode.UNSUPPORTED,
-                    "listing leases is not supported because all users of etcd share them;" + " use `etcdctl lease list`");
+                    "listing leases is not supported because all users of etcd share them;"
+                        + " use `etcdctl lease list`");
           };
         });
   }
@@ -332,8 +339,10 @@ final class EtcdStore implements KvStore {
     RangeResponse response = range(last);
     long currentRevision = response.getHeader().getRevision();
     return response.getCount() > KvQuery.Predecessor.KEYS_MAX
-        ? new KvAnswer.Failed(currentRevision, KvFailure.TOO_MANY_WAIT, KvQuery.Predecessor.KEYS_MAX)
-        : new KvAnswer.Found(currentRevision, space.rangeAnswer(currentRevision, response).items(), false);
+        ? new KvAnswer.Failed(
+            currentRevision, KvFailure.TOO_MANY_WAIT, KvQuery.Predecessor.KEYS_MAX)
+        : new KvAnswer.Found(
+            currentRevision, space.rangeAnswer(currentRevision, response).items(), false);
   }
 
   /// Reads as many keys of a range as fit into one response.
@@ -368,7 +377,8 @@ final class EtcdStore implements KvStore {
       case "etcdserver: mvcc: required revision is a future revision" ->
           new KvAnswer.Failed(currentRevision, KvFailure.FUTURE_REVISION, currentRevision);
       case "etcdserver: mvcc: required revision has been compacted" ->
-          new KvAnswer.Failed(currentRevision, KvFailure.COMPACTED, oldestRevision(currentRevision));
+          new KvAnswer.Failed(
+              currentRevision, KvFailure.COMPACTED, oldestRevision(currentRevision));
       default -> throw refusal;
     };
   }
@@ -398,11 +408,13 @@ final class EtcdStore implements KvStore {
     return run(
         () -> {
           long currentRevision = calls.revision(range);
-          return watch(range, currentRevision, watch.from() == 0 ? currentRevision + 1 : watch.from());
+          return watch(
+              range, currentRevision, watch.from() == 0 ? currentRevision + 1 : watch.from());
         });
   }
 
-  private EtcdWatch watch(RangeRequest range, long currentRevision, long from) throws KvStoreFailed {
+  private EtcdWatch watch(RangeRequest range, long currentRevision, long from)
+      throws KvStoreFailed {
     watches.removeIf(EtcdWatch::hasEnded);
     int limit = WatchLimits.DEFAULT.watchersMax();
     if (watches.size() >= limit) {
@@ -451,7 +463,8 @@ final class EtcdStore implements KvStore {
       executor.execute(
           () -> {
             try {
-              answer.complete(ScopedValue.where(EtcdCalls.OPERATION_START, operationStart).call(work::run));
+              answer.complete(
+                  ScopedValue.where(EtcdCalls.OPERATION_START, operationStart).call(work::run));
             } catch (StatusException e) {
               answer.completeExceptionally(Failures.refused(e.getStatus()));
             } catch (InterruptedException _) {

@@ -125,7 +125,8 @@ final class EtcdWatch implements KvStore.Notices {
 
   /// Makes `call` the current stream. Cancels the call at once if a newer stream has been requested
   /// or the watch has ended.
-  private synchronized void setCurrentCall(long stream, ClientCall<WatchRequest, WatchResponse> call) {
+  private synchronized void setCurrentCall(
+      long stream, ClientCall<WatchRequest, WatchResponse> call) {
     if (stream == latestStreamNumber) {
       currentCall = call;
     }
@@ -146,7 +147,8 @@ final class EtcdWatch implements KvStore.Notices {
   private void open(long stream, long from) {
     boolean startsInFuture = stream == 1 && from > position;
     WatchRequest request = request(startsInFuture ? from : Math.max(1, from - 1));
-    setCurrentCall(stream, calls.watch(request, new Stream(stream, startsInFuture ? from : Long.MAX_VALUE)));
+    setCurrentCall(
+        stream, calls.watch(request, new Stream(stream, startsInFuture ? from : Long.MAX_VALUE)));
   }
 
   private WatchRequest request(long start) {

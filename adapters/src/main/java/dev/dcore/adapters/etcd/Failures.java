@@ -38,7 +38,8 @@ final class Failures {
   private static String describeRefusal(String message) {
     return switch (message) {
       case "etcdserver: user name is empty" -> "etcd requires a user and a password";
-      case "etcdserver: permission denied" -> "the etcd user does not have permission for this operation";
+      case "etcdserver: permission denied" ->
+          "the etcd user does not have permission for this operation";
       case "etcdserver: duplicate key given in txn request" ->
           "a transaction can write a key only once in etcd";
       default -> "etcd rejected the request: " + message;
@@ -82,8 +83,12 @@ final class Failures {
       return "its certificate is for another host";
     }
     // If only one side uses TLS, the server closes the connection, with varying errors.
-    if (contains(messages, "closed") || contains(messages, "reset") || contains(messages, "SSL/TLS record")) {
-      return "the server closed the connection; it may " + (servers.authority() == null ? "require" : "not support") + " TLS";
+    if (contains(messages, "closed")
+        || contains(messages, "reset")
+        || contains(messages, "SSL/TLS record")) {
+      return "the server closed the connection; it may "
+          + (servers.authority() == null ? "require" : "not support")
+          + " TLS";
     }
     return message;
   }

@@ -138,7 +138,8 @@ public final class RocksBytes implements OrderedBytes {
       String reason = damaged.getFileName() + ", its list of tables, is damaged";
       throw new IOException(
           "RocksDB cannot open " + directory + ": " + reason,
-          new RocksDBException(reason, new Status(Status.Code.Corruption, Status.SubCode.None, reason)));
+          new RocksDBException(
+              reason, new Status(Status.Code.Corruption, Status.SubCode.None, reason)));
     }
     // Never create a database where SST files exist. If the old database has only lost its CURRENT
     // file, RocksDB would delete those files.

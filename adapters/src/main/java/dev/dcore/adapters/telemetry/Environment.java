@@ -37,7 +37,9 @@ record Environment(Map<String, String> variables, Consumer<String> warnings) {
       String upper = signal.toUpperCase(Locale.ROOT);
       String exporters = text("OTEL_" + upper + "_EXPORTER").toLowerCase(Locale.ROOT);
       Optional<URI> address =
-          collector != null ? Optional.of(Destination.signalUrl(collector, signal)) : address(signal);
+          collector != null
+              ? Optional.of(Destination.signalUrl(collector, signal))
+              : address(signal);
       if (address.isPresent() && (exporters.isEmpty() || exporters.contains("otlp"))) {
         result.put(
             signal,
@@ -68,7 +70,9 @@ record Environment(Map<String, String> variables, Consumer<String> warnings) {
         text -> {
           URI address = URI.create(text);
           Destination.requireHttp(address);
-          return endpoint.equals(OTLP + "ENDPOINT") ? Destination.signalUrl(address, signal) : address;
+          return endpoint.equals(OTLP + "ENDPOINT")
+              ? Destination.signalUrl(address, signal)
+              : address;
         });
   }
 

@@ -153,7 +153,8 @@ final class Connection implements AutoCloseable {
     }
     if (clientToClose != null) {
       ensemble.cleanUp(); // The program may exit before the client has ended.
-      Thread closer = Thread.ofVirtual().name("dcore-zookeeper").start(() -> closeClient(clientToClose));
+      Thread closer =
+          Thread.ofVirtual().name("dcore-zookeeper").start(() -> closeClient(clientToClose));
       if (reachable) {
         // This wait is bounded, because ZooKeeper's client gives up when its connection times out.
         boolean _ =

@@ -19,7 +19,11 @@ record FastPaths(Connection connection, Space space, Leases leases) {
   ///
   /// @param continuation called when ZooKeeper responds, with a task that computes the result of
   ///   the put
-  void set(ZooKeeper client, KvOp.Put put, Task<KvAnswer> fallback, Consumer<Task<KvAnswer>> continuation) {
+  void set(
+      ZooKeeper client,
+      KvOp.Put put,
+      Task<KvAnswer> fallback,
+      Consumer<Task<KvAnswer>> continuation) {
     AsyncCallback.StatCallback onResponse =
         (code, _, _, stat) ->
             continuation.accept(
@@ -41,7 +45,11 @@ record FastPaths(Connection connection, Space space, Leases leases) {
   /// Reads a key linearizably, as [Call#latest] does. A ZooKeeper server may serve stale reads, so
   /// this method first sends an empty write to a helper znode, the "clock". A session's requests
   /// run and are answered in order, so the read can follow without waiting for that write.
-  void get(ZooKeeper client, byte[] key, Task<KvAnswer> fallback, Consumer<Task<KvAnswer>> continuation) {
+  void get(
+      ZooKeeper client,
+      byte[] key,
+      Task<KvAnswer> fallback,
+      Consumer<Task<KvAnswer>> continuation) {
     // The zxid of the write to the clock znode. It stays 0 if that write fails.
     AtomicLong barrierZxid = new AtomicLong();
     AsyncCallback.StatCallback onBarrier =
@@ -56,7 +64,8 @@ record FastPaths(Connection connection, Space space, Leases leases) {
           connection.observe(barrierZxid.get());
           try {
             Znode node = Call.decode(space, paths, results).getFirst();
-            continuation.accept(call -> new Reading(call, space).toAnswer(barrierZxid.get(), key, node));
+            continuation.accept(
+                call -> new Reading(call, space).toAnswer(barrierZxid.get(), key, node));
           } catch (KeeperException _) {
             continuation.accept(fallback);
           }

@@ -42,7 +42,10 @@ final class KeyStoreFile {
       KeyStore store = KeyStore.getInstance(TYPE);
       store.load(null, null);
       store.setKeyEntry(
-          "client", identity.key(), password.toCharArray(), identity.chain().toArray(Certificate[]::new));
+          "client",
+          identity.key(),
+          password.toCharArray(),
+          identity.chain().toArray(Certificate[]::new));
       Path written = Files.createTempFile("dcore-", ".p12");
       file = written;
       try (OutputStream out = Files.newOutputStream(written)) {

@@ -271,7 +271,8 @@ final class KeyWatches {
       for (String directory : space.ancestors(key)) {
         ancestorNodes.add(nodesByPath.get(directory));
       }
-      return new KvItem(space.key(key), Call.NO_BYTES, 0, Reading.deletionRevisionBound(ancestorNodes), 0, 0);
+      return new KvItem(
+          space.key(key), Call.NO_BYTES, 0, Reading.deletionRevisionBound(ancestorNodes), 0, 0);
     }
 
     /// Adds changes to the backlog in revision order. A change is held back while an earlier change

@@ -76,7 +76,8 @@ final class LeasedKeys {
     String binding = space.binding(path);
     String member = space.member(lease, path);
     List<Op> steps = new ArrayList<>();
-    steps.add(write(binding, ByteBuffer.allocate(Long.BYTES).putLong(lease).array(), nodesByPath, call));
+    steps.add(
+        write(binding, ByteBuffer.allocate(Long.BYTES).putLong(lease).array(), nodesByPath, call));
     steps.add(write(member, key, nodesByPath, call));
     if (nodesByPath.get(binding) == null || nodesByPath.get(member) == null) {
       steps.add(Op.setData(space.guard(key), Call.NO_BYTES, -1));
@@ -84,7 +85,8 @@ final class LeasedKeys {
     return steps;
   }
 
-  private static Op write(String path, byte[] data, Map<String, @Nullable Znode> nodesByPath, Call call) {
+  private static Op write(
+      String path, byte[] data, Map<String, @Nullable Znode> nodesByPath, Call call) {
     return nodesByPath.get(path) == null
         ? Op.create(path, data, call.acl(), CreateMode.PERSISTENT)
         : Op.setData(path, data, -1);
@@ -111,7 +113,8 @@ final class LeasedKeys {
   }
 
   /// Prunes a full lease, and returns whether it then has room for more keys.
-  boolean makeRoom(long lease, int additional, Call call) throws KvStoreFailed, InterruptedException {
+  boolean makeRoom(long lease, int additional, Call call)
+      throws KvStoreFailed, InterruptedException {
     try {
       return prune(lease, () -> call) + additional <= KEYS_MAX;
     } catch (KvStoreFailed e) {

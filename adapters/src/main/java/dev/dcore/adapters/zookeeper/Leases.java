@@ -171,7 +171,8 @@ final class Leases {
         List<String> rest = keys.members(lease, call);
         while (!rest.isEmpty() && deleted < keysMax) {
           int size = Math.min(rest.size(), Math.min(batchSize, keysMax - deleted));
-          LeasedKeys.Removal part = keys.removal(lease, rest.subList(0, size), /* withKeys= */ true, call);
+          LeasedKeys.Removal part =
+              keys.removal(lease, rest.subList(0, size), /* withKeys= */ true, call);
           if (call.tryCommit(part.and(renewTombstone))) {
             deleted += part.keys();
             rest = rest.subList(size, rest.size());
@@ -206,7 +207,10 @@ final class Leases {
           Op deleteMembers = Op.delete(space.members(lease), -1); // Fails if a key is left.
           Op deleteLease = Op.delete(space.leaseNode(lease), -1);
           // This deletes only stale member znodes, whose keys no longer belong to the lease.
-          boolean _ = call.tryCommit(keys.removal(lease, members, /* withKeys= */ false, call).and(deleteMembers, deleteLease));
+          boolean _ =
+              call.tryCommit(
+                  keys.removal(lease, members, /* withKeys= */ false, call)
+                      .and(deleteMembers, deleteLease));
         }
       }
     } catch (KvStoreFailed _) {

@@ -64,7 +64,8 @@ final class PredecessorSearch {
       byte[] prefix = Space.commonPrefix(query.range());
       collect(space.directory(prefix), prefix, query.range(), call, candidates);
       if (candidates.size() > KvQuery.Predecessor.KEYS_MAX) {
-        return new KvAnswer.Failed(currentRevision, KvFailure.TOO_MANY_WAIT, KvQuery.Predecessor.KEYS_MAX);
+        return new KvAnswer.Failed(
+            currentRevision, KvFailure.TOO_MANY_WAIT, KvQuery.Predecessor.KEYS_MAX);
       }
       Candidate predecessor = null;
       for (Candidate each : candidates) {
@@ -78,7 +79,8 @@ final class PredecessorSearch {
       }
       Znode node = call.node(predecessor.path);
       if (node != null && node.stat().getCzxid() == predecessor.czxid) {
-        return new KvAnswer.Found(currentRevision, List.of(space.item(predecessor.key, node)), false);
+        return new KvAnswer.Found(
+            currentRevision, List.of(space.item(predecessor.key, node)), false);
       }
       // The predecessor was deleted or recreated meanwhile: search again.
     }

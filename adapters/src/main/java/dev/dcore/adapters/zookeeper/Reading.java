@@ -37,7 +37,8 @@ final class Reading {
   /// Maximum number of keys read per request. Batches are smaller if the values are large.
   private static final int BATCH_MAX = 256;
 
-  private static final int BATCH_FIRST = 16; private static final int ITEM_OVERHEAD_BYTES = 32;
+  private static final int BATCH_FIRST = 16;
+  private static final int ITEM_OVERHEAD_BYTES = 32;
 
   private final Call call;
   private final Space space;
@@ -69,10 +70,13 @@ final class Reading {
     return node == null
         ? new KvAnswer.Found(currentRevision, List.of(), false)
         : new KvAnswer.Found(
-            Math.max(currentRevision, node.stat().getMzxid()), List.of(space.item(key, node)), false);
+            Math.max(currentRevision, node.stat().getMzxid()),
+            List.of(space.item(key, node)),
+            false);
   }
 
-  private static void requireUnchanged(long lastChangeRevision, long since, long currentRevision) throws KvStoreFailed {
+  private static void requireUnchanged(long lastChangeRevision, long since, long currentRevision)
+      throws KvStoreFailed {
     if (since > currentRevision) {
       throw new KvStoreFailed(
           ErrorCode.FAILED_PRECONDITION,
@@ -98,7 +102,9 @@ final class Reading {
   ///   null
   private static long lastChange(List<@Nullable Znode> nodes) {
     Znode key = nodes.getFirst();
-    return key == null ? deletionRevisionBound(nodes.subList(1, nodes.size())) : key.stat().getMzxid();
+    return key == null
+        ? deletionRevisionBound(nodes.subList(1, nodes.size()))
+        : key.stat().getMzxid();
   }
 
   /// Returns an upper bound on the revision at which a missing znode was deleted. The bound is the
@@ -239,7 +245,9 @@ final class Reading {
     private void walk(String directory, byte[] prefix) throws KvStoreFailed, InterruptedException {
       Call.Listing listing = call.list(directory);
       if (listing == null) {
-        lastChangeRevision = Math.max(lastChangeRevision, deletionRevisionBound(call.nodes(space.ancestors(directory))));
+        lastChangeRevision =
+            Math.max(
+                lastChangeRevision, deletionRevisionBound(call.nodes(space.ancestors(directory))));
         return;
       }
       lastChangeRevision = Math.max(lastChangeRevision, listing.stat().getPzxid());

@@ -39,8 +39,10 @@ record Space(String root) {
 
   private static final String ROOT = "/dcore";
   private static final String KEY_SUFFIX = "=";
+
   /// Stands for an empty path segment, because a znode name cannot be empty.
   private static final String EMPTY = "%";
+
   private static final String TOMBSTONE_SUFFIX = "-ended";
 
   /// A SHA-256 hash is truncated to this length, which still makes collisions infeasible.
@@ -99,7 +101,8 @@ record Space(String root) {
   /// not a lease id.
   static long leaseOf(String path) {
     try {
-      return Long.parseLong(path.substring(path.lastIndexOf('/') + 1).replace(TOMBSTONE_SUFFIX, ""));
+      return Long.parseLong(
+          path.substring(path.lastIndexOf('/') + 1).replace(TOMBSTONE_SUFFIX, ""));
     } catch (NumberFormatException _) {
       return 0;
     }

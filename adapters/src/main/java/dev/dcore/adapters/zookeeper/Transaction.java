@@ -299,7 +299,8 @@ final class Transaction {
     /// Attaches each written key to the lease that its last put specified.
     ///
     /// @return a failure, or null on success
-    private @Nullable KvAnswer bind(boolean afterBarrier) throws KvStoreFailed, InterruptedException {
+    private @Nullable KvAnswer bind(boolean afterBarrier)
+        throws KvStoreFailed, InterruptedException {
       Map<Long, Integer> newMembers = new HashMap<>();
       leaseOf.forEach(
           (path, lease) -> {

@@ -47,7 +47,9 @@ final class Writing {
           leases.revoke(lease, keys, call);
       case KvMutation.DeletePart part -> delete(part);
       case KvMutation.ExpireLease _ ->
-          throw new KvStoreFailed(ErrorCode.UNSUPPORTED, "with ZooKeeper a lease cannot be expired by command; revoke it");
+          throw new KvStoreFailed(
+              ErrorCode.UNSUPPORTED,
+              "with ZooKeeper a lease cannot be expired by command; revoke it");
       case KvMutation.Compact _ ->
           throw new KvStoreFailed(ErrorCode.UNSUPPORTED, "ZooKeeper keeps no history to compact");
     };

@@ -106,7 +106,8 @@ final class ZooKeeperStore implements KvStore {
     }
     Calls.Task<KvAnswer> fallback = call -> new Writing(call, space, leases).execute(command);
     return command instanceof KvOp.Put put && put.lease() == 0
-        ? calls.run((client, continuation) -> fastPaths.set(client, put, fallback, continuation), fallback)
+        ? calls.run(
+            (client, continuation) -> fastPaths.set(client, put, fallback, continuation), fallback)
         : calls.run(fallback);
   }
 
@@ -124,7 +125,9 @@ final class ZooKeeperStore implements KvStore {
                   noteBlockingLeases(predecessors.find(predecessor, call, linearizable));
             };
     return query instanceof KvQuery.Get get && get.at() == 0 && linearizable
-        ? calls.run((client, continuation) -> fastPaths.get(client, get.key(), fallback, continuation), fallback)
+        ? calls.run(
+            (client, continuation) -> fastPaths.get(client, get.key(), fallback, continuation),
+            fallback)
         : calls.run(fallback);
   }
 

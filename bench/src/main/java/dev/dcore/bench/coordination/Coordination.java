@@ -195,20 +195,24 @@ public final class Coordination {
   }
 
   private List<Row> quick() throws InterruptedException {
-    List<Comparison> withoutZooKeeper = COMPARISONS.stream().filter(each -> each.subject() != ZOOKEEPER).toList();
+    List<Comparison> withoutZooKeeper =
+        COMPARISONS.stream().filter(each -> each.subject() != ZOOKEEPER).toList();
     List<Row> rows = new ArrayList<>(compare(withoutZooKeeper, QUICK));
     rows.add(Handovers.row());
     return rows;
   }
 
   /// Starts the servers and clients, runs the comparisons, and stops all processes.
-  private List<Row> compare(List<Comparison> comparisons, Timing timing) throws InterruptedException {
+  private List<Row> compare(List<Comparison> comparisons, Timing timing)
+      throws InterruptedException {
     Map<String, KvSystem> servers = new LinkedHashMap<>();
     Map<Access, Program> programs = new EnumMap<>(Access.class);
     List<Scratch> inMemory = new ArrayList<>();
     Stream<Access> killed = timing.kills > 0 ? KILLED.stream() : Stream.empty();
     List<Access> accesses =
-        Stream.concat(comparisons.stream().flatMap(Coordination::clientsOf), killed).distinct().toList();
+        Stream.concat(comparisons.stream().flatMap(Coordination::clientsOf), killed)
+            .distinct()
+            .toList();
     try {
       for (Access access : accesses) {
         progress.accept("starting three servers and a client: " + access.title());
@@ -217,7 +221,10 @@ public final class Coordination {
       Map<Load, List<Program>> clientsByLoad = new LinkedHashMap<>();
       for (Comparison each : comparisons) {
         List<Program> clients = clientsByLoad.computeIfAbsent(each.load(), _ -> new ArrayList<>());
-        clientsOf(each).map(programs::get).filter(client -> !clients.contains(client)).forEach(clients::add);
+        clientsOf(each)
+            .map(programs::get)
+            .filter(client -> !clients.contains(client))
+            .forEach(clients::add);
       }
       List<Row> rows = new ArrayList<>(takeTurns(clientsByLoad, timing));
       comparisons.forEach(each -> rows.add(ratio(each, programs)));
@@ -303,6 +310,7 @@ public final class Coordination {
         Objects.requireNonNull(programs.get(comparison.baseline())).samples(comparison.load());
     return Row.of(
         comparison.figure(),
-        Samples.ratios(subject.taken(), baseline.taken()).withErrors(subject.error(), baseline.error()));
+        Samples.ratios(subject.taken(), baseline.taken())
+            .withErrors(subject.error(), baseline.error()));
   }
 }

@@ -46,7 +46,8 @@ final class Failover implements AutoCloseable {
         return elected.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       } catch (ExecutionException | TimeoutException e) {
         process.requireRunning();
-        throw new TestbedFailed("the candidate was not elected within " + TIMEOUT.toSeconds() + " s", e);
+        throw new TestbedFailed(
+            "the candidate was not elected within " + TIMEOUT.toSeconds() + " s", e);
       }
     }
   }

@@ -71,7 +71,8 @@ final class ProgramMain {
     Locks firstSession = connection.locks();
     return switch (load) {
       case PUTS, GETS, WATCHES ->
-          Objects.requireNonNull(connection.keys().get(load), () -> "this client does not support " + load);
+          Objects.requireNonNull(
+              connection.keys().get(load), () -> "this client does not support " + load);
       case ONE_LOCK -> new LockTurns(List.of(firstSession), 1, false);
       case LOCKS -> new LockTurns(List.of(firstSession), THREADS, false);
       case CROWD -> new LockTurns(List.of(firstSession), THREADS, true);

@@ -55,7 +55,8 @@ final class PublishedLocks {
         var load = new Contest.Load(workload.name, "locks/s", workload.warmCycles, WARM_UP_MAX);
         rows.addAll(
             contest.rows(
-                load, clusters.stream().map(each -> new ClusterContender(each, workload.load)).toList()));
+                load,
+                clusters.stream().map(each -> new ClusterContender(each, workload.load)).toList()));
       }
       return rows;
     } finally {

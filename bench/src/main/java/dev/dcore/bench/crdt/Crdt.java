@@ -148,7 +148,8 @@ public final class Crdt {
             takeTurns(members, load, warmUp, extent.rounds(TURNS), results);
           }
         };
-    Race race = Race.run(dcore, contenders, title -> progress.accept("updates: " + title), scenario);
+    Race race =
+        Race.run(dcore, contenders, title -> progress.accept("updates: " + title), scenario);
     List<Row> rows = new ArrayList<>();
     for (Load load : loads) {
       // Set no target for one update in flight, because both systems then mostly wait for the disk.
@@ -187,7 +188,10 @@ public final class Crdt {
           members.awaitConvergence(entries);
         };
     return Race.run(
-            dcore, List.of(Contender.values()), title -> progress.accept("join: " + title), scenario)
+            dcore,
+            List.of(Contender.values()),
+            title -> progress.accept("join: " + title),
+            scenario)
         .rows(figure, "s", true, GOAL);
   }
 }

@@ -26,12 +26,17 @@ final class LargeState {
 
   /// The name of the result for the time to write all entries and replicate them.
   private static final String FILL = "written and replicated";
+
   private static final String HEAP = "heap for each entry";
+
   /// The name of the result for the time until a new member has received all entries.
   private static final String JOIN = "a new member has all";
+
   private static final String RESTART = "a killed member restarts";
+
   /// The names of the results for repairing a member that missed 100 writes.
   private static final String REPAIR_TIME = "time to repair 100";
+
   private static final String REPAIR_BYTES = "bytes to repair 100";
   private static final String REPAIR_MESSAGES = "messages to repair 100";
 

@@ -42,7 +42,8 @@ final class Members implements AutoCloseable {
     }
     for (ReplicaProcess each : processes) {
       await(
-          "a cluster of " + INITIAL_SIZE, () -> Optional.of(each.members()).filter(n -> n == INITIAL_SIZE));
+          "a cluster of " + INITIAL_SIZE,
+          () -> Optional.of(each.members()).filter(n -> n == INITIAL_SIZE));
     }
   }
 

@@ -47,7 +47,8 @@ final class Race {
 
   private Race() {}
 
-  static Race run(Dcore dcore, List<Contender> contenders, Consumer<String> progress, Scenario scenario)
+  static Race run(
+      Dcore dcore, List<Contender> contenders, Consumer<String> progress, Scenario scenario)
       throws InterruptedException {
     Race race = new Race();
     for (Contender contender : contenders) {

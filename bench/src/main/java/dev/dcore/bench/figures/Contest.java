@@ -117,7 +117,8 @@ public final class Contest {
             .allMatch(each -> each.usage().compilerShare() < QUIET_SHARE);
   }
 
-  private void runTurn(Score score, Duration leadIn, Duration time, Consumer<Score.MeteredTurn> result)
+  private void runTurn(
+      Score score, Duration leadIn, Duration time, Consumer<Score.MeteredTurn> result)
       throws InterruptedException {
     if (score.hasFailed()) {
       return;

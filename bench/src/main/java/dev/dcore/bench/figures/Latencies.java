@@ -77,7 +77,9 @@ public final class Latencies {
   public long count() {
     long total = 0;
     for (int i = 0; i < buckets.length(); i++) {
-      total += buckets.get(i); } return total;
+      total += buckets.get(i);
+    }
+    return total;
   }
 
   public double perSecond() {

@@ -78,7 +78,8 @@ public record Row(Map<String, @Nullable Object> fields) {
 
   /// Returns a copy with a field added or replaced.
   public Row with(String name, @Nullable Object value) {
-    Map<String, @Nullable Object> copy = new LinkedHashMap<>(fields); copy.put(name, value instanceof Double number ? rounded(number) : value);
+    Map<String, @Nullable Object> copy = new LinkedHashMap<>(fields);
+    copy.put(name, value instanceof Double number ? rounded(number) : value);
     return new Row(copy);
   }
 

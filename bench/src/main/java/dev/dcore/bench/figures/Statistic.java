@@ -10,6 +10,7 @@ public enum Statistic {
   MAX("max", 1);
 
   private final String word;
+
   /// The quantile that this statistic selects, from 0 to 1. The two means do not use it.
   private final double quantile;
 

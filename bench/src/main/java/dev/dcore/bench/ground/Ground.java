@@ -29,8 +29,10 @@ import org.jspecify.annotations.Nullable;
 public final class Ground {
   /// The time until a new three-node cluster is ready.
   private static final Figure READY = Figure.atMost("up --nodes 3 ready", "s", 4);
+
   /// The time that `dcore version` takes.
   private static final Figure VERSION = Figure.atMost("warm version", "s", 0.3);
+
   private static final Figure IDLE_CPU = Figure.atMost("idle agent, processor", "% of a core", 1);
   private static final Figure MEMORY = Figure.atMost("idle agent, memory", "MiB", 80);
   private static final Figure CAMPAIGN =

@@ -65,7 +65,8 @@ final class AeronClient implements KvClient {
                 .agentInvoker(driver.sharedAgentInvoker())
                 .messageTimeoutNs(CONNECT_MAX.toNanos())
                 .ingressChannel(AeronServer.CHANNEL)
-                .ingressEndpoints(String.join(",", connectionDetails.subList(1, connectionDetails.size())))
+                .ingressEndpoints(
+                    String.join(",", connectionDetails.subList(1, connectionDetails.size())))
                 .egressChannel(AeronServer.CHANNEL + "|endpoint=" + KvPlace.HOST + ":0")
                 .egressListener(this::onAnswer));
     this.poller = Thread.ofPlatform().daemon().name("aeron-client").unstarted(this::poll);

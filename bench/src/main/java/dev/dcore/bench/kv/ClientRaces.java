@@ -33,7 +33,8 @@ record ClientRaces(Consumer<String> progress) {
     for (int concurrency : List.of(HIGH_CONCURRENCY, 1)) {
       double target = concurrency == HIGH_CONCURRENCY ? HIGH_CONCURRENCY_TARGET : 1;
       String inFlight = ", " + concurrency + " in flight";
-      rows.addAll(compare(contenders, "writes" + inFlight, target, load -> load.write(concurrency, TURN)));
+      rows.addAll(
+          compare(contenders, "writes" + inFlight, target, load -> load.write(concurrency, TURN)));
       String reads = "linearizable reads" + inFlight;
       rows.addAll(compare(contenders, reads, target, load -> load.read(concurrency, TURN)));
     }

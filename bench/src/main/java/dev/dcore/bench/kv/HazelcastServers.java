@@ -35,7 +35,8 @@ final class HazelcastServers implements KvServers {
     arguments.addAll(servers);
     // Name the class in a string, because loading it needs Hazelcast, which is not on this class
     // path.
-    return place.jvmCommand(HazelcastServers.class.getPackageName() + ".HazelcastServer", arguments);
+    return place.jvmCommand(
+        HazelcastServers.class.getPackageName() + ".HazelcastServer", arguments);
   }
 
   @Override

@@ -147,11 +147,15 @@ public final class Kv {
                 "etcd",
                 () ->
                     kv.compare(
-                        PublishedRaces.ETCD_KINDS, each -> kv.publishedComparisons(each).etcdApiWithTargets())),
+                        PublishedRaces.ETCD_KINDS,
+                        each -> kv.publishedComparisons(each).etcdApiWithTargets())),
             new Benchmark.Part(
-                "queues", () -> kv.compare(QUEUES, each -> kv.publishedComparisons(each).queuesWithTargets())),
+                "queues",
+                () ->
+                    kv.compare(QUEUES, each -> kv.publishedComparisons(each).queuesWithTargets())),
             // Measures leader failover and a restart with a large log. The only peer here is etcd.
-            new Benchmark.Part("failures", () -> kv.compareOursWith(etcd, new KvFailures(progress)::rows)),
+            new Benchmark.Part(
+                "failures", () -> kv.compareOursWith(etcd, new KvFailures(progress)::rows)),
             new Benchmark.Part("state", () -> new KvLargeState(dcore, progress).rows()),
             new Benchmark.Part("predictions", false, () -> KvPredictions.rows(dcore, progress)),
             new Benchmark.Part(
@@ -214,7 +218,9 @@ public final class Kv {
       throws InterruptedException {
     return new Kv(dcore, progress)
         .compare(
-            PublishedRaces.ETCD_KINDS, 0, stores -> new KvFailures(progress).published(stores, extent));
+            PublishedRaces.ETCD_KINDS,
+            0,
+            stores -> new KvFailures(progress).published(stores, extent));
   }
 
   /// Runs jobs through our queue and through NATS JetStream, for the published benchmark page.
@@ -254,7 +260,8 @@ public final class Kv {
     List<Row> rows(List<KvContender> contenders) throws InterruptedException;
   }
 
-  private List<Row> compareOursWith(Set<KvKind> peers, Comparison comparison) throws InterruptedException {
+  private List<Row> compareOursWith(Set<KvKind> peers, Comparison comparison)
+      throws InterruptedException {
     Set<KvKind> kinds = EnumSet.of(KvKind.DCORE);
     kinds.addAll(peers);
     return compare(List.copyOf(kinds), comparison);
@@ -265,7 +272,8 @@ public final class Kv {
   }
 
   /// @param keys how many keys to write beforehand; a read load needs all of them
-  private List<Row> compare(List<KvKind> kinds, int keys, Comparison comparison) throws InterruptedException {
+  private List<Row> compare(List<KvKind> kinds, int keys, Comparison comparison)
+      throws InterruptedException {
     return run(entries(kinds), keys, comparison);
   }
 
@@ -280,7 +288,8 @@ public final class Kv {
     return kinds.stream().map(kind -> new Entry(kind.title(), kind, workspace)).toList();
   }
 
-  private List<Row> run(List<Entry> entries, int keys, Comparison comparison) throws InterruptedException {
+  private List<Row> run(List<Entry> entries, int keys, Comparison comparison)
+      throws InterruptedException {
     List<KvContender> contenders = new ArrayList<>();
     Map<KvPlace, KvSystem> systems = new LinkedHashMap<>();
     try {
@@ -337,7 +346,8 @@ public final class Kv {
     return new KvRows(contenders, outstanding).all(reads);
   }
 
-  private void runRounds(List<KvContender> contenders, String load, int rounds, KvContender.Turn turn)
+  private void runRounds(
+      List<KvContender> contenders, String load, int rounds, KvContender.Turn turn)
       throws InterruptedException {
     progress.accept(load);
     int warmTurnsMax = rounds == QUICK_ROUNDS ? 1 : KvContender.WARM_TURNS_MAX;

@@ -72,7 +72,8 @@ final class KvContender implements AutoCloseable {
   /// Warms up all contenders, and then gives each one turn per round.
   ///
   /// @param load the name under which the results are recorded
-  static void runRounds(List<KvContender> contenders, String load, int warmTurnsMax, int rounds, Turn turn)
+  static void runRounds(
+      List<KvContender> contenders, String load, int warmTurnsMax, int rounds, Turn turn)
       throws InterruptedException {
     for (KvContender contender : contenders) {
       contender.warmUp(turn, WARM_OPERATIONS, warmTurnsMax);
@@ -186,7 +187,11 @@ final class KvContender implements AutoCloseable {
         return title + "no measurement was taken";
       }
       String first =
-          results.stream().map(KvMeasured::firstError).filter(e -> !e.isEmpty()).findFirst().orElse("");
+          results.stream()
+              .map(KvMeasured::firstError)
+              .filter(e -> !e.isEmpty())
+              .findFirst()
+              .orElse("");
       return errors() == 0 ? null : title + errors() + " operations failed, " + first;
     }
   }
@@ -214,8 +219,8 @@ final class KvContender implements AutoCloseable {
     }
   }
 
-  /// Runs one turn. Between turns the servers stop busy-polling, so that they take no
-  /// CPU time from the other contenders.
+  /// Runs one turn. Between turns the servers stop busy-polling, so that they take no CPU time from
+  /// the other contenders.
   private KvMeasured run(Turn turn) throws TestbedFailed, InterruptedException {
     system.setIdle(false);
     KvMeasured measured = turn.take(loader());

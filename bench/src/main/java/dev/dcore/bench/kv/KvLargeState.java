@@ -26,9 +26,11 @@ record KvLargeState(Dcore dcore, Consumer<String> progress) {
   /// An agent's memory use with the full data set, divided by its memory use with 1 GiB.
   private static final Figure MEMORY =
       Figure.atMost("memory of an agent with " + GIB + " GiB of state ÷ with 1", "×", GROWTH_MAX);
+
   /// The highest write latency while the full data set is being loaded.
   private static final Figure PAUSE =
       Figure.atMost("the longest write meanwhile", "s", PAUSE_MAX_SECONDS);
+
   /// The time from restarting all agents until a write succeeds.
   private static final Figure RESTART =
       Figure.atMost(

@@ -51,7 +51,9 @@ final class KvPredictions {
   /// reads or only writes.
   private record Workload(int node, boolean reads) {
     static final List<Workload> ALL =
-        IntStream.range(0, 2 * KvSystem.NODES).mapToObj(i -> new Workload(i / 2, i % 2 == 1)).toList();
+        IntStream.range(0, 2 * KvSystem.NODES)
+            .mapToObj(i -> new Workload(i / 2, i % 2 == 1))
+            .toList();
   }
 
   /// One workload in one placement.
@@ -83,7 +85,8 @@ final class KvPredictions {
     return compare(
         placements,
         (links, workload) ->
-            new Samples(real.getOrDefault(new PlacedWorkload(links, workload), List.of())).median());
+            new Samples(real.getOrDefault(new PlacedWorkload(links, workload), List.of()))
+                .median());
   }
 
   private static List<Row> compare(
@@ -99,7 +102,12 @@ final class KvPredictions {
       String kind = links.equals(first) ? "calibrated" : "predicted";
       String where = kind + ", " + String.join("/", links.names());
       for (Workload workload : Workload.ALL) {
-        rows.add(row(where, costs.withRegions(links), workload, realMillis.applyAsDouble(links, workload)));
+        rows.add(
+            row(
+                where,
+                costs.withRegions(links),
+                workload,
+                realMillis.applyAsDouble(links, workload)));
       }
     }
     return rows;
@@ -114,13 +122,15 @@ final class KvPredictions {
       Duration max,
       boolean reads,
       ToDoubleFunction<Workload> real) {
-    List<Workload> cases = Workload.ALL.stream().filter(workload -> workload.reads == reads).toList();
+    List<Workload> cases =
+        Workload.ALL.stream().filter(workload -> workload.reads == reads).toList();
     double targetMillis = cases.stream().mapToDouble(real).sum();
     Duration time = Duration.ZERO;
     for (int step = 1; step <= BISECTIONS; step++) {
       Duration longer = time.plus(max.dividedBy(1L << step));
       Costs costs = costsFor.apply(longer);
-      if (cases.stream().mapToDouble(workload -> simulatedMillis(costs, workload)).sum() <= targetMillis) {
+      if (cases.stream().mapToDouble(workload -> simulatedMillis(costs, workload)).sum()
+          <= targetMillis) {
         time = longer;
       }
     }
@@ -150,7 +160,9 @@ final class KvPredictions {
     String name =
         "%s: error of a %s in %s"
             .formatted(
-                where, workload.reads ? "read" : "write", costs.regions().names().get(workload.node));
+                where,
+                workload.reads ? "read" : "write",
+                costs.regions().names().get(workload.node));
     return Row.of(figure(name), Samples.of(100 * Math.abs(simulated - realMillis) / realMillis))
         .with("realMillis", realMillis)
         .with("simulatedMillis", simulated)

@@ -36,6 +36,7 @@ final class KvRights {
   /// The team client's write throughput, divided by the baseline's.
   private static final Figure TEAM =
       Figure.atLeast("writes, a team's token and audit ÷ neither", "ratio", 0.95);
+
   /// The role client's write throughput, divided by the baseline's.
   private static final Figure ROLE =
       Figure.atLeast("writes, a role's token and audit ÷ neither", "ratio", 0.95);

@@ -48,7 +48,9 @@ record KvRows(List<KvContender> contenders, List<Integer> outstanding) {
       String load = writes(inFlight);
       contenders.forEach(contender -> rows.add(contenderRow(contender, load)));
       for (KvContender peer : peers()) {
-        rows.add(throughputRatio(peer, load, inFlight < HIGH_CONCURRENCY ? NONE : writesTarget(peer.kind())));
+        rows.add(
+            throughputRatio(
+                peer, load, inFlight < HIGH_CONCURRENCY ? NONE : writesTarget(peer.kind())));
       }
       for (KvContender peer : peers()) {
         if (inFlight == 1) {
@@ -64,7 +66,8 @@ record KvRows(List<KvContender> contenders, List<Integer> outstanding) {
     }
     contenders.forEach(contender -> rows.add(contenderRow(contender, reads)));
     for (KvContender peer : peers()) {
-      rows.add(throughputRatio(peer, reads, peer.kind() == KvKind.ETCD ? READS_RATIO_TARGET : NONE));
+      rows.add(
+          throughputRatio(peer, reads, peer.kind() == KvKind.ETCD ? READS_RATIO_TARGET : NONE));
     }
     return rows;
   }
@@ -156,7 +159,8 @@ record KvRows(List<KvContender> contenders, List<Integer> outstanding) {
   }
 
   /// Returns a row for the ratio of two contenders' throughputs.
-  static Row throughputRatio(KvContender subject, String title, KvContender peer, String load, double target) {
+  static Row throughputRatio(
+      KvContender subject, String title, KvContender peer, String load, double target) {
     String name = title + " ÷ " + peer.kind().title() + ": " + load;
     return ratio(Figure.atLeast(name, "ratio", target), subject, peer, load, KvMeasured::perSecond);
   }

@@ -75,7 +75,8 @@ final class PublishedRaces {
     String jraft = KvKind.JRAFT.title();
     String aeron = KvKind.AERON.title();
     String zooKeeper = KvKind.ZOOKEEPER.title();
-    compare(WRITES, writes(MANY_IN_FLIGHT), findByTitle(ours, jraft, aeron, Dcore.RELEASE, CONTROL));
+    compare(
+        WRITES, writes(MANY_IN_FLIGHT), findByTitle(ours, jraft, aeron, Dcore.RELEASE, CONTROL));
     findByTitle(aeron, CONTROL).forEach(KvContender::close);
 
     fill(findByTitle(ours, jraft, zooKeeper, Dcore.RELEASE));
@@ -164,6 +165,7 @@ final class PublishedRaces {
   private void compare(Load load, Work work, List<KvContender> participants)
       throws InterruptedException {
     Contest contest = new Contest(extent, progress);
-    rows.addAll(contest.rows(load, participants.stream().map(each -> each.withWorkload(work)).toList()));
+    rows.addAll(
+        contest.rows(load, participants.stream().map(each -> each.withWorkload(work)).toList()));
   }
 }

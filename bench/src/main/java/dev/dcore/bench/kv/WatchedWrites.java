@@ -42,7 +42,8 @@ final class WatchedWrites implements KvClient {
       for (long events : received) {
         if (events != writeCount) {
           return CompletableFuture.failedFuture(
-              new IOException("a watcher received " + events + " events for " + writeCount + " writes"));
+              new IOException(
+                  "a watcher received " + events + " events for " + writeCount + " writes"));
         }
       }
       writeCount++;

@@ -48,7 +48,9 @@ record EqualDetection(
       theirs = detections(swim, nodes, crashes);
     }
     @Nullable String tuningError =
-        equal(ours.mean(), theirs.mean()) ? null : "could not tune SWIM to match our detection time";
+        equal(ours.mean(), theirs.mean())
+            ? null
+            : "could not tune SWIM to match our detection time";
     @Nullable String error =
         Samples.NONE.withErrors(ours.error("ours"), theirs.error("SWIM"), tuningError).error();
     return new EqualDetection(swim, ours.mean(), theirs.mean(), error);
@@ -83,7 +85,8 @@ record EqualDetection(
   static Detections detections(SwimConfig config, int nodes, int crashes) {
     List<Detections> perSeed =
         ParallelSeeds.run(
-            ParallelSeeds.range(1, SEEDS), seed -> detections(config, seed, nodes, crashes / SEEDS));
+            ParallelSeeds.range(1, SEEDS),
+            seed -> detections(config, seed, nodes, crashes / SEEDS));
     return new Detections(
         new Samples(perSeed.stream().flatMap(run -> run.seconds.sorted().stream()).toList()),
         perSeed.stream().mapToInt(Detections::undetected).sum(),

@@ -64,7 +64,8 @@ final class GrayRows {
       viewChanges = Math.max(viewChanges, run.views());
       healthyRemoved += run.healthyRemoved();
     }
-    @Nullable String error = error(results.size(), unsettled, removalSeconds.size(), viewChanges, healthyRemoved);
+    @Nullable String error =
+        error(results.size(), unsettled, removalSeconds.size(), viewChanges, healthyRemoved);
     Samples seconds = new Samples(removalSeconds).withErrors(error);
     return Compared.alone(figure, seconds, Statistic.MAX, results.size())
         .with("viewsMax", viewChanges)
@@ -79,7 +80,11 @@ final class GrayRows {
       return "the stable view never included all nodes in " + unsettled + " of " + runs + " runs";
     }
     if (completed < runs) {
-      return "gray nodes were not removed within 2 minutes in " + (runs - completed) + " of " + runs + " runs";
+      return "gray nodes were not removed within 2 minutes in "
+          + (runs - completed)
+          + " of "
+          + runs
+          + " runs";
     }
     if (healthyRemoved > 0) {
       return healthyRemoved + " healthy nodes were removed";

@@ -117,7 +117,8 @@ final class LifeRows {
         Statistic.MEAN,
         (life, contender) -> suspected.of(life, contender).map(each -> each / swimMeanSeconds),
         Theory.scheduledMeanSeconds(period, probeFailureSeconds)
-            / Theory.randomMeanSeconds(period, failSeconds(Contender.SWIM)), extraFields);
+            / Theory.randomMeanSeconds(period, failSeconds(Contender.SWIM)),
+        extraFields);
     add(
         Figure.atMost("crash to first suspicion", "s", 2 * period + probeFailureSeconds),
         Statistic.P999,
@@ -170,9 +171,7 @@ final class LifeRows {
                             * NANOS_PER_SECOND
                             / contender.config().gossip().periodNanos()),
         Theory.gossipRounds(nodes, config.gossip().fanout(), lossRate),
-        lossRate == 0
-            ? Map.of()
-            : Map.of("lossIs", "datagram loss while the update spreads"));
+        lossRate == 0 ? Map.of() : Map.of("lossIs", "datagram loss while the update spreads"));
     add(
         Figure.atMost(name + ", sends of a node", "sends", 12),
         Statistic.MAX,

@@ -98,7 +98,8 @@ public final class Membership {
     // Start the slowest simulation first, to balance the work across cores.
     List<Contender> contenders = List.of(Contender.values()).reversed();
     return ParallelSeeds.run(
-            ParallelSeeds.range(0, contenders.size()), index -> detection(contenders.get((int) index), plan))
+            ParallelSeeds.range(0, contenders.size()),
+            index -> detection(contenders.get((int) index), plan))
         .reversed();
   }
 

@@ -25,7 +25,8 @@ final class MistakeRows {
   /// count to ours. For a fair comparison, SWIM's timeout is first tuned so that both protocols
   /// detect real crashes equally fast.
   static List<Row> slow(SlowGrid grid, int crashes, Consumer<String> progress) {
-    progress.accept("tuning SWIM's timeout to match our detection time, " + grid.nodes() + " nodes");
+    progress.accept(
+        "tuning SWIM's timeout to match our detection time, " + grid.nodes() + " nodes");
     EqualDetection tunedSwim = EqualDetection.find(grid.nodes(), crashes);
     progress.accept("slow nodes, " + grid.nodes() + " nodes, " + grid.points().size() + " points");
     SlowGrid.Count ours = sum(grid.run(Contender.OURS.config()));
@@ -101,7 +102,8 @@ final class MistakeRows {
     double periods = seconds * 1e9 / swim.probe().periodNanos();
     double nodeSeconds = (double) nodes * seeds * seconds;
     Samples deaths = Samples.of((double) ours.declarations()).withErrors(ours.error("ours"));
-    Row row = Compared.alone(figure, deaths, Statistic.MEDIAN, seeds)
+    Row row =
+        Compared.alone(figure, deaths, Statistic.MEDIAN, seeds)
             .with("nodeSeconds", Math.round(nodeSeconds))
             .with("membersWronged", ours.wronged())
             .with("suspicionsInAllViews", ours.suspicions())

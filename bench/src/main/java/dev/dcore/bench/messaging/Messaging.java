@@ -111,8 +111,10 @@ public final class Messaging {
         HEAD,
         TABLE,
         List.of(
-            new Benchmark.Part("requests", () -> messaging.compare(REQUESTS, ROUNDS, TURN, WARM_UP)),
-            new Benchmark.Part("messages", () -> messaging.compare(MESSAGES, ROUNDS, TURN, WARM_UP))),
+            new Benchmark.Part(
+                "requests", () -> messaging.compare(REQUESTS, ROUNDS, TURN, WARM_UP)),
+            new Benchmark.Part(
+                "messages", () -> messaging.compare(MESSAGES, ROUNDS, TURN, WARM_UP))),
         () -> messaging.compare(quickComparisons(), QUICK_ROUNDS, QUICK_TURN, QUICK_WARM_UP),
         OMITTED_BY_QUICK);
   }
@@ -140,7 +142,8 @@ public final class Messaging {
   }
 
   /// Starts and warms up the compared systems, measures them in turns, and returns the results.
-  private List<Row> compare(List<Comparison> comparisons, int rounds, Duration turn, Duration warmUp)
+  private List<Row> compare(
+      List<Comparison> comparisons, int rounds, Duration turn, Duration warmUp)
       throws InterruptedException {
     List<Integer> loads = comparisons.stream().map(Comparison::inFlight).distinct().toList();
     Map<MessageSystem, Pair> pairs = new EnumMap<>(MessageSystem.class);
@@ -194,7 +197,8 @@ public final class Messaging {
         comparison.latency() ? Pair.Turn::p50Micros : Pair.Turn::perSecond;
     Samples ratios =
         Samples.ratios(
-            subject.values(comparison.inFlight(), metric), baseline.values(comparison.inFlight(), metric));
+            subject.values(comparison.inFlight(), metric),
+            baseline.values(comparison.inFlight(), metric));
     return Row.of(comparison.figure(), ratios.withErrors(subject.error(), baseline.error()));
   }
 }

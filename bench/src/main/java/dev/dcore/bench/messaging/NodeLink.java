@@ -82,7 +82,8 @@ final class NodeLink implements Link {
   }
 
   /// Starts the sending node, and waits until it has joined the receiving node at `address`.
-  static Link connect(Path data, String address, Delivery delivery) throws NodeFailed, InterruptedException {
+  static Link connect(Path data, String address, Delivery delivery)
+      throws NodeFailed, InterruptedException {
     Node node =
         Node.builder()
             .name(SENDER)

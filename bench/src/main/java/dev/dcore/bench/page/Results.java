@@ -86,7 +86,8 @@ record Results(Map<String, Object> parts) {
     List<String> descriptions =
         field("version").filter(version -> !version.startsWith("distributed-core")).toList();
     return descriptions.stream()
-        .filter(prefix -> descriptions.stream().filter(other -> other.startsWith(prefix)).count() == 1)
+        .filter(
+            prefix -> descriptions.stream().filter(other -> other.startsWith(prefix)).count() == 1)
         .toList();
   }
 

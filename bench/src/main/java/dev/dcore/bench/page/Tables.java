@@ -131,7 +131,8 @@ record Tables(Results results) {
             rows.add(Stream.concat(Stream.of(String.join(", ", parts)), run.stream()).toList()));
     StringBuilder text = new StringBuilder(table(rows));
     if (!results.errors().isEmpty()) {
-      text.append("\nBecause of these errors, some figures are missing or have fewer repetitions:\n\n")
+      text.append(
+              "\nBecause of these errors, some figures are missing or have fewer repetitions:\n\n")
           .append(list(results.errors()));
     }
     return text.toString();

@@ -15,7 +15,9 @@ public record Scratch(Path directory) implements AutoCloseable {
       return new Scratch(Files.createTempDirectory("dcore-bench"));
     } catch (IOException e) {
       throw new CommandFailed(
-          "cannot create a temporary directory (" + e.getMessage() + "): set TMPDIR to a writable directory",
+          "cannot create a temporary directory ("
+              + e.getMessage()
+              + "): set TMPDIR to a writable directory",
           e);
     }
   }

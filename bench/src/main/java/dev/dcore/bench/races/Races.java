@@ -114,7 +114,8 @@ public final class Races {
       List<Tool> tools =
           List.of(
               new Tool("ours", SIMULATOR_SEARCH, dcore.classPath(), null),
-              new Tool("Lincheck", LINCHECK_SEARCH, download(dcore), "Lincheck " + LINCHECK_VERSION));
+              new Tool(
+                  "Lincheck", LINCHECK_SEARCH, download(dcore), "Lincheck " + LINCHECK_VERSION));
       for (Tool tool : tools) {
         compile(dcore, tool);
       }

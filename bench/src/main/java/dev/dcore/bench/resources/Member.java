@@ -50,7 +50,8 @@ final class Member {
 
     @Override
     public void start(OwnedResource resource, byte[] state) {
-      long handoverNanos = state.length == 0 ? 0 : System.nanoTime() - ByteBuffer.wrap(state).getLong();
+      long handoverNanos =
+          state.length == 0 ? 0 : System.nanoTime() - ByteBuffer.wrap(state).getLong();
       owners.put(resource.name(), new Owner(resource.fencingToken(), handoverNanos));
     }
 

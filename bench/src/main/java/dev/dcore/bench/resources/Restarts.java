@@ -47,9 +47,11 @@ final class Restarts {
   private final AtomicBoolean finished = new AtomicBoolean();
   private final AtomicInteger failures = new AtomicInteger();
   private final List<Double> handovers = new ArrayList<>();
+
   /// For each handover, the milliseconds between the old owner's last reply and the new owner's
   /// first reply.
   private final List<Double> gaps = new ArrayList<>();
+
   private final AtomicInteger movesMax = new AtomicInteger();
 
   private Restarts() {}
@@ -135,7 +137,8 @@ final class Restarts {
   private static String buildStartupCache(Dcore dcore, List<String> connectionDetails, Node node)
       throws TestbedFailed, KvStoreFailed, InterruptedException {
     Path cache = dcore.scratch().resolve("member.aot");
-    try (Child first = startMember(dcore, connectionDetails, 2 * MEMBERS, "-XX:AOTCacheOutput=" + cache);
+    try (Child first =
+            startMember(dcore, connectionDetails, 2 * MEMBERS, "-XX:AOTCacheOutput=" + cache);
         Child _ = startMember(dcore, connectionDetails, 2 * MEMBERS + 1, "-Xshare:auto")) {
       for (int i = 0; i < MEMBERS; i++) {
         var _ = node.resources().create("rehearsal-" + i, ResourceSpec.of(Member.TYPE));
@@ -174,7 +177,8 @@ final class Restarts {
     node.resources().delete(WARM_UP_RESOURCE);
   }
 
-  private static Child startMember(Dcore dcore, List<String> connectionDetails, int number, String cache)
+  private static Child startMember(
+      Dcore dcore, List<String> connectionDetails, int number, String cache)
       throws TestbedFailed, InterruptedException {
     Child member = Member.start(dcore, connectionDetails, number, cache);
     String _ = member.ask("name", LIMIT);

@@ -110,7 +110,12 @@ final class WalAppends {
   }
 
   private static Round round(
-      WalLoad load, WriteAheadLog log, RawDisk raw, RocksLog rocks, long nanos, boolean baselinesFirst)
+      WalLoad load,
+      WriteAheadLog log,
+      RawDisk raw,
+      RocksLog rocks,
+      long nanos,
+      boolean baselinesFirst)
       throws IOException, InterruptedException {
     boolean measureRocks = ROCKS_LOADS.contains(load.outstanding());
     Turn rocksTurn =
@@ -149,8 +154,7 @@ final class WalAppends {
             .with("bytes a sync", Math.round(samples(rounds, Round::bytesPerSync).median())));
     rows.add(
         row(
-            Figure.atLeast(
-                "appends ÷ raw, as many bytes a sync" + label, "ratio", rawTarget),
+            Figure.atLeast("appends ÷ raw, as many bytes a sync" + label, "ratio", rawTarget),
             rounds,
             Round::syncRateRatio));
     rows.add(row(rate(label, "raw file"), rounds, rawRate));

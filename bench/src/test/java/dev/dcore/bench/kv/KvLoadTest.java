@@ -122,7 +122,8 @@ class KvLoadTest {
 
     assertEquals(0, measured.operations());
     assertTrue(measured.errors() >= OUTSTANDING);
-    assertTrue(measured.firstError().contains("unexpected value of 0 bytes"), measured.firstError());
+    assertTrue(
+        measured.firstError().contains("unexpected value of 0 bytes"), measured.firstError());
   }
 
   @Test

@@ -56,7 +56,9 @@ public final class AgentCalls {
 
   /// Calls the agent, and uses `toFailure` to convert an error response into an exception.
   public static <T> T ask(
-      AdminClient agent, Question<T> question, Function<AdminClient.Refused, CommandFailed> toFailure)
+      AdminClient agent,
+      Question<T> question,
+      Function<AdminClient.Refused, CommandFailed> toFailure)
       throws CommandFailed, InterruptedException {
     try {
       return question.ask(agent);

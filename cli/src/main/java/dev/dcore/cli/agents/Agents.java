@@ -353,7 +353,8 @@ public final class Agents {
 
   /// Returns the given agent, followed by the agents to fail over to.
   private List<AdminClient> withFallbacks(AdminClient preferred) throws CommandFailed {
-    List<AdminClient> agents = new ArrayList<>(options.listsSeveral() ? targets() : known.inSameCluster(preferred));
+    List<AdminClient> agents =
+        new ArrayList<>(options.listsSeveral() ? targets() : known.inSameCluster(preferred));
     agents.removeIf(each -> each.address().equals(preferred.address()));
     agents.addFirst(preferred);
     return agents;

@@ -329,9 +329,9 @@ public record ClusterFile(
 
   /// Returns the command-line arguments that pass the cluster-wide settings to an agent.
   ///
-  /// @param initialVoters the voters that the agent's replica was created with; empty if it has
-  ///   no replica. An existing replica must be restarted with this same list, and learns the
-  ///   current voters from its log
+  /// @param initialVoters the voters that the agent's replica was created with; empty if it has no
+  ///   replica. An existing replica must be restarted with this same list, and learns the current
+  ///   voters from its log
   public List<String> arguments(List<NodeId> initialVoters) {
     List<String> arguments = new ArrayList<>(detection);
     if (!transport.isEmpty()) {

@@ -48,7 +48,8 @@ public final class DataDirectory {
     }
     if (KnownAgents.process(path).isPresent()) {
       return path
-          + " belongs to one running agent, not to a cluster started by `up`: to stop that agent," + " run `dcore leave`";
+          + " belongs to one running agent, not to a cluster started by `up`: to stop that agent,"
+          + " run `dcore leave`";
     }
     // Detect a node that is embedded in a program. Every running node writes its pid to `lock`, but
     // only an agent writes `agent.log`.

@@ -195,7 +195,8 @@ public final class KnownAgents {
       Path home = file.toAbsolutePath().getParent();
       return home != null && isLocalHome(home, address) ? client.recordedIn(home) : client;
     }
-    Optional<AgentFacts> singleAgent = singleAgent().filter(facts -> facts.admin().equals(hostAndPort));
+    Optional<AgentFacts> singleAgent =
+        singleAgent().filter(facts -> facts.admin().equals(hostAndPort));
     if (singleAgent.isPresent()) {
       return runningClient(singleAgent, text, directory.path()).over(trust);
     }

@@ -43,7 +43,9 @@ public final class StoreSession implements AutoCloseable {
   /// @param limit how long to retry while no agent responds; null for no limit
   public static Retry retry(@Nullable Duration limit) {
     return new Retry(
-        Scheduler.SYSTEM, reason -> System.err.println("dcore: " + reason + "; trying again"), limit);
+        Scheduler.SYSTEM,
+        reason -> System.err.println("dcore: " + reason + "; trying again"),
+        limit);
   }
 
   /// Converts a store error that will not be retried into a command failure.

@@ -68,7 +68,8 @@ public final class ApplicationFiles {
     }
     try {
       List<InputFile> inputFiles = inputFiles(source);
-      List<Path> sources = inputFiles.stream().filter(InputFile::isSource).map(InputFile::file).toList();
+      List<Path> sources =
+          inputFiles.stream().filter(InputFile::isSource).map(InputFile::file).toList();
       boolean jar = hasExtension(source, ".jar") && Files.isRegularFile(source);
       if (!jar && sources.isEmpty()) {
         throw new CommandFailed(
@@ -173,7 +174,8 @@ public final class ApplicationFiles {
     List<String> found = new ArrayList<>();
     try (Stream<Path> files = Files.walk(classes);
         URLClassLoader loader = loader(classes)) {
-      for (Path file : (Iterable<Path>) files.filter(each -> hasExtension(each, ".class"))::iterator) {
+      for (Path file :
+          (Iterable<Path>) files.filter(each -> hasExtension(each, ".class"))::iterator) {
         String path = pathIn(classes, file);
         String name = path.substring(0, path.length() - ".class".length()).replace('/', '.');
         Class<?> type = Class.forName(name, false, loader);
@@ -196,7 +198,8 @@ public final class ApplicationFiles {
 
   /// Copies applications into a data directory and loads them from there. Their classes stay loaded
   /// until the process exits.
-  public static List<Application> load(List<Path> applicationPaths, Path dataDirectory) throws CommandFailed {
+  public static List<Application> load(List<Path> applicationPaths, Path dataDirectory)
+      throws CommandFailed {
     List<Application> found = new ArrayList<>();
     for (Path copy : keepOnly(applicationPaths, dataDirectory)) {
       found.addAll(load(copy));
@@ -264,7 +267,8 @@ public final class ApplicationFiles {
   }
 
   /// Copies applications into a data directory, and deletes all other copies there.
-  private static List<Path> keepOnly(List<Path> applicationPaths, Path dataDirectory) throws CommandFailed {
+  private static List<Path> keepOnly(List<Path> applicationPaths, Path dataDirectory)
+      throws CommandFailed {
     Path folder = dataDirectory.toAbsolutePath().normalize().resolve(FOLDER);
     List<Path> copies = new ArrayList<>();
     for (Path each : applicationPaths) {

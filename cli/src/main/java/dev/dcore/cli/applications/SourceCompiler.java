@@ -142,7 +142,8 @@ public final class SourceCompiler {
 
   private static String text(Diagnostic<? extends JavaFileObject> error) {
     JavaFileObject source = error.getSource();
-    String message = error.getMessage(Locale.ROOT).lines().map(String::strip).collect(Collectors.joining(", "));
+    String message =
+        error.getMessage(Locale.ROOT).lines().map(String::strip).collect(Collectors.joining(", "));
     return source == null
         ? message
         : Path.of(source.toUri()).getFileName() + ":" + error.getLineNumber() + ": " + message;

@@ -92,7 +92,10 @@ final class ChaosClient {
         if (started.name().equals(name) && !name.equals(fault.victim())) {
           Duration remaining = fault.left().isPositive() ? fault.left() : Duration.ofMillis(1);
           var _ =
-              call(started, ChaosApi.INJECT, new Inject(fault.fault(), remaining, false, fault.id()));
+              call(
+                  started,
+                  ChaosApi.INJECT,
+                  new Inject(fault.fault(), remaining, false, fault.id()));
         }
       }
     }

@@ -67,7 +67,8 @@ record ChaosSchedule(List<Step> steps) {
       }
       long remainingMillis = duration.minus(at).toMillis();
       long lasts = 100 * choices.choice("tenths").between(DURATION_TENTHS_MIN, DURATION_TENTHS_MAX);
-      Step step = new Step(at, fault(choices, agents), Duration.ofMillis(Math.min(remainingMillis, lasts)));
+      Step step =
+          new Step(at, fault(choices, agents), Duration.ofMillis(Math.min(remainingMillis, lasts)));
       if (leavesMajority(steps, step, agents)) {
         steps.add(step);
       }
@@ -119,7 +120,8 @@ record ChaosSchedule(List<Step> steps) {
               new Link(Duration.ZERO, Duration.ZERO, strength.between(5, 30) / 100.0));
       default -> {
         long jitterMillis = strength.between(10, 50);
-        Link slow = new Link(Duration.ofMillis(2 * jitterMillis), Duration.ofMillis(jitterMillis), 0);
+        Link slow =
+            new Link(Duration.ofMillis(2 * jitterMillis), Duration.ofMillis(jitterMillis), 0);
         yield linkFault(Fault.ALL, Fault.ALL, slow);
       }
     };

@@ -70,7 +70,8 @@ final class RandomRun {
             .orElseThrow(
                 () ->
                     new CommandFailed(
-                        "random faults need a cluster started by `dcore up`, but none is " + "recorded in "
+                        "random faults need a cluster started by `dcore up`, but none is "
+                            + "recorded in "
                             + directory));
     if (cluster.voters().isEmpty() && !cluster.coordinatedElsewhere()) {
       throw new CommandFailed(
@@ -158,7 +159,8 @@ final class RandomRun {
     KeyValueModel model = new KeyValueModel();
     return switch (Linearizability.check(model, results.history())) {
       case Verdict.Linearizable _ -> "";
-      case Verdict.Violation violation -> "NOT linearizable: " + HistoryPicture.text(model, violation);
+      case Verdict.Violation violation ->
+          "NOT linearizable: " + HistoryPicture.text(model, violation);
       case Verdict.Unknown(Object part, long steps) ->
           "could not decide whether " + part + " is linearizable within " + steps + " steps";
     };

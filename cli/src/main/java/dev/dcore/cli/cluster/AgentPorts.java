@@ -46,7 +46,8 @@ public final class AgentPorts {
   /// Returns the names of the added agents that have a port conflict. Either another program took
   /// the port before the agent could bind it, or the user chose the same port for `--dns` or
   /// `--etcd`.
-  static List<String> withPortConflicts(ClusterFile cluster, List<RecordedNode> added, Path dataDirectory) {
+  static List<String> withPortConflicts(
+      ClusterFile cluster, List<RecordedNode> added, Path dataDirectory) {
     Set<Integer> userPorts = userPorts(cluster);
     return added.stream()
         .map(node -> cluster.node(node.name()).orElseThrow())

@@ -94,7 +94,8 @@ final class ClusterEtcd {
               + describeEtcdSettings(cluster)
               + ": to change that, run `dcore down` first");
     }
-    ClusterFile changed = cluster.withEtcd(firstPort, insecure).withEtcdOptions(settings.arguments());
+    ClusterFile changed =
+        cluster.withEtcd(firstPort, insecure).withEtcdOptions(settings.arguments());
     for (RecordedNode node : changed.nodes()) {
       int nodePort = changed.etcdPort(node.name());
       if (nodePort > 0 && !FreePorts.isFree(nodePort)) {
@@ -155,7 +156,8 @@ final class ClusterEtcd {
   /// lifetime left.
   ///
   /// @return the directory with the certificate files
-  private static Path ensureClientCertificate(ClusterFile cluster, Path dataDirectory) throws CommandFailed {
+  private static Path ensureClientCertificate(ClusterFile cluster, Path dataDirectory)
+      throws CommandFailed {
     Path authority = dataDirectory.resolve(Credentials.DIRECTORY);
     Path files = dataDirectory.resolve(Client.DIRECTORY).resolve(CLIENT);
     try {

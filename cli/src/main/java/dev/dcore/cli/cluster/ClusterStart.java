@@ -253,7 +253,8 @@ final class ClusterStart {
       }
       if (System.nanoTime() > deadline) {
         throw new CommandFailed(
-            "the cluster is not ready in time, because " + obstacle
+            "the cluster is not ready in time, because "
+                + obstacle
                 + ": look at the logs in "
                 + dataDirectory);
       }

@@ -51,7 +51,8 @@ public final class DownCommand implements Callable<Integer> {
       System.out.print(result.render(output.json()));
       if (!result.survivors().isEmpty()) {
         throw new CommandFailed(
-            String.join(", ", result.survivors()) + " cannot be killed: run this command as the user who started the agents");
+            String.join(", ", result.survivors())
+                + " cannot be killed: run this command as the user who started the agents");
       }
       return 0;
     }

@@ -78,7 +78,10 @@ final class GradualProtection {
       return node.client(dataDirectory);
     } catch (IOException e) {
       throw new CommandFailed(
-          "encryption is not enabled on all agents, because " + e.getMessage() + ": run this command again", e);
+          "encryption is not enabled on all agents, because "
+              + e.getMessage()
+              + ": run this command again",
+          e);
     }
   }
 }

@@ -91,7 +91,8 @@ final class HeapReturn {
     quietSamples = sampleBytes < QUIET_BYTES ? quietSamples + 1 : 0;
     // Estimate the allocation rate from the smaller of the last two samples, so that the start or
     // the end of a burst does not inflate the headroom.
-    headroomBytes = QUIET_SAMPLES * Math.min(Math.min(sampleBytes, previousSampleBytes), QUIET_BYTES);
+    headroomBytes =
+        QUIET_SAMPLES * Math.min(Math.min(sampleBytes, previousSampleBytes), QUIET_BYTES);
     previousSampleBytes = sampleBytes;
     previousTotalAllocated = allocated;
     baselineHeapBytes = Math.min(baselineHeapBytes, heapBytes);

@@ -229,7 +229,10 @@ public final class LogsCommand extends AskingCommand {
       try {
         Duration age = Duration.between(last, Instant.now());
         return follow(
-            agents.named(agent), BUFFERED_LINES_MAX, age.isNegative() ? Duration.ZERO : age, missed);
+            agents.named(agent),
+            BUFFERED_LINES_MAX,
+            age.isNegative() ? Duration.ZERO : age,
+            missed);
       } catch (CommandFailed | IOException _) {
         // The agent is not back yet.
       }

@@ -348,7 +348,8 @@ public final class UpCommand extends AskingCommand {
       old.write(dataDirectory);
       if (!gate.isClosed()) {
         var _ =
-            restart.restart(old, restart.attempted(), start -> start, "with its previous applications");
+            restart.restart(
+                old, restart.attempted(), start -> start, "with its previous applications");
       }
       throw e;
     }
@@ -364,7 +365,8 @@ public final class UpCommand extends AskingCommand {
       throws CommandFailed {
     MemorySize budget = memory;
     String kind = state;
-    ClusterFile cluster = budget == null ? plan.cluster() : plan.cluster().withMemory(budget.bytes());
+    ClusterFile cluster =
+        budget == null ? plan.cluster() : plan.cluster().withMemory(budget.bytes());
     cluster = withSharedKeys(kind == null ? cluster : cluster.withState(kind), plan);
     Duration election = electionTimeout;
     if (election != null && cluster.voters().isEmpty()) {

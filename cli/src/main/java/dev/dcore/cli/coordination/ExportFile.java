@@ -323,11 +323,14 @@ final class ExportFile {
       }
       if (nextLine(in) != null) {
         throw new IOException(
-            "line " + in.getLineNumber() + " follows the end of the export: import one export at a time");
+            "line "
+                + in.getLineNumber()
+                + " follows the end of the export: import one export at a time");
       }
       long token = line.numberOrNull("fencingToken") == null ? 0 : line.number("fencingToken");
       if (token < 0 || token > TOKEN_MAX) {
-        throw new IOException("its fencing token " + token + " is outside the range 0 to " + TOKEN_MAX);
+        throw new IOException(
+            "its fencing token " + token + " is outside the range 0 to " + TOKEN_MAX);
       }
       return token;
     } catch (CharacterCodingException e) {

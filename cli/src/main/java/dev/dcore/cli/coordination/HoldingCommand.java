@@ -92,8 +92,9 @@ abstract class HoldingCommand extends AskingCommand {
       throw CommandFailed.usage("name a command to run, after --; --show prints the holder");
     }
     if (show && !command.isEmpty()) {
-      throw CommandFailed.usage("--show cannot be combined with a command: if it is the command's own option, put "
-          + "-- before the command");
+      throw CommandFailed.usage(
+          "--show cannot be combined with a command: if it is the command's own option, put "
+              + "-- before the command");
     }
     try (LinearizableStore store = CoordinationOptions.openForLocks(agents)) {
       Lock lock = lockFor(store, name);

@@ -73,7 +73,8 @@ public final class SchedulesCommand extends AskingCommand {
     // means that the instance lost the leadership and was elected again.
     boolean stillLeader =
         leader != null && leader.name().equals(fields.group(5)) && leader.fencingToken() <= token;
-    return new Run(fields.group(5), fields.group(2), null, stillLeader ? "running" : "unknown", token);
+    return new Run(
+        fields.group(5), fields.group(2), null, stillLeader ? "running" : "unknown", token);
   }
 
   private static String text(Schedules schedules) {

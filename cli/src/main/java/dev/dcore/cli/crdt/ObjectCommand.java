@@ -24,7 +24,8 @@ abstract class ObjectCommand extends AskingCommand {
   static final List<Kind> ALL = List.of(Kind.values());
   static final List<Kind> KEYED = ALL.stream().filter(Kind::keyed).toList();
 
-  static final String TYPE = "The object's type. Needed only if objects of several types have this name.";
+  static final String TYPE =
+      "The object's type. Needed only if objects of several types have this name.";
 
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the object.")
   private String name = "";
@@ -61,7 +62,8 @@ abstract class ObjectCommand extends AskingCommand {
     if (typeOption != null) {
       List<String> typeNames = acceptedTypes.stream().map(CrdtNames::word).toList();
       if (!typeNames.contains(typeOption)) {
-        throw CommandFailed.usage("--type for this command must be one of: " + String.join(", ", typeNames));
+        throw CommandFailed.usage(
+            "--type for this command must be one of: " + String.join(", ", typeNames));
       }
       return Optional.of(target(acceptedTypes.get(typeNames.indexOf(typeOption))));
     }

@@ -33,7 +33,8 @@ import picocli.CommandLine.Parameters;
 
 /// The commands of `dcore crdt` that read objects.
 final class ReadCommands {
-  private static final String FROM = "Continues a listing from the cursor printed at the end of the previous page.";
+  private static final String FROM =
+      "Continues a listing from the cursor printed at the end of the previous page.";
 
   private ReadCommands() {}
 
@@ -121,8 +122,9 @@ final class ReadCommands {
     @Option(
         names = "--type",
         paramLabel = "TYPE",
-        description = "The object's type. Needed if the object does not exist yet, or if objects of "
-            + "several types have this name.")
+        description =
+            "The object's type. Needed if the object does not exist yet, or if objects of "
+                + "several types have this name.")
     private @Nullable String type;
 
     @Override

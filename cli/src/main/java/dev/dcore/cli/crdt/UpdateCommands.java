@@ -48,7 +48,9 @@ final class UpdateCommands {
   }
 
   abstract static class Write extends Update {
-    @Option(names = "--raw", description = "Stores the value exactly as typed. Use it to store a number.")
+    @Option(
+        names = "--raw",
+        description = "Stores the value exactly as typed. Use it to store a number.")
     private boolean raw;
 
     /// Writes a value to a register, or to a key of a map.

@@ -238,7 +238,8 @@ final class AgentChecks {
   private void checkReplica(String check, String agentLabel, Caller agent) throws IOException {
     try {
       GroupApi.GroupStatus group = Output.shown(agent.call(GroupApi.STATUS));
-      store.replica(agentLabel, group, group.leads() && group.notes() != null && policyBlocks(agent));
+      store.replica(
+          agentLabel, group, group.leads() && group.notes() != null && policyBlocks(agent));
     } catch (AdminClient.Refused e) {
       if (!startedByHand) {
         throw e;
@@ -254,9 +255,9 @@ final class AgentChecks {
                 check,
                 agentLabel
                     + " has a standalone store, which no other agent shares: to use the "
-                        + "cluster's store, start it with the other agents' --coordinator and "
-                        + "--shared-keys; if they use raft, start it with an empty directory "
-                        + "and --expect"));
+                    + "cluster's store, start it with the other agents' --coordinator and "
+                    + "--shared-keys; if they use raft, start it with an empty directory "
+                    + "and --expect"));
       }
     }
   }
@@ -267,12 +268,14 @@ final class AgentChecks {
     if (Processes.isStopped(process.pid())) {
       allFindings.add(
           Finding.wrong(
-              check, agentLabel + " is stopped by a signal: resume it with kill -CONT " + process.pid()));
+              check,
+              agentLabel + " is stopped by a signal: resume it with kill -CONT " + process.pid()));
       return;
     }
     try {
       Path log = node.directory(dataDirectory).resolve("agent.log");
-      checkThroughApi(check, agentLabel, node.client(dataDirectory).within(TIMEOUT), log.toString());
+      checkThroughApi(
+          check, agentLabel, node.client(dataDirectory).within(TIMEOUT), log.toString());
     } catch (IOException e) {
       allFindings.add(
           Finding.wrong(
@@ -292,13 +295,15 @@ final class AgentChecks {
   /// @param check the agent's name, which labels the findings
   /// @param agentLabel how messages refer to the agent
   /// @param log the path or command that shows the agent's log
-  private void checkThroughApi(String check, String agentLabel, AdminClient client, String log) throws IOException {
+  private void checkThroughApi(String check, String agentLabel, AdminClient client, String log)
+      throws IOException {
     Caller caller = Caller.of(client);
     AgentStatus status = Output.shown(caller.call(MembersApi.STATUS));
     String rejection = status.rejection();
     if (rejection != null) {
       // Skip the remaining checks. They would fail too, and wrongly suggest a network problem.
-      allFindings.add(Finding.wrong(check, agentLabel + " is rejected by the cluster: " + rejection));
+      allFindings.add(
+          Finding.wrong(check, agentLabel + " is rejected by the cluster: " + rejection));
       rejected.add(status.id());
       return;
     }

@@ -98,7 +98,8 @@ final class AlertChecks {
     try {
       var _ = agent.call(DiagnosticsApi.READY);
     } catch (AdminClient.Refused e) {
-      raise(Alert.NOT_READY, check, Alert.NOT_READY.problem(agentLabel, "") + ": " + e.getMessage());
+      raise(
+          Alert.NOT_READY, check, Alert.NOT_READY.problem(agentLabel, "") + ": " + e.getMessage());
     }
   }
 
@@ -114,7 +115,9 @@ final class AlertChecks {
                     raise(
                         each,
                         check,
-                        each.problem(agentLabel, MetricsTable.number(worst)) + ": " + each.remedy()));
+                        each.problem(agentLabel, MetricsTable.number(worst))
+                            + ": "
+                            + each.remedy()));
       }
     }
   }
@@ -149,7 +152,8 @@ final class AlertChecks {
             .collect(Collectors.joining("; "));
     return Optional.of(
         Finding.note(
-            "versions", "the members run different versions (" + summary + "): finish the upgrade"));
+            "versions",
+            "the members run different versions (" + summary + "): finish the upgrade"));
   }
 
   /// Returns the findings, except those that would repeat what other checks have reported.

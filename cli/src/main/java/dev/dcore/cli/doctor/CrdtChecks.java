@@ -48,7 +48,7 @@ final class CrdtChecks {
           Finding.note(
               CHECK,
               ("quorums count %s, which no agent can reach: start it, or run `dcore crdt "
-                  + "forget %s` if it is permanently lost")
+                      + "forget %s` if it is permanently lost")
                   .formatted(member, Output.quoted(member))));
     }
     found.addAll(checkMinimum(replicas));
@@ -69,18 +69,18 @@ final class CrdtChecks {
             Finding.note(
                 CHECK,
                 ("%s has --crdt-replicas %d, but the cluster has %s, so calls with "
-                    + "consistency `all` fail and the metadata of former writers is not "
-                    + "cleaned up: start the missing agents, or restart the agents with a "
-                    + "lower number")
+                        + "consistency `all` fail and the metadata of former writers is not "
+                        + "cleaned up: start the missing agents, or restart the agents with a "
+                        + "lower number")
                     .formatted(each.agent(), minimum, Output.count(members.size(), "replica"))));
       } else if (minimum != null && minimum < replicas.size()) {
         return List.of(
             Finding.note(
                 CHECK,
                 ("%s has --crdt-replicas %d, but %d agents hold replicas. If its "
-                    + "directory is emptied or restored, it can mistake a minority for a "
-                    + "majority: restart it with --crdt-replicas set to the number of "
-                    + "permanent members")
+                        + "directory is emptied or restored, it can mistake a minority for a "
+                        + "majority: restart it with --crdt-replicas set to the number of "
+                        + "permanent members")
                     .formatted(each.agent(), minimum, replicas.size())));
       }
     }
@@ -99,7 +99,7 @@ final class CrdtChecks {
     return Finding.note(
         CHECK,
         ("the replicas differ, by up to %s at their last comparison. This is normal "
-            + "during writes; if it persists, run `dcore crdt status` and `dcore reachability`")
+                + "during writes; if it persists, run `dcore crdt status` and `dcore reachability`")
             .formatted(Output.count(lagMax(replicas), "update")));
   }
 
@@ -115,7 +115,10 @@ final class CrdtChecks {
   private static Set<String> unreachable(List<ReplicaStatus> replicas) {
     List<ReplicaInfo> all = replicas.stream().flatMap(each -> each.replicas().stream()).toList();
     Set<String> unreachable = new TreeSet<>(all.stream().map(ReplicaInfo::member).toList());
-    all.stream().filter(ReplicaInfo::reachable).map(ReplicaInfo::member).forEach(unreachable::remove);
+    all.stream()
+        .filter(ReplicaInfo::reachable)
+        .map(ReplicaInfo::member)
+        .forEach(unreachable::remove);
     replicas.stream().map(ReplicaStatus::agent).forEach(unreachable::remove);
     return unreachable;
   }

@@ -49,7 +49,8 @@ final class DirectoryChecks {
             Files.exists(directory.resolve(AgentFacts.FILE))
                 ? Finding.ok("agent", directory + " belongs to one agent")
                 : Finding.note(
-                    "agent", "no agent is running in " + directory + ": start it with `dcore agent`"));
+                    "agent",
+                    "no agent is running in " + directory + ": start it with `dcore agent`"));
         return;
       }
       if (cluster.isEmpty()) {

@@ -50,7 +50,8 @@ public final class DoctorCommand extends AskingCommand {
   private List<Finding> checkLocally() throws InterruptedException {
     List<Finding> findings = new ArrayList<>(MachineChecks.run(Scheduler.SYSTEM));
     findings.addAll(new DirectoryChecks(agents.directory()).check());
-    cluster().ifPresent(cluster -> findings.addAll(new AgentChecks(agents.directory()).check(cluster)));
+    cluster()
+        .ifPresent(cluster -> findings.addAll(new AgentChecks(agents.directory()).check(cluster)));
     return findings;
   }
 
@@ -64,7 +65,8 @@ public final class DoctorCommand extends AskingCommand {
   /// lists them, and `well` is true if none is an error.
   static String render(List<Finding> findings, boolean json) {
     if (json) {
-      JsonObject report = new JsonObject().with("well", isHealthy(findings)).with("findings", findings);
+      JsonObject report =
+          new JsonObject().with("well", isHealthy(findings)).with("findings", findings);
       return Output.prettyJson(report) + "\n";
     }
     List<List<String>> rows = new ArrayList<>();

@@ -82,7 +82,8 @@ final class RemoteChecks {
             new Finding(each.level(), each.check(), "on " + name + ": " + each.sentence()));
       }
     } catch (IOException e) {
-      boolean isOldRelease = e instanceof AdminClient.Refused it && it.code() == ErrorCode.NOT_FOUND;
+      boolean isOldRelease =
+          e instanceof AdminClient.Refused it && it.code() == ErrorCode.NOT_FOUND;
       findings.add(
           Finding.note(
               name,

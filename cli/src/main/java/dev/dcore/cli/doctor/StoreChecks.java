@@ -55,7 +55,8 @@ final class StoreChecks {
               : "; if files are damaged or missing, repair it with `dcore backup FILE`, `dcore down` and"
                   + " `dcore restore FILE`";
       findings.add(
-          Finding.wrong(check, label + " has stopped its replica of the store: " + stopped + repair));
+          Finding.wrong(
+              check, label + " has stopped its replica of the store: " + stopped + repair));
     } else if (group.failing() != null) {
       explained.add(Alert.CHECKPOINTS_FAIL);
       findings.add(
@@ -66,7 +67,7 @@ final class StoreChecks {
               "store",
               notes
                   + "; start or tag the voters that the quorum policy requires, or run "
-                      + "`dcore quorum set none`"));
+                  + "`dcore quorum set none`"));
     } else if (notes != null) {
       findings.add(Finding.note(check, "the store of " + label + ": " + notes));
     }

@@ -34,7 +34,7 @@ final class TimingChecks {
         Finding.note(
             "store",
             ("the election timeouts differ (%s): this is safe while you roll out a new "
-                + "value, but afterwards give every agent the same --election-timeout")
+                    + "value, but afterwards give every agent the same --election-timeout")
                 .formatted(String.join("; ", groups))));
   }
 }

@@ -90,7 +90,9 @@ public final class AggregateCommand extends AskingCommand {
       return output.line(
           call(agents.one(), AggregatesApi.WITHDRAW, new AggregatesApi.Withdraw(name)),
           reply ->
-              reply.member() + (reply.existed() ? " withdrew " : " does not publish ") + reply.name());
+              reply.member()
+                  + (reply.existed() ? " withdrew " : " does not publish ")
+                  + reply.name());
     }
     return show(new AggregatesApi.Get(name, by));
   }
@@ -142,8 +144,16 @@ public final class AggregateCommand extends AskingCommand {
   }
 
   private static List<String> row(String label, Figures figures) {
-    List<String> row = new ArrayList<>(List.of(label, "" + figures.members(), "" + figures.count()));
-    DoubleStream.of(figures.sum(), figures.min(), figures.mean(), figures.p50(), figures.p90(), figures.p99(), figures.max())
+    List<String> row =
+        new ArrayList<>(List.of(label, "" + figures.members(), "" + figures.count()));
+    DoubleStream.of(
+            figures.sum(),
+            figures.min(),
+            figures.mean(),
+            figures.p50(),
+            figures.p90(),
+            figures.p99(),
+            figures.max())
         .forEach(value -> row.add(formatNumber(value)));
     row.add(String.format(Locale.ROOT, "%.1f s", figures.age().toMillis() / 1e3));
     return row;

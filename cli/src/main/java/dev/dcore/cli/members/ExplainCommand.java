@@ -99,8 +99,10 @@ public final class ExplainCommand extends AskingCommand {
               verdict.steps().isEmpty()
                   ? ": no member has accused it"
                   : ": it refuted the last accusation";
-          case "suspect" -> describeFailedProbes(verdict, accuser) + ", and it can still refute this";
-          case "dead" -> describeFailedProbes(verdict, accuser) + ", and it did not refute this in time";
+          case "suspect" ->
+              describeFailedProbes(verdict, accuser) + ", and it can still refute this";
+          case "dead" ->
+              describeFailedProbes(verdict, accuser) + ", and it did not refute this in time";
           case "left" ->
               accuser == null || accuser.isEmpty()
                   ? ": it left voluntarily"
@@ -120,7 +122,8 @@ public final class ExplainCommand extends AskingCommand {
 
   private static String describeFailedProbes(Verdict verdict, @Nullable String accuser) {
     List<String> confirmers = verdict.confirmedBy();
-    String others = confirmers.isEmpty() ? "" : ", as did those of " + String.join(", ", confirmers);
+    String others =
+        confirmers.isEmpty() ? "" : ", as did those of " + String.join(", ", confirmers);
     return ": the probe of " + accuser + " failed" + others;
   }
 

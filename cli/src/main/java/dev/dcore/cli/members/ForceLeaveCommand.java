@@ -51,7 +51,7 @@ public final class ForceLeaveCommand extends AskingCommand {
               + " was "
               + before
               + ": if it is alive, it will refute this and stay a member; to stop it, run "
-                  + "`dcore leave --agent "
+              + "`dcore leave --agent "
               + name
               + "`";
     };

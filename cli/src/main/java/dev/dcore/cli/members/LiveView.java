@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// @param interrupted a check for whether the user has interrupted the command
 /// @param deadlineNanos when to stop, as a `System.nanoTime()` value, or `Long.MAX_VALUE` for no
 ///   deadline
-public record LiveView(Agents agents, boolean json, BooleanSupplier interrupted, long deadlineNanos) {
+public record LiveView(
+    Agents agents, boolean json, BooleanSupplier interrupted, long deadlineNanos) {
   /// How long to wait for `dcore down` to update `cluster.json` after the last agent exits.
   private static final Duration CLUSTER_FILE_UPDATE_DELAY = Duration.ofMillis(200);
 
@@ -74,7 +75,8 @@ public record LiveView(Agents agents, boolean json, BooleanSupplier interrupted,
   /// Waits for an agent that responds, and returns empty if none is running.
   ///
   /// @param previousAgent the name of an agent to avoid if possible, or "" for no preference
-  private Optional<AdminClient> next(String previousAgent) throws CommandFailed, InterruptedException {
+  private Optional<AdminClient> next(String previousAgent)
+      throws CommandFailed, InterruptedException {
     Optional<AdminClient> found = agents.answering(previousAgent);
     Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1));
     while (found.isEmpty() && !isOver() && !agents.known().recorded().isEmpty()) {

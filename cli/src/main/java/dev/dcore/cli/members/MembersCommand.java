@@ -54,7 +54,8 @@ public final class MembersCommand extends AskingCommand {
           List<MemberInfo> members = filter(caller.call(MembersApi.MEMBERS), zone, tags);
           if (view == View.STABLE) {
             return output.lines(
-                StableView.restrictTo(StableView.await(caller, members), members), StableView::text);
+                StableView.restrictTo(StableView.await(caller, members), members),
+                StableView::text);
           }
           System.out.print(render(members, output.json()));
           return 0;

@@ -106,8 +106,7 @@ public final class PublishCommand extends AskingCommand {
                   Caller.of(agent)
                       .call(
                           MessagingApi.SEND_RELIABLY,
-                          new MessagingApi.SendReliably(
-                              member, ttl, MessageText.bytes(message))),
+                          new MessagingApi.SendReliably(member, ttl, MessageText.bytes(message))),
                   receipt -> "message " + receipt.number() + " is queued for " + member),
           AgentCalls::refused);
     }

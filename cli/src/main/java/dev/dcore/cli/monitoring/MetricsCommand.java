@@ -142,7 +142,8 @@ public final class MetricsCommand extends AskingCommand {
     String now = Instant.now().truncatedTo(ChronoUnit.MILLIS).toString();
     if (mode.csv || output.json()) {
       List<JsonObject> rows = new ArrayList<>();
-      samplesByAgent.forEach((agent, samples) -> samples.forEach(each -> rows.add(row(now, agent, each))));
+      samplesByAgent.forEach(
+          (agent, samples) -> samples.forEach(each -> rows.add(row(now, agent, each))));
       if (output.json()) {
         Output.next(watch ? Output.json(rows) : Output.prettyJson(rows));
       } else {

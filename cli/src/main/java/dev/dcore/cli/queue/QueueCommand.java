@@ -184,9 +184,11 @@ public final class QueueCommand extends CommandGroup {
       long deadlineNanos = System.nanoTime() + wait.toNanos();
       while (true) {
         long remainingMillis = Math.max(0, (deadlineNanos - System.nanoTime()) / 1_000_000);
-        Duration pollTimeout = Duration.ofMillis(Math.min(remainingMillis, QueueApi.WAIT_MILLIS_MAX));
+        Duration pollTimeout =
+            Duration.ofMillis(Math.min(remainingMillis, QueueApi.WAIT_MILLIS_MAX));
         QueueApi.Taken taken =
-            agents.callStore(QueueApi.TAKE, new QueueApi.Take(queue, max, visibilityTimeout, pollTimeout));
+            agents.callStore(
+                QueueApi.TAKE, new QueueApi.Take(queue, max, visibilityTimeout, pollTimeout));
         if (!taken.jobs().isEmpty() || remainingMillis <= QueueApi.WAIT_MILLIS_MAX) {
           return print(taken);
         }
@@ -290,7 +292,10 @@ public final class QueueCommand extends CommandGroup {
     public Integer call() throws CommandFailed, InterruptedException {
       QueueApi.Extended answer =
           agents.callStore(QueueApi.EXTEND, new QueueApi.Extend(attempt(), visibilityTimeout));
-      return print(answer, answer.extended(), "extended by " + SpanConverter.text(visibilityTimeout.toMillis()));
+      return print(
+          answer,
+          answer.extended(),
+          "extended by " + SpanConverter.text(visibilityTimeout.toMillis()));
     }
   }
 

@@ -36,7 +36,8 @@ import picocli.CommandLine.Parameters;
           + "does not count.",
       "Example: `dcore queue work mails -- ./send-mail`."
     })
-final class WorkCommand extends QueueCommand.SingleQueueCommand implements Worker.Runner<CommandFailed> {
+final class WorkCommand extends QueueCommand.SingleQueueCommand
+    implements Worker.Runner<CommandFailed> {
   /// How long the command gets between SIGTERM and SIGKILL when this worker shuts down. The worker
   /// keeps its claim on the job during that time.
   private static final Duration GRACE = Duration.ofSeconds(20);
@@ -94,7 +95,11 @@ final class WorkCommand extends QueueCommand.SingleQueueCommand implements Worke
     try (StoreSession session = new StoreSession(agents)) {
       Worker<CommandFailed> worker =
           new Worker<>(
-              new LegacyJobs(session.agents()), queue, visibilityTimeout, this, StoreSession.retry(null));
+              new LegacyJobs(session.agents()),
+              queue,
+              visibilityTimeout,
+              this,
+              StoreSession.retry(null));
       try (Interrupts _ = Interrupts.to(() -> interrupted(worker))) {
         worker.run(idle);
         return 0;

@@ -162,7 +162,9 @@ public final class ResourceCommand extends CommandGroup {
         boolean isOwner = each.name().equals(owner);
         String eligibility =
             isOwner
-                ? refusal == null ? "current owner" : "current owner, but violates a rule: " + refusal
+                ? refusal == null
+                    ? "current owner"
+                    : "current owner, but violates a rule: " + refusal
                 : refusal != null ? "no: " + refusal : isNextChoice ? "yes, next choice" : "yes";
         misplaced |= isOwner && refusal != null && resource.movesTo() == null;
         isNextChoice &= isOwner || refusal != null;

@@ -332,7 +332,8 @@ public final class RealWorld implements World {
           Delivery delivery = answers.poll(Math.max(0, remainingNanos), TimeUnit.NANOSECONDS);
           switch (delivery) {
             case null -> throw new ScriptFailed(name + " does not answer");
-            case Delivery.GroupAnswered(long responseTicket, var _) when responseTicket == ticket -> {
+            case Delivery.GroupAnswered(long responseTicket, var _)
+                when responseTicket == ticket -> {
               return delivery;
             }
             case Delivery.Completed(long responseTicket, var _) when responseTicket == ticket -> {

@@ -131,8 +131,9 @@ public final class CertsCommand extends CommandGroup {
 
     @Option(
         names = "--unseen",
-        description = "Revokes NAME even if `dcore certs show` does not list it. Use this for client "
-            + "certificates.")
+        description =
+            "Revokes NAME even if `dcore certs show` does not list it. Use this for client "
+                + "certificates.")
     private boolean unseen;
 
     @Override

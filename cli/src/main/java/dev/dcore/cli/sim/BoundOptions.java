@@ -47,7 +47,9 @@ final class BoundOptions {
   @Option(
       names = "--pauses",
       paramLabel = "N",
-      description = "Maximum number of pauses per run. In a pause, an hour passes and no timer fires " + "(default: 1).")
+      description =
+          "Maximum number of pauses per run. In a pause, an hour passes and no timer fires "
+              + "(default: 1).")
   private @Nullable Integer pauses;
 
   @Option(
@@ -68,7 +70,10 @@ final class BoundOptions {
       description = "Number of values to try for each random choice (default: 4).")
   private @Nullable Integer draws;
 
-  @Option(names = "--depth", paramLabel = "N", description = "Maximum number of steps per run (default: no limit).")
+  @Option(
+      names = "--depth",
+      paramLabel = "N",
+      description = "Maximum number of steps per run (default: no limit).")
   private @Nullable Integer depth;
 
   @Option(
@@ -110,7 +115,8 @@ final class BoundOptions {
   /// Converts the options that the user gave back into command-line arguments.
   List<String> arguments() {
     List<String> arguments = new ArrayList<>();
-    explicitOptions().forEach((option, value) -> arguments.addAll(List.of(option, value.toString())));
+    explicitOptions()
+        .forEach((option, value) -> arguments.addAll(List.of(option, value.toString())));
     return arguments;
   }
 

@@ -16,7 +16,8 @@ final class CampaignOptions {
   @Option(
       names = "--for",
       paramLabel = "TIME",
-      description = "Keeps starting new runs for this long, such as 30m. Runs in progress then finish.")
+      description =
+          "Keeps starting new runs for this long, such as 30m. Runs in progress then finish.")
   private @Nullable Duration time;
 
   @Option(

@@ -61,7 +61,10 @@ final class CheckCommand implements Callable<Integer> {
               + "maximum: two thirds of the heap).")
   private long memoryBytes = Effort.DEFAULT.memoryBytes();
 
-  @Option(names = "--threads", paramLabel = "N", description = "Number of search threads (default: one per core).")
+  @Option(
+      names = "--threads",
+      paramLabel = "N",
+      description = "Number of search threads (default: one per core).")
   private int threads = Effort.DEFAULT.threads();
 
   @Option(
@@ -95,7 +98,9 @@ final class CheckCommand implements Callable<Integer> {
       // Bounds from the command line override those in the protocol's file.
       result =
           protocol.check(
-              bounds.applyTo(protocol.bounds()), effort, now -> progress.show(CheckReport.progressLine(now)));
+              bounds.applyTo(protocol.bounds()),
+              effort,
+              now -> progress.show(CheckReport.progressLine(now)));
     } finally {
       progress.clear();
     }

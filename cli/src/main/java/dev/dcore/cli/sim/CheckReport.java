@@ -58,7 +58,12 @@ record CheckReport(CompiledSource source, CheckResult result, String command) {
                   + boundsText()
                   + "  lower a bound, or raise --for or --memory\n";
           case Verdict.Violated violated ->
-              "a violation after " + states + elapsedText + boundsText() + "\n" + counterexample(violated);
+              "a violation after "
+                  + states
+                  + elapsedText
+                  + boundsText()
+                  + "\n"
+                  + counterexample(violated);
         };
   }
 
@@ -93,7 +98,8 @@ record CheckReport(CompiledSource source, CheckResult result, String command) {
   }
 
   private String counterexample(Verdict.Violated violated) {
-    StringBuilder text = new StringBuilder(violationMessage(violated)).append("\n  a shortest run:\n");
+    StringBuilder text =
+        new StringBuilder(violationMessage(violated)).append("\n  a shortest run:\n");
     int number = 0;
     for (Step step : violated.run()) {
       text.append(String.format(Locale.ROOT, "%6d. %s\n", ++number, step.cause()));

@@ -25,7 +25,8 @@ final class ClassPathOption {
       names = "--origin",
       paramLabel = "JDK:HASH",
       description =
-          "The JDK and class path hash of the original run, as printed in its replay command. " + "Warns if the current JDK or class path differs.")
+          "The JDK and class path hash of the original run, as printed in its replay command. "
+              + "Warns if the current JDK or class path differs.")
   private @Nullable String origin;
 
   /// Returns the class path as typed, or an empty string if none was given.

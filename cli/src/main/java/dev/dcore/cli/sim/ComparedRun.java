@@ -80,7 +80,8 @@ record ComparedRun(FileRun run, String outputHash, List<Step> steps) {
                 newSimulation ->
                     newSimulation.observe(
                         Observer.both(
-                            newSimulation.observer(), new StepRecorder(newSimulation, hash, steps)))));
+                            newSimulation.observer(),
+                            new StepRecorder(newSimulation, hash, steps)))));
     return new ComparedRun(run, hash.toString(), steps);
   }
 

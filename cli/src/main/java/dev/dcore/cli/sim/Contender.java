@@ -58,8 +58,11 @@ final class Contender {
     }
     String stem = argument.replaceFirst("\\.java$", "");
     for (Starter starter : Starter.ALL) {
-      boolean matchesTemplate = stem.equalsIgnoreCase(starter.type()) || stem.equals(starter.word());
-      if (matchesTemplate && !Files.exists(Path.of(argument)) && !Files.exists(Path.of(stem + ".java"))) {
+      boolean matchesTemplate =
+          stem.equalsIgnoreCase(starter.type()) || stem.equals(starter.word());
+      if (matchesTemplate
+          && !Files.exists(Path.of(argument))
+          && !Files.exists(Path.of(stem + ".java"))) {
         System.err.println(
             "dcore: there is no file "
                 + argument
@@ -90,7 +93,10 @@ final class Contender {
     }
     if (found.size() != 1) {
       throw new CommandFailed(
-          name + " needs one method `" + SIGNATURE + "`; `dcore sim new --from chain` writes an example");
+          name
+              + " needs one method `"
+              + SIGNATURE
+              + "`; `dcore sim new --from chain` writes an example");
     }
     found.getFirst().setAccessible(true);
     return experiment -> call(found.getFirst(), experiment);

@@ -27,7 +27,9 @@ record Estimate(double mean, double margin) {
     }
     double sumOfSquares = DoubleStream.of(samples).map(each -> (each - mean) * (each - mean)).sum();
     int degreesOfFreedom = samples.length - 1;
-    return new Estimate(mean, quantile(degreesOfFreedom) * Math.sqrt(sumOfSquares / degreesOfFreedom / samples.length));
+    return new Estimate(
+        mean,
+        quantile(degreesOfFreedom) * Math.sqrt(sumOfSquares / degreesOfFreedom / samples.length));
   }
 
   /// Returns the 0.975 quantile of Student's t. Beyond the table, uses Fisher's expansion in 1 /
@@ -35,7 +37,8 @@ record Estimate(double mean, double margin) {
   private static double quantile(int degreesOfFreedom) {
     return degreesOfFreedom <= QUANTILES.length
         ? QUANTILES[degreesOfFreedom - 1]
-        : 1.96 + (2.3723 + (2.8225 + 2.5558 / degreesOfFreedom) / degreesOfFreedom) / degreesOfFreedom;
+        : 1.96
+            + (2.3723 + (2.8225 + 2.5558 / degreesOfFreedom) / degreesOfFreedom) / degreesOfFreedom;
   }
 
   /// Formats the mean with three significant digits. A mean of 100 or more is rounded to an

@@ -78,7 +78,9 @@ final class FaultOptions {
         default -> kinds.add(kind(word));
       }
     }
-    require(faults == null || !kinds.isEmpty(), "--faults is empty: pass a list of fault kinds, all, or none");
+    require(
+        faults == null || !kinds.isEmpty(),
+        "--faults is empty: pass a list of fault kinds, all, or none");
     return new FaultChoice(kinds, chosen);
   }
 

@@ -143,7 +143,8 @@ final class FileCampaign {
       // A failure has two examples. The first appears in the JSON output, and its replay command
       // omits `--origin` to stay compatible with earlier releases.
       String replayWithoutOrigin = plan.replay(run.seed());
-      String replay = origin == null ? replayWithoutOrigin : replayWithoutOrigin + " --origin " + origin;
+      String replay =
+          origin == null ? replayWithoutOrigin : replayWithoutOrigin + " --origin " + origin;
       findings.add(
           new Findings.Failure(
               new Findings.Example(run, replayWithoutOrigin),
@@ -205,7 +206,10 @@ final class FileCampaign {
       recordDifference("Run it with --verify to see where they differ.");
     }
     List<ShownRun> shown =
-        shortestFailingRuns().stream().limit(REASONS_SHOWN).map(run -> new ShownRun(run, null)).toList();
+        shortestFailingRuns().stream()
+            .limit(REASONS_SHOWN)
+            .map(run -> new ShownRun(run, null))
+            .toList();
     return new FileSummary(plan, scope, findings, runner.wallSeconds(), shown, 0);
   }
 }

@@ -161,7 +161,8 @@ record FilePlan(
       words.addAll(List.of("--nodes", String.valueOf(nodes)));
     }
     if (!faults.kinds().isEmpty()) {
-      String kinds = faults.kinds().stream().map(FilePlan::faultName).collect(Collectors.joining(","));
+      String kinds =
+          faults.kinds().stream().map(FilePlan::faultName).collect(Collectors.joining(","));
       words.addAll(List.of("--faults", kinds));
     }
     switch (faults.strength()) {

@@ -54,7 +54,9 @@ record FileSummary(
   SimReport report(boolean hasReport) {
     return findings
         .report(wallSeconds, text(hasReport))
-        .with("events", detailedRuns.stream().flatMap(each -> each.lines(messageCount).stream()).toList());
+        .with(
+            "events",
+            detailedRuns.stream().flatMap(each -> each.lines(messageCount).stream()).toList());
   }
 
   private String text(boolean hasReport) {
@@ -65,7 +67,9 @@ record FileSummary(
           .append(replay(each.run(), hasReport));
     }
     text.append(otherReasons());
-    return text + findings.inconclusiveReasons() + (findings.incomplete ? FinalReport.INTERRUPTED : "");
+    return text
+        + findings.inconclusiveReasons()
+        + (findings.incomplete ? FinalReport.INTERRUPTED : "");
   }
 
   /// Briefly lists the failures that are not shown in detail, since a rare one may be the most
@@ -94,7 +98,9 @@ record FileSummary(
     }
     return "  faults: "
         + Findings.counts(run.faults())
-        + (plan.nodes() == FilePlan.NODES_SET_BY_PROGRAM ? "\n  again: " : "\n  again, with messages: ")
+        + (plan.nodes() == FilePlan.NODES_SET_BY_PROGRAM
+            ? "\n  again: "
+            : "\n  again, with messages: ")
         + findings.failures().stream()
             .filter(each -> each.seeds().contains(run.seed()))
             .map(each -> each.shortest().replay() + "\n" + each.otherSeeds())

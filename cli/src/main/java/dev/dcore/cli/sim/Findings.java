@@ -217,8 +217,7 @@ final class Findings {
 
   private List<Warning> warnings() {
     return Stream.concat(
-            noFaultsWarning().stream(),
-            runWarnings.stream().map(text -> new Warning(text, false)))
+            noFaultsWarning().stream(), runWarnings.stream().map(text -> new Warning(text, false)))
         .toList();
   }
 
@@ -252,7 +251,8 @@ final class Findings {
       return Optional.of(new Warning("no fault could be injected: " + advice, subject.faultsNamed));
     }
     String text =
-        "no fault had an effect, perhaps because the workload ends before the faults begin." + " Keep it running while the faults last, run more seeds, or choose other faults";
+        "no fault had an effect, perhaps because the workload ends before the faults begin."
+            + " Keep it running while the faults last, run more seeds, or choose other faults";
     return runs == 1
         ? Optional.empty()
         : Optional.of(new Warning(text, subject.faultsNamed && runs >= MIN_RUNS_TO_REQUIRE_FAULT));
@@ -274,7 +274,9 @@ final class Findings {
     if (incomplete) {
       json.put("incomplete", true);
     }
-    return (subject.nodes == FilePlan.NODES_SET_BY_PROGRAM ? json : json.with("nodes", subject.nodes))
+    return (subject.nodes == FilePlan.NODES_SET_BY_PROGRAM
+            ? json
+            : json.with("nodes", subject.nodes))
         .with("verdict", SimReport.verdict(passed()))
         .with("traceHash", traceHash)
         .with("wallSeconds", SimReport.rounded(wallSeconds))
@@ -308,7 +310,8 @@ final class Findings {
     text.append("  faults: ").append(counts(faults)).append('\n');
     text.append(Restarts.text(restarts(), runs));
     if (verified > 0 && nondeterminism == null) {
-      String compared = subject.nodes == FilePlan.NODES_SET_BY_PROGRAM ? "events, contents and output" : "events";
+      String compared =
+          subject.nodes == FilePlan.NODES_SET_BY_PROGRAM ? "events, contents and output" : "events";
       text.append("  verified: ").append(Output.count(verified, "seed"));
       text.append(" ran twice, with the same ").append(compared).append('\n');
     }

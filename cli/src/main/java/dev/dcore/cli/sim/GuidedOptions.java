@@ -16,7 +16,8 @@ final class GuidedOptions {
   @Option(
       names = "--guided",
       description =
-          "Searches for a failure by branching new runs from rarely reached states (for 1m " + "by default). Running ordinary seeds with --for and --fail-fast finds bugs sooner.")
+          "Searches for a failure by branching new runs from rarely reached states (for 1m "
+              + "by default). Running ordinary seeds with --for and --fail-fast finds bugs sooner.")
   private boolean guided;
 
   boolean isEnabled() {
@@ -47,7 +48,8 @@ final class GuidedOptions {
             jobs,
             run,
             status -> {
-              progress.show(String.format(
+              progress.show(
+                  String.format(
                       Locale.ROOT, "%,d runs, %,d states", status.runs(), status.states()));
               return limit == null
                   || Duration.ofNanos(System.nanoTime() - startNanos).compareTo(limit) < 0;

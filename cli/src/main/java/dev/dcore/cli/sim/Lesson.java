@@ -84,7 +84,8 @@ record Lesson(
   }
 
   /// Applies the diff in the answer to the source, and returns the fixed source.
-  private static String fixedSource(String file, String source, String answer) throws CommandFailed {
+  private static String fixedSource(String file, String source, String answer)
+      throws CommandFailed {
     Matcher diff = DIFF.matcher(answer);
     if (!diff.find()) {
       throw new CommandFailed(file + ": the answer needs a ```diff block with the fix");
@@ -99,7 +100,10 @@ record Lesson(
                 + ": these lines of the answer must occur exactly once in the source:\n"
                 + oldLines.stripTrailing());
       }
-      fixedSource = fixedSource.substring(0, at) + side(hunk, '+') + fixedSource.substring(at + oldLines.length());
+      fixedSource =
+          fixedSource.substring(0, at)
+              + side(hunk, '+')
+              + fixedSource.substring(at + oldLines.length());
     }
     return fixedSource;
   }

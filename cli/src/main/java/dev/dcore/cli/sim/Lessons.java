@@ -42,7 +42,8 @@ final class Lessons {
     List<Lesson> lessons = new ArrayList<>();
     for (String name : BUILT_IN) {
       try (InputStream in = Lessons.class.getResourceAsStream("lessons/" + name + ".md")) {
-        lessons.add(Lesson.parse(name, TypedText.decode(Objects.requireNonNull(in).readAllBytes())));
+        lessons.add(
+            Lesson.parse(name, TypedText.decode(Objects.requireNonNull(in).readAllBytes())));
       } catch (IOException e) {
         throw new CommandFailed("the lesson " + name + " cannot be read: " + e, e);
       }

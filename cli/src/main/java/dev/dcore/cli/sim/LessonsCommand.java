@@ -68,7 +68,8 @@ final class LessonsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailed {
-    List<Lesson> lessons = lessonDirectory == null ? Lessons.builtIn() : Lessons.from(lessonDirectory);
+    List<Lesson> lessons =
+        lessonDirectory == null ? Lessons.builtIn() : Lessons.from(lessonDirectory);
     if (check) {
       return check(lessonName == null ? lessons : List.of(findLesson(lessons, lessonName)));
     }
@@ -90,7 +91,8 @@ final class LessonsCommand implements Callable<Integer> {
   private static Lesson findLesson(List<Lesson> lessons, String lessonName) throws CommandFailed {
     if (lessonName.matches("\\d{1,4}")) {
       int number = Integer.parseInt(lessonName);
-      require(number >= 1 && number <= lessons.size(), "choose a lesson from 1 to " + lessons.size());
+      require(
+          number >= 1 && number <= lessons.size(), "choose a lesson from 1 to " + lessons.size());
       return lessons.get(number - 1);
     }
     String name = lessonName.replaceFirst("(?i)\\.java$", "").toLowerCase(Locale.ROOT);
@@ -196,7 +198,9 @@ final class LessonsCommand implements Callable<Integer> {
   private String command(String arguments) {
     return Launcher.name()
         + " sim lessons "
-        + (lessonDirectory == null ? "" : "--from " + Output.quoted(lessonDirectory.toString()) + " ")
+        + (lessonDirectory == null
+            ? ""
+            : "--from " + Output.quoted(lessonDirectory.toString()) + " ")
         + arguments;
   }
 

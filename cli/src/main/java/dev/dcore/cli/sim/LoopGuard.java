@@ -132,7 +132,10 @@ public final class LoopGuard implements CodeTransform {
   /// @param name the class to instrument
   /// @param earlierTransform another transformation, which is applied before the guard
   static byte[] guarded(
-      Map<String, byte[]> classes, ClassLoader libraries, String name, CodeTransform earlierTransform) {
+      Map<String, byte[]> classes,
+      ClassLoader libraries,
+      String name,
+      CodeTransform earlierTransform) {
     ClassHierarchyResolver programResolver =
         ClassHierarchyResolver.ofResourceParsing(
             descriptor -> {
@@ -143,7 +146,9 @@ public final class LoopGuard implements CodeTransform {
     ClassFile file =
         ClassFile.of(
             ClassHierarchyResolverOption.of(
-                programResolver.orElse(libraryResolver).orElse(ClassHierarchyResolver.defaultResolver())));
+                programResolver
+                    .orElse(libraryResolver)
+                    .orElse(ClassHierarchyResolver.defaultResolver())));
     ClassDesc type = ClassDesc.of(name);
     CodeTransform guard = CodeTransform.ofStateful(() -> new LoopGuard(type));
     return file.transformClass(

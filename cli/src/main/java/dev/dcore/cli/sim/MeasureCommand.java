@@ -79,7 +79,9 @@ final class MeasureCommand implements Callable<Integer> {
   @Option(
       names = "--report",
       paramLabel = "FILE.html",
-      description = "Writes an HTML page with plots and tables. If the name ends in .svg, writes only " + "the first plot.")
+      description =
+          "Writes an HTML page with plots and tables. If the name ends in .svg, writes only "
+              + "the first plot.")
   private @Nullable Path report;
 
   @Override

@@ -62,7 +62,8 @@ final class MergeCommand implements Callable<Integer> {
     combined.warn();
     double seconds = shards.stream().mapToDouble(ShardReport::wallSeconds).max().orElseThrow();
     SimReport merged =
-        combined.report(seconds, text(combined, shards.size(), seconds))
+        combined
+            .report(seconds, text(combined, shards.size(), seconds))
             .with("shortest", ShardReport.shortest(combined))
             .with("shards", shards.size())
             .with("problems", problems);
@@ -101,7 +102,8 @@ final class MergeCommand implements Callable<Integer> {
   private List<ShardReport> select(Map<Path, ShardReport> reports) {
     Map<String, Integer> filesPerCampaign = new LinkedHashMap<>();
     reports.values().forEach(each -> filesPerCampaign.merge(each.campaign(), 1, Integer::sum));
-    String campaign = Collections.max(filesPerCampaign.entrySet(), Map.Entry.comparingByValue()).getKey();
+    String campaign =
+        Collections.max(filesPerCampaign.entrySet(), Map.Entry.comparingByValue()).getKey();
     Map<Integer, ShardReport> selected = new TreeMap<>();
     reports.forEach(
         (file, report) -> {
@@ -131,7 +133,8 @@ final class MergeCommand implements Callable<Integer> {
   }
 
   private static ShardReport resolveDuplicate(ShardReport first, ShardReport second) {
-    System.err.println("dcore: warning: shard " + first.shard() + " is given twice, and counts once");
+    System.err.println(
+        "dcore: warning: shard " + first.shard() + " is given twice, and counts once");
     return DUPLICATE_PRIORITY.compare(first.findings(), second.findings()) < 0 ? second : first;
   }
 

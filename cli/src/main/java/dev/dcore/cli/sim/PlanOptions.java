@@ -97,7 +97,16 @@ final class PlanOptions {
     require(
         faultSeconds == null && seconds == 0 && swarm == null && disabledPrefixes.isEmpty(),
         "--fault-seconds, --seconds, --swarm and --settle apply to a scenario, not to a file");
-    return RunCommand.forSingleSeed(file, classPath, nodes, faults.disabledIf(quiet), shrinking, surprises, seed, report, output);
+    return RunCommand.forSingleSeed(
+        file,
+        classPath,
+        nodes,
+        faults.disabledIf(quiet),
+        shrinking,
+        surprises,
+        seed,
+        report,
+        output);
   }
 
   static void require(boolean condition, String message) throws CommandFailed {

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// @param main the entry point. It only identifies the class to launch, since each run loads its
 ///   own copy of that class
 /// @param reusesClasses whether a run may reuse the loaded classes of earlier runs
-record ProgramFile(CompiledSource source, MainMethod main, boolean reusesClasses) implements SourceFile {
+record ProgramFile(CompiledSource source, MainMethod main, boolean reusesClasses)
+    implements SourceFile {
   private static final String USUAL_CAUSES =
       "Usual causes are state that outlives a run, such as a real file, and values that the JVM"
           + " decides, such as free memory or the identity hash of an object from outside the run.";
@@ -59,7 +60,8 @@ record ProgramFile(CompiledSource source, MainMethod main, boolean reusesClasses
         topLevel.stream().flatMap(each -> MainMethod.seeded(each).stream()).toList();
     Stream<Class<?>> candidates =
         tests.isEmpty()
-            ? Stream.of(topLevel.stream().limit(1), namedAfterFile, topLevel.stream()).flatMap(types -> types)
+            ? Stream.of(topLevel.stream().limit(1), namedAfterFile, topLevel.stream())
+                .flatMap(types -> types)
             : Stream.of(tests.getFirst().type());
     List<MainMethod> found =
         candidates
@@ -242,7 +244,11 @@ record ProgramFile(CompiledSource source, MainMethod main, boolean reusesClasses
     String firstDifference =
         Simulated.verify(() -> plan.trial(seed), () -> program(seed, plan.preemption(), () -> {}));
     return firstDifference.isEmpty()
-        ? String.join(" ", observedDifference == null ? VERIFY_HINT : observedDifference, NOT_REPRODUCED, USUAL_CAUSES)
+        ? String.join(
+            " ",
+            observedDifference == null ? VERIFY_HINT : observedDifference,
+            NOT_REPRODUCED,
+            USUAL_CAUSES)
         : Character.toUpperCase(firstDifference.charAt(0))
             + firstDifference.substring(1)
             + " "

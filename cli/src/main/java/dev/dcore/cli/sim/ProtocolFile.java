@@ -73,7 +73,8 @@ record ProtocolFile(CompiledSource source, Method simulate) implements SourceFil
     try {
       Field field = simulate.getDeclaringClass().getDeclaredField(BOUNDS);
       field.setAccessible(true);
-      if (Modifier.isStatic(field.getModifiers()) && field.get(null) instanceof Bounds declaredBounds) {
+      if (Modifier.isStatic(field.getModifiers())
+          && field.get(null) instanceof Bounds declaredBounds) {
         return declaredBounds;
       }
       throw new CommandFailed(
@@ -114,7 +115,9 @@ record ProtocolFile(CompiledSource source, Method simulate) implements SourceFil
       try {
         simulate.invoke(null, trial);
       } catch (InvocationTargetException e) {
-        throw e.getCause() instanceof NotCheckable notCheckable ? notCheckable : new UserCodeException(e);
+        throw e.getCause() instanceof NotCheckable notCheckable
+            ? notCheckable
+            : new UserCodeException(e);
       } catch (IllegalAccessException | ExceptionInInitializerError e) {
         throw new UserCodeException(e);
       }

@@ -130,7 +130,8 @@ final class RunCommand implements Callable<Integer> {
   private boolean isLarge;
 
   /// Creates a command that runs a single seed. `dcore sim show` delegates to it.
-  static RunCommand forSingleSeed(Path file,
+  static RunCommand forSingleSeed(
+      Path file,
       ClassPathOption classPath,
       @Nullable Integer nodes,
       FaultOptions faults,

@@ -208,7 +208,8 @@ final class RunLimit implements AutoCloseable {
   static boolean isStuck(
       Duration stallTimeout, Duration wallTime, Duration cpuTime, Thread.State state) {
     boolean waits = state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
-    boolean isSpinning = cpuTime.compareTo(STALL_CPU_MAX) > 0 || cpuTime.compareTo(stallTimeout) > 0;
+    boolean isSpinning =
+        cpuTime.compareTo(STALL_CPU_MAX) > 0 || cpuTime.compareTo(stallTimeout) > 0;
     return wallTime.compareTo(stallTimeout) > 0
         && (waits || isSpinning || wallTime.compareTo(STARVATION_MAX) > 0);
   }

@@ -91,9 +91,17 @@ record ScenarioPlan(
     try {
       return scenario.run(seed, this, choices, watch);
     } catch (Invariant.Violation violation) {
-      String where = violation.getStackTrace().length > 1 ? " at " + violation.getStackTrace()[1] : "";
+      String where =
+          violation.getStackTrace().length > 1 ? " at " + violation.getStackTrace()[1] : "";
       return new ScenarioResult(
-          scenario.word(), seed, nodes, "", 0, 0, Map.of(), List.of(violation.getMessage() + where));
+          scenario.word(),
+          seed,
+          nodes,
+          "",
+          0,
+          0,
+          Map.of(),
+          List.of(violation.getMessage() + where));
     }
   }
 
@@ -121,7 +129,8 @@ record ScenarioPlan(
     try {
       return forked.run(variant.seed(), forked.newChoices(_ -> false), coverage::watch).passed();
     } catch (RuntimeException e) {
-      throw new IllegalStateException("a run threw an exception; replay it with: " + forked.replay(variant.seed()), e);
+      throw new IllegalStateException(
+          "a run threw an exception; replay it with: " + forked.replay(variant.seed()), e);
     }
   }
 

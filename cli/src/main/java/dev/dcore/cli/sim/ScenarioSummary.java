@@ -43,7 +43,9 @@ record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, double w
   private static final int VIOLATIONS_LISTED = 3;
 
   boolean passed() {
-    return failed().isEmpty() && OPTIONAL_EVENTS.containsAll(neverFired()) && hasAgreementCoverage();
+    return failed().isEmpty()
+        && OPTIONAL_EVENTS.containsAll(neverFired())
+        && hasAgreementCoverage();
   }
 
   List<ScenarioResult> failed() {

@@ -239,7 +239,8 @@ final class ScriptCommand implements Callable<Integer> {
             .toList();
     return Output.table(rows)
         + "* in the simulator only\n"
-        + "N is a node name such as n1, or one of @leader, @follower, @awake and @gone. " + "@gone is the node most recently killed or paused.\n"
+        + "N is a node name such as n1, or one of @leader, @follower, @awake and @gone. "
+        + "@gone is the node most recently killed or paused.\n"
         + "Built-in scripts: "
         + String.join(", ", ShippedScripts.NAMES)
         + "\n";

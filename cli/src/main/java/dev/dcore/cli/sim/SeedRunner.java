@@ -76,7 +76,9 @@ final class SeedRunner {
   private synchronized @Nullable Long takeNextSeed() {
     boolean pastTimeLimit =
         startedRuns > 0 && scope.time != null && elapsed().compareTo(scope.time) >= 0;
-    return stopped || pastTimeLimit || startedRuns == scope.size() ? null : scope.seed(startedRuns++);
+    return stopped || pastTimeLimit || startedRuns == scope.size()
+        ? null
+        : scope.seed(startedRuns++);
   }
 
   private synchronized void onEnded(boolean shouldContinue) {
@@ -86,8 +88,12 @@ final class SeedRunner {
       progress.showCompleted(finishedRuns, scope.size(), "runs");
     } else {
       Duration remaining = Duration.ofSeconds(Math.max(1, scope.time.minus(elapsed()).toSeconds()));
-      progress.show(String.format(
-              Locale.ROOT, "%,d runs, %s left", finishedRuns, SpanConverter.text(remaining.toMillis())));
+      progress.show(
+          String.format(
+              Locale.ROOT,
+              "%,d runs, %s left",
+              finishedRuns,
+              SpanConverter.text(remaining.toMillis())));
     }
   }
 

@@ -124,7 +124,8 @@ record ShardReport(
 
   private static Findings readFindings(JsonObject json, JsonObject shard) throws IOException {
     // The field is absent for a program that starts its own nodes.
-    int nodes = json.containsKey("nodes") ? (int) json.number("nodes") : FilePlan.NODES_SET_BY_PROGRAM;
+    int nodes =
+        json.containsKey("nodes") ? (int) json.number("nodes") : FilePlan.NODES_SET_BY_PROGRAM;
     Findings findings =
         new Findings(
             new Findings.Subject(

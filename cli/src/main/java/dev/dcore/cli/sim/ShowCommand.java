@@ -68,7 +68,8 @@ final class ShowCommand implements Callable<Integer> {
         !shrinking.isEnabled() && !shrinking.writesTest(),
         "to shrink a run of a scenario, use `dcore sim SCENARIO --seed S --shrink`");
     PlanOptions.require(
-        !scenario.equals(SimCrash.WORD), SimCrash.WORD + " has no nodes to show: choose another scenario");
+        !scenario.equals(SimCrash.WORD),
+        SimCrash.WORD + " has no nodes to show: choose another scenario");
     ScenarioPlan plan = options.plan(scenario, false);
     PlanOptions.require(
         plan.nodes() <= NODES_MAX, "cannot show a run with more than " + NODES_MAX + " nodes");
@@ -76,7 +77,9 @@ final class ShowCommand implements Callable<Integer> {
     AtomicReference<@Nullable Recording> recordingRef = new AtomicReference<>();
     ScenarioResult result =
         plan.run(
-            seed, plan.newChoices(_ -> false), simulation -> recordingRef.set(Recording.of(simulation)));
+            seed,
+            plan.newChoices(_ -> false),
+            simulation -> recordingRef.set(Recording.of(simulation)));
     Recording recording = recordingRef.get();
     if (recording == null) {
       throw new CommandFailed("the run did not begin: " + String.join("; ", result.violations()));

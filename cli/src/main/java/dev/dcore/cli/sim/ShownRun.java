@@ -56,7 +56,8 @@ record ShownRun(FileRun run, @Nullable Observers observers) {
     }
     Deque<String> messageLines = new ArrayDeque<>(RunText.messages(observers.recording, messages));
     List<String> lines = new ArrayList<>();
-    for (String line : observers.story.excerpt(run.violation(), messageLines.isEmpty() ? messages : 0)) {
+    for (String line :
+        observers.story.excerpt(run.violation(), messageLines.isEmpty() ? messages : 0)) {
       // A line that starts with an ellipsis stands for omitted events, and has no timestamp.
       boolean gap = line.strip().startsWith("…");
       while (!gap && !messageLines.isEmpty() && seconds(messageLines.element()) < seconds(line)) {

@@ -62,7 +62,8 @@ record Shrunk<P extends Plan<P>>(
                     RUNS_MIN * (System.nanoTime() - startNanos), Math::max);
               }
               sizes.add(smaller.surprises().size());
-              progress.show(String.format(
+              progress.show(
+                  String.format(
                       Locale.ROOT, "%,d of %,d surprises left", sizes.getLast(), sizes.getFirst()));
             });
     progress.clear();
@@ -75,10 +76,12 @@ record Shrunk<P extends Plan<P>>(
       boolean hasTime = System.nanoTime() - startNanos < TIME_LIMIT.toNanos();
       Attempt rerun = hasTime ? smallest.again(runForPlan.apply(shorter)) : null;
       if (rerun != null) {
-        return new Shrunk<>(shorter.withOnly(rerun.surprises()), seed, originalSurprises, rerun, timedOut);
+        return new Shrunk<>(
+            shorter.withOnly(rerun.surprises()), seed, originalSurprises, rerun, timedOut);
       }
     }
-    return new Shrunk<>(plan.withOnly(smallest.surprises()), seed, originalSurprises, smallest, timedOut);
+    return new Shrunk<>(
+        plan.withOnly(smallest.surprises()), seed, originalSurprises, smallest, timedOut);
   }
 
   /// Generates a test that replays the reduced run.

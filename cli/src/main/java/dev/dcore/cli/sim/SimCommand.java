@@ -118,7 +118,9 @@ public final class SimCommand implements Callable<Integer> {
       require(
           !shrinking.isEnabled() && !shrinking.writesTest(),
           "--shrink and --junit do not apply to crash: each failure is already a single crash");
-      require(!guided.isEnabled(), "the crash scenario already tries every crash point: leave out --guided");
+      require(
+          !guided.isEnabled(),
+          "the crash scenario already tries every crash point: leave out --guided");
       require(!limits.isSet(), "--for, --jobs and --fail-fast do not apply to crash: use --runs");
       return crash();
     }
@@ -218,7 +220,8 @@ public final class SimCommand implements Callable<Integer> {
     Map<Long, ScenarioResult> results = new ConcurrentSkipListMap<>();
     Supplier<ScenarioSummary> currentSummary =
         () -> new ScenarioSummary(plan, List.copyOf(results.values()), runner.wallSeconds());
-    try (FinalReport finalReport = new FinalReport(() -> currentSummary.get().interrupted().print(output))) {
+    try (FinalReport finalReport =
+        new FinalReport(() -> currentSummary.get().interrupted().print(output))) {
       runner.run(
           runSeed -> {
             ScenarioResult result = plan.run(runSeed);
@@ -227,7 +230,8 @@ public final class SimCommand implements Callable<Integer> {
             }
             results.put(runSeed, result);
             if (!result.passed()) {
-              runner.onFailure(runSeed, String.join("\n", result.violations()), plan.replay(runSeed));
+              runner.onFailure(
+                  runSeed, String.join("\n", result.violations()), plan.replay(runSeed));
             }
             return true;
           });

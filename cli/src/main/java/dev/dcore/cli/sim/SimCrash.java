@@ -40,7 +40,8 @@ record SimCrash(long seed, int runs, boolean matrix) {
   ///
   /// @param matrixResults the results of the matrix; empty if it was skipped
   /// @param randomResults the results of the random runs
-  private record Outcome(SimCrash plan, CrashReport matrixResults, CrashReport randomResults, double wallSeconds) {
+  private record Outcome(
+      SimCrash plan, CrashReport matrixResults, CrashReport randomResults, double wallSeconds) {
     boolean passed() {
       return matrixResults.failed() == 0 && randomResults.failed() == 0 && neverFired().isEmpty();
     }
@@ -76,7 +77,8 @@ record SimCrash(long seed, int runs, boolean matrix) {
       Map<String, Long> faults = new LinkedHashMap<>();
       for (DiskFault fault : DiskFault.values()) {
         long times =
-            matrixResults.faults().getOrDefault(fault, 0L) + randomResults.faults().getOrDefault(fault, 0L);
+            matrixResults.faults().getOrDefault(fault, 0L)
+                + randomResults.faults().getOrDefault(fault, 0L);
         faults.put(fault.name().toLowerCase(Locale.ROOT), times);
       }
       return faults;
@@ -84,7 +86,9 @@ record SimCrash(long seed, int runs, boolean matrix) {
 
     private List<JsonObject> failures() {
       List<JsonObject> failures = new ArrayList<>();
-      matrixResults.failures().forEach(each -> failures.add(failure(each, plan.replay(plan.seed, true))));
+      matrixResults
+          .failures()
+          .forEach(each -> failures.add(failure(each, plan.replay(plan.seed, true))));
       randomResults.failures().forEach(each -> failures.add(failure(each, replay(each))));
       return failures;
     }
@@ -140,18 +144,23 @@ record SimCrash(long seed, int runs, boolean matrix) {
     if (matrix) {
       CrashMatrix<?> logMatrix = CrashMatrix.of(new LogWorkload()).withSeed(seed);
       matrixResults.add(
-          logMatrix.run((done, total) -> progress.showCompleted(done, total, "crash points of a log")));
+          logMatrix.run(
+              (done, total) -> progress.showCompleted(done, total, "crash points of a log")));
       matrixResults.add(
-          logMatrix.runFlips((done, total) -> progress.showCompleted(done, total, "sectors of a log")));
+          logMatrix.runFlips(
+              (done, total) -> progress.showCompleted(done, total, "sectors of a log")));
       matrixResults.add(
           CrashMatrix.of(new StoreWorkload())
               .withSeed(seed)
-              .run((done, total) -> progress.showCompleted(done, total, "crash points of a store")));
+              .run(
+                  (done, total) -> progress.showCompleted(done, total, "crash points of a store")));
       CrashMatrix<?> replica = CrashMatrix.of(StoreWorkload.ofReplica()).withSeed(seed);
       matrixResults.add(
-          replica.run((done, total) -> progress.showCompleted(done, total, "crash points of a replica")));
+          replica.run(
+              (done, total) -> progress.showCompleted(done, total, "crash points of a replica")));
       matrixResults.add(
-          replica.runFlips((done, total) -> progress.showCompleted(done, total, "sectors of a replica")));
+          replica.runFlips(
+              (done, total) -> progress.showCompleted(done, total, "sectors of a replica")));
     }
     CrashReport randomResults = new CrashReport();
     AtomicInteger finishedRuns = new AtomicInteger();
@@ -165,7 +174,8 @@ record SimCrash(long seed, int runs, boolean matrix) {
               return report;
             })
         .forEach(randomResults::add);
-    return new Outcome(this, matrixResults, randomResults, (System.nanoTime() - startNanos) / 1e9).report();
+    return new Outcome(this, matrixResults, randomResults, (System.nanoTime() - startNanos) / 1e9)
+        .report();
   }
 
   private String replay(long failedSeed, boolean inMatrix) {

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 enum SimScenario {
   MEMBERSHIP(MembershipScenario.NAME, "cluster membership under faults, until all views converge") {
     @Override
-    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
+    ScenarioResult run(
+        long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
       return new MembershipScenario(settings(seed, plan), choices).run(watch);
     }
 
@@ -32,7 +33,12 @@ enum SimScenario {
       MembershipScenario.Settings config = settings(seed, plan);
       return sourceOf(
           MembershipScenario.class,
-          List.of(config.seed(), config.nodes(), config.settleNanos(), config.faultNanos(), config.runNanos()),
+          List.of(
+              config.seed(),
+              config.nodes(),
+              config.settleNanos(),
+              config.faultNanos(),
+              config.runNanos()),
           config.swarm());
     }
 
@@ -57,7 +63,8 @@ enum SimScenario {
       BootstrapScenario.NAME,
       "many nodes join through one seed at once, until all views converge") {
     @Override
-    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
+    ScenarioResult run(
+        long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
       return BootstrapScenario.run(seed, plan.nodes(), choices, watch);
     }
 
@@ -84,7 +91,8 @@ enum SimScenario {
     }
 
     @Override
-    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
+    ScenarioResult run(
+        long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
       return new RaftScenario(settings(seed, plan), choices).run(watch);
     }
 
@@ -93,7 +101,12 @@ enum SimScenario {
       RaftScenario.Settings config = settings(seed, plan);
       return sourceOf(
           RaftScenario.class,
-          List.of(config.seed(), config.nodes(), config.settleNanos(), config.faultNanos(), config.runNanos()),
+          List.of(
+              config.seed(),
+              config.nodes(),
+              config.settleNanos(),
+              config.faultNanos(),
+              config.runNanos()),
           config.swarm());
     }
 
@@ -133,7 +146,8 @@ enum SimScenario {
     }
 
     @Override
-    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
+    ScenarioResult run(
+        long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
       return new ProductScenario(productSettings(seed, plan), choices).withPreemption().run(watch);
     }
 
@@ -166,8 +180,11 @@ enum SimScenario {
     }
 
     @Override
-    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
-      return ProductScenario.ofEtcd(productSettings(seed, plan), choices).withPreemption().run(watch);
+    ScenarioResult run(
+        long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
+      return ProductScenario.ofEtcd(productSettings(seed, plan), choices)
+          .withPreemption()
+          .run(watch);
     }
 
     @Override
@@ -193,7 +210,8 @@ enum SimScenario {
     }
 
     @Override
-    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
+    ScenarioResult run(
+        long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
       return new CrdtScenario(settings(seed, plan), choices).run(watch);
     }
 
@@ -233,7 +251,8 @@ enum SimScenario {
     }
 
     @Override
-    ScenarioResult run(long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
+    ScenarioResult run(
+        long seed, ScenarioPlan plan, RunChoices choices, Consumer<Simulation> watch) {
       return new AggregateScenario(settings(seed, plan), choices).run(watch);
     }
 
@@ -320,7 +339,8 @@ enum SimScenario {
   ///   without its arguments
   static String productSource(String factory, long seed, ScenarioPlan plan) {
     ProductScenario.Settings config = productSettings(seed, plan);
-    List<Number> settings = List.of(config.seed(), config.nodes(), config.faultNanos(), config.runNanos());
+    List<Number> settings =
+        List.of(config.seed(), config.nodes(), config.faultNanos(), config.runNanos());
     return factory
         + arguments(ProductScenario.class, settings, config.swarm())
         + "\n        .withPreemption()\n        .run()";

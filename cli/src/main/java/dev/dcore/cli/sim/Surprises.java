@@ -57,7 +57,8 @@ final class Surprises {
     }
     List<String> labels = new ArrayList<>();
     String currentPrefix = "";
-    for (String word : onlyArgument.equals(NONE) ? List.<String>of() : List.of(onlyArgument.split(",", -1))) {
+    for (String word :
+        onlyArgument.equals(NONE) ? List.<String>of() : List.of(onlyArgument.split(",", -1))) {
       int end = word.lastIndexOf('/');
       currentPrefix = end < 0 ? currentPrefix : word.substring(0, end + 1);
       String surprise = end < 0 ? currentPrefix + word : word;
@@ -88,7 +89,10 @@ final class Surprises {
     String currentPrefix = "";
     for (String surprise : only) {
       String labelPrefix = surprise.substring(0, surprise.lastIndexOf('/') + 1);
-      words.add(labelPrefix.equals(currentPrefix) ? surprise.substring(currentPrefix.length()) : surprise);
+      words.add(
+          labelPrefix.equals(currentPrefix)
+              ? surprise.substring(currentPrefix.length())
+              : surprise);
       currentPrefix = labelPrefix;
     }
     return words.isEmpty() ? NONE : String.join(",", words);

@@ -41,8 +41,11 @@ final class Suspects {
   static String describe(Collection<byte[]> classes) {
     Set<String> found = find(classes);
     String commonCauses =
-        "Usual causes are clocks, random numbers and threads that bypass the Host API; static" + " fields; and the iteration order of HashMap, HashSet, Map.of and Set.of.";
-    return found.isEmpty() ? commonCauses : "The file uses " + String.join(", ", found) + ". " + commonCauses;
+        "Usual causes are clocks, random numbers and threads that bypass the Host API; static"
+            + " fields; and the iteration order of HashMap, HashSet, Map.of and Set.of.";
+    return found.isEmpty()
+        ? commonCauses
+        : "The file uses " + String.join(", ", found) + ". " + commonCauses;
   }
 
   /// Returns the suspicious classes, methods and mutable static fields that these class files use.

@@ -33,7 +33,8 @@ record Sweep(List<Variant> variants, List<Long> seeds, List<Point> points, List<
     new SeedRunner(new SeedRunner.Scope(0, (long) runsPerSeed * seeds.size()))
         .run(
             runIndex -> {
-              Contender contender = contenders.get((int) (runIndex % runsPerSeed / variants.size()));
+              Contender contender =
+                  contenders.get((int) (runIndex % runsPerSeed / variants.size()));
               Variant variant = variants.get((int) (runIndex % variants.size()));
               Contender.Run run =
                   contender.run(variant, seeds.get((int) (runIndex / runsPerSeed)), runTimeout);
@@ -60,7 +61,9 @@ record Sweep(List<Variant> variants, List<Long> seeds, List<Point> points, List<
     for (Variant variant : variants) {
       int offset = first + protocolPoints.size();
       List<Contender.Run> variantRuns =
-          IntStream.range(0, seeds.size()).mapToObj(i -> runs.get(offset + i * runsPerSeed)).toList();
+          IntStream.range(0, seeds.size())
+              .mapToObj(i -> runs.get(offset + i * runsPerSeed))
+              .toList();
       for (Contender.Run run : variantRuns) {
         if (run.figures() == null) {
           failures.add(new Failure(protocol, variant, run.seed(), run.why()));

@@ -84,10 +84,14 @@ final class SweepOptions {
       names = "--nodes",
       paramLabel = "COUNTS",
       description =
-          "Number of nodes, assigned to regions round-robin (default: one per region, and " + "at least 3).")
+          "Number of nodes, assigned to regions round-robin (default: one per region, and "
+              + "at least 3).")
   private @Nullable String nodes;
 
-  @Option(names = "--reads", paramLabel = "SHARES", description = "Fraction of operations that are reads (default: 0.5).")
+  @Option(
+      names = "--reads",
+      paramLabel = "SHARES",
+      description = "Fraction of operations that are reads (default: 0.5).")
   private @Nullable String reads;
 
   @Option(names = "--keys", paramLabel = "COUNTS", description = "Number of keys (default: 1000).")
@@ -103,7 +107,8 @@ final class SweepOptions {
       names = "--vary",
       paramLabel = "NAME=VALUES",
       description =
-          "Sets or sweeps a variable: voters, leader (a region, or `each` to try " + "every region), election-timeout, sync, "
+          "Sets or sweeps a variable: voters, leader (a region, or `each` to try "
+              + "every region), election-timeout, sync, "
               + "message, byte, bandwidth, jitter, loss, or a parameter defined by the protocol. Repeatable.")
   private List<String> varied = new ArrayList<>();
 
@@ -145,7 +150,9 @@ final class SweepOptions {
       }
       combinations = extended;
     }
-    return combinations.stream().map(values -> new Variant(values, setup(topology, values))).toList();
+    return combinations.stream()
+        .map(values -> new Variant(values, setup(topology, values)))
+        .toList();
   }
 
   private Map<String, List<String>> variables(Regions topology) {
@@ -167,7 +174,8 @@ final class SweepOptions {
     add(variables, LOAD, load);
     add(variables, CLIENTS, clients);
     variables.computeIfPresent(
-        "leader", (_, input) -> input.getFirst().equalsIgnoreCase("each") ? topology.names() : input);
+        "leader",
+        (_, input) -> input.getFirst().equalsIgnoreCase("each") ? topology.names() : input);
     if (variables.containsKey(LOAD) && variables.containsKey(CLIENTS)) {
       throw new IllegalArgumentException(
           "give --load for an open loop or --clients for a closed one, not both");
@@ -178,7 +186,8 @@ final class SweepOptions {
     return variables;
   }
 
-  private static void add(Map<String, List<String>> variables, String name, @Nullable String input) {
+  private static void add(
+      Map<String, List<String>> variables, String name, @Nullable String input) {
     if (input != null && variables.put(name, Values.list(name, input)) != null) {
       throw new IllegalArgumentException(name + " is given twice: list all its values at once");
     }

@@ -82,7 +82,8 @@ public final class BackupCommand extends AskingCommand {
       names = "--keep",
       paramLabel = "N",
       description =
-          "Writes a backup with a UTC timestamp in its name to the directory, and then " + "deletes all but the newest N backups.")
+          "Writes a backup with a UTC timestamp in its name to the directory, and then "
+              + "deletes all but the newest N backups.")
   private @Nullable Integer keep;
 
   @Option(
@@ -105,7 +106,8 @@ public final class BackupCommand extends AskingCommand {
     report.warn();
     // `lacks()` lists the parts that are missing from the backup. Agents of earlier releases can
     // back up only the store, so their format counts as complete despite its missing parts.
-    boolean isComplete = contents.lacks().isEmpty() || contents.version() == BackupFormat.STORE_ONLY;
+    boolean isComplete =
+        contents.lacks().isEmpty() || contents.version() == BackupFormat.STORE_ONLY;
     if (source != null && contents.lacks().isEmpty()) {
       record(source);
     }
@@ -186,7 +188,8 @@ public final class BackupCommand extends AskingCommand {
       }
       Path stagingFile = place.createStagingFile();
       try {
-        BackupContents contents = dataDirectory == null ? fetch(stagingFile) : copyOffline(dataDirectory, stagingFile);
+        BackupContents contents =
+            dataDirectory == null ? fetch(stagingFile) : copyOffline(dataDirectory, stagingFile);
         place.publish(stagingFile);
         return contents;
       } finally {
@@ -196,8 +199,7 @@ public final class BackupCommand extends AskingCommand {
       throw new CommandFailed(target + " was not written: " + BackupPlace.describe(e), e);
     } catch (OutOfMemoryError e) {
       throw new CommandFailed(
-          target + " was not written: out of memory; set DCORE_JVM_FLAGS=-Xmx4g or higher",
-          e);
+          target + " was not written: out of memory; set DCORE_JVM_FLAGS=-Xmx4g or higher", e);
     }
   }
 
@@ -249,10 +251,12 @@ public final class BackupCommand extends AskingCommand {
             + store.term()
             + ", revision "
             + content.position()
-            + ": later writes that other replicas acknowledged are missing." + " To continue from this backup, stop all"
+            + ": later writes that other replicas acknowledged are missing."
+            + " To continue from this backup, stop all"
             + " agents and use `dcore restore "
             + (isStandardStream(backup) ? "FILE" : Output.quoted(backup.toString()))
-            + "`. If the agents were not started by `up`, run that command on each machine," + " with --members and --data-dir";
+            + "`. If the agents were not started by `up`, run that command on each machine,"
+            + " with --members and --data-dir";
   }
 
   private static String name(Path backup) {
@@ -273,7 +277,8 @@ public final class BackupCommand extends AskingCommand {
     return contents;
   }
 
-  private BackupContents fetch(Path stagingFile) throws IOException, CommandFailed, InterruptedException {
+  private BackupContents fetch(Path stagingFile)
+      throws IOException, CommandFailed, InterruptedException {
     boolean local = level == KvCommand.Read.Level.LOCAL;
     // A local read must use one specific agent. Otherwise any agent with a replica will do.
     return agents.failOver(
@@ -287,7 +292,8 @@ public final class BackupCommand extends AskingCommand {
       throws IOException, CommandFailed, InterruptedException {
     source = client;
     try (FileChannel channel =
-        FileChannel.open(stagingFile, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+        FileChannel.open(
+            stagingFile, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
       OutputStream out = Channels.newOutputStream(channel);
       BackupContents contents =
           AgentCalls.askStore(

@@ -143,7 +143,8 @@ public record BackupPlace(Path file, Kind kind) {
     return switch (failure) {
       case AccessDeniedException _ -> "permission denied";
       case NoSuchFileException _ -> "there is no such file or directory";
-      case FileSystemException fileError when fileError.getReason() != null -> fileError.getReason();
+      case FileSystemException fileError when fileError.getReason() != null ->
+          fileError.getReason();
       default -> String.valueOf(failure.getMessage());
     };
   }

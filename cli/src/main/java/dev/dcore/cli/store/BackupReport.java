@@ -15,8 +15,7 @@ import java.util.List;
 record BackupReport(BackupContents contents) {
   /// Adds a summary of the backup to a command's JSON output.
   JsonObject addTo(JsonObject json) {
-    return json
-        .with("format", contents.version())
+    return json.with("format", contents.version())
         .with("taken", contents.taken().map(Instant::toString).orElse(null))
         .with("replicatedObjects", contents.dataTypes().objects())
         .with("replicatedEntries", contents.dataTypes().entries())
@@ -59,7 +58,8 @@ record BackupReport(BackupContents contents) {
     if (contents.dataTypes().isUsed()) {
       notes.addFirst(
           (describeCrdtData().isEmpty() ? "replicated data" : String.join(", ", describeCrdtData()))
-              + ": merged, not rolled back, so later changes and deletions are preserved" + " if any member still has them");
+              + ": merged, not rolled back, so later changes and deletions are preserved"
+              + " if any member still has them");
       notes.add(
           "to return to the backup's values instead, stop all members, delete dcore-crdt-* from every member's data directory, restore again, and start the restored agent first");
     }
@@ -76,10 +76,12 @@ record BackupReport(BackupContents contents) {
   String restoreSummary(List<String> notes) {
     List<String> restoredParts = parts();
     if (hasOnlySharedKeys()) {
-      restoredParts.removeAll(describeCrdtData()); // The note about the merge already lists these parts.
+      restoredParts.removeAll(
+          describeCrdtData()); // The note about the merge already lists these parts.
     }
     StringBuilder lines =
-        new StringBuilder(restoredParts.isEmpty() ? "" : "\nalso restored: " + String.join(", ", restoredParts));
+        new StringBuilder(
+            restoredParts.isEmpty() ? "" : "\nalso restored: " + String.join(", ", restoredParts));
     notes(notes).forEach(note -> lines.append('\n').append(Output.shown(note)));
     return lines.toString();
   }

@@ -615,6 +615,8 @@ public final class KvCommand extends CommandGroup {
     }
     // Normalize the base64, because several spellings decode to the same bytes and the output uses
     // only one.
-    return text.startsWith(BASE64_PREFIX) ? BASE64_PREFIX + Base64.getEncoder().encodeToString(bytes) : text;
+    return text.startsWith(BASE64_PREFIX)
+        ? BASE64_PREFIX + Base64.getEncoder().encodeToString(bytes)
+        : text;
   }
 }

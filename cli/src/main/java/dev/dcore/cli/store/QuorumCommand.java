@@ -42,7 +42,8 @@ public final class QuorumCommand extends CommandGroup {
 
   /// Sends the request to the leader if it runs in the local cluster, or else to any agent. The
   /// leader is preferred because only it knows which voters respond.
-  private static <Q> QuorumStatus callLeader(Agents agents, Endpoint<Q, QuorumStatus> endpoint, Q request)
+  private static <Q> QuorumStatus callLeader(
+      Agents agents, Endpoint<Q, QuorumStatus> endpoint, Q request)
       throws CommandFailed, InterruptedException {
     boolean isWrite = !endpoint.isIdempotent();
     AdminClient leader =
@@ -50,7 +51,11 @@ public final class QuorumCommand extends CommandGroup {
             agents.any(),
             firstAgent ->
                 StoreLeader.find(
-                    firstAgent, GroupApi.QUORUM, NOTHING_LOST, agents.known().inSameCluster(firstAgent), isWrite));
+                    firstAgent,
+                    GroupApi.QUORUM,
+                    NOTHING_LOST,
+                    agents.known().inSameCluster(firstAgent),
+                    isWrite));
     return callAgent(leader, agent -> Caller.of(agent).call(endpoint, request));
   }
 

@@ -67,7 +67,8 @@ public final class QuotaCommand extends CommandGroup {
       name = "list",
       description = {
         "Lists the quotas with their usage.",
-        "Also shows the space that each holder uses for leases with no data attached. A team " + "can see only its own usage."
+        "Also shows the space that each holder uses for leases with no data attached. A team "
+            + "can see only its own usage."
       })
   static final class ListQuotas extends AskingCommand {
     @Override
@@ -104,7 +105,9 @@ public final class QuotaCommand extends CommandGroup {
   }
 
   /// `dcore quota remove`.
-  @Command(name = "remove", description = "Removes the quota of a prefix, without deleting any data.")
+  @Command(
+      name = "remove",
+      description = "Removes the quota of a prefix, without deleting any data.")
   static final class Remove extends AskingCommand {
     @Parameters(index = "0", paramLabel = "PREFIX", description = "The prefix of the quota.")
     private String prefix = "";

@@ -49,7 +49,8 @@ import picocli.CommandLine.Spec;
     })
 public final class RestoreCommand implements Callable<Integer> {
   private static final String GOSSIP_INTO_RAFT =
-      "nothing was restored: the backup has gossip's shared keys, which cannot be restored" + " into a Raft store;"
+      "nothing was restored: the backup has gossip's shared keys, which cannot be restored"
+          + " into a Raft store;"
           + " move them with `dcore coordinator export`";
 
   @Spec private @Nullable CommandSpec spec;
@@ -76,7 +77,8 @@ public final class RestoreCommand implements Callable<Integer> {
       split = ",",
       converter = Word.class,
       description =
-          "The names of the restored store's voters, on all machines (default: determined by " + "the agents' --expect or --voters option when they start).")
+          "The names of the restored store's voters, on all machines (default: determined by "
+              + "the agents' --expect or --voters option when they start).")
   private List<String> members = List.of();
 
   @Option(
@@ -106,7 +108,9 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--min-revision",
       paramLabel = "NUMBER",
       description =
-          "Lower bound for new revisions and fencing tokens (default: derived from the " + "current time, but always above every revision and token in the backup and the " + "data directories).")
+          "Lower bound for new revisions and fencing tokens (default: derived from the "
+              + "current time, but always above every revision and token in the backup and the "
+              + "data directories).")
   private long revisionMin;
 
   @Option(names = "--min-position", hidden = true)
@@ -117,7 +121,8 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--short-revisions",
       description =
-          "Keeps revisions below 10^14 even if the backup is from release 0.3 or earlier. " + "Use it only if the store's revisions have never had 16 digits.")
+          "Keeps revisions below 10^14 even if the backup is from release 0.3 or earlier. "
+              + "Use it only if the store's revisions have never had 16 digits.")
   private boolean shortRevisions;
 
   /// Notes on how the restored state differs from the backup.
@@ -141,7 +146,8 @@ public final class RestoreCommand implements Callable<Integer> {
         return restore(backupFile);
       } catch (OutOfMemoryError e) {
         throw new CommandFailed(
-            "the backup is too large to fit in memory: restore it again with --state rocksdb" + " before you start any agent",
+            "the backup is too large to fit in memory: restore it again with --state rocksdb"
+                + " before you start any agent",
             e);
       } finally {
         place.discard(backupFile);
@@ -178,7 +184,9 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     if (recorded.isPresent() && !recorded.get().voters().isEmpty()) {
       ClusterFile clusterFile = recorded.get();
-      return restoreAll(backupFile, state == null || state.isEmpty() ? clusterFile : clusterFile.withState(state));
+      return restoreAll(
+          backupFile,
+          state == null || state.isEmpty() ? clusterFile : clusterFile.withState(state));
     }
     if (state != null && !state.isEmpty()) {
       throw CommandFailed.usage("a standalone store is always in memory: leave out --state");

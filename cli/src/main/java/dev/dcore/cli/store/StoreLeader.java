@@ -27,7 +27,8 @@ public final class StoreLeader {
   /// @param candidates the clients among which to look for the leader
   /// @param awaitElection whether to wait for an election to finish, up to the write timeout
   /// @return the leader's client, or `initialAgent` if the leader is not among `candidates`
-  public static AdminClient find(AdminClient initialAgent, List<AdminClient> candidates, boolean awaitElection)
+  public static AdminClient find(
+      AdminClient initialAgent, List<AdminClient> candidates, boolean awaitElection)
       throws IOException, InterruptedException {
     return find(initialAgent, GroupApi.STATUS, None.NONE, candidates, awaitElection);
   }

@@ -99,7 +99,8 @@ public record StoreView(
   /// @param notStarted an output map. For each agent whose replica has not started yet, the agent's
   ///   name and the reason are added.
   /// @return the summary, or null if no agent has a replica
-  public static @Nullable StoreView look(List<AdminClient> running, Map<String, String> notStarted) {
+  public static @Nullable StoreView look(
+      List<AdminClient> running, Map<String, String> notStarted) {
     List<GroupStatus> groups = new ArrayList<>();
     for (AdminClient agent : running) {
       try {
@@ -162,7 +163,8 @@ public record StoreView(
       votes = new Votes(leader.voters().size(), heard);
     }
     Map<String, Replica> replicas = replicas(groups, lags);
-    transfers.forEach((name, note) -> replicas.computeIfPresent(name, (_, it) -> it.withNote(note)));
+    transfers.forEach(
+        (name, note) -> replicas.computeIfPresent(name, (_, it) -> it.withNote(note)));
     return new StoreView(
         leader == null ? reportedLeaderName : leader.name(),
         term,

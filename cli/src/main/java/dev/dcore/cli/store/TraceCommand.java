@@ -52,7 +52,8 @@ public final class TraceCommand extends AskingCommand {
     Comparator<Trace> order =
         slow ? Comparator.comparingDouble(Trace::tookMillis) : Comparator.comparing(Trace::at);
     return output.line(
-        new TraceList(traces.stream().sorted(order.reversed()).limit(limit).toList()), TraceCommand::text);
+        new TraceList(traces.stream().sorted(order.reversed()).limit(limit).toList()),
+        TraceCommand::text);
   }
 
   /// The traces to print, selected from those of all agents.
@@ -67,7 +68,8 @@ public final class TraceCommand extends AskingCommand {
           String.format(
               Locale.ROOT,
               "%.1f ms: write %d, received by %s at %s\n",
-              totalMillis, trace.revision(),
+              totalMillis,
+              trace.revision(),
               trace.node(),
               trace.at()));
       List<List<String>> rows = new ArrayList<>();
@@ -81,7 +83,10 @@ public final class TraceCommand extends AskingCommand {
                 String.format(Locale.ROOT, part.ended() ? "%.1f ms" : "> %.1f ms", duration),
                 bar(from / totalMillis, (from + duration) / totalMillis)));
       }
-      text.append(rows.isEmpty() ? "  the replicas no longer have timings for this write\n" : Output.table(rows));
+      text.append(
+          rows.isEmpty()
+              ? "  the replicas no longer have timings for this write\n"
+              : Output.table(rows));
     }
     return traces.isEmpty()
         ? "no key writes in the last ten minutes; writes to etcd and ZooKeeper have no traces\n"

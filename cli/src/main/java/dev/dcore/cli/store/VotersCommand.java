@@ -135,7 +135,8 @@ public final class VotersCommand extends AskingCommand {
       }
       try {
         List<String> ids = awaitChange(agent, next).voterIds();
-        if (next.equals(requested) || remainingChange(requested, status(agent)).remove().isEmpty()) {
+        if (next.equals(requested)
+            || remainingChange(requested, status(agent)).remove().isEmpty()) {
           return ids;
         }
       } catch (AdminClient.Refused e) {

@@ -113,7 +113,9 @@ public final class WalCommand extends CommandGroup {
         if (report.directory().toRealPath().endsWith(LogConfig.DEFAULT.directory())
             && Node.findIdentity(dataDirectory).isPresent()) {
           throw new CommandFailed(
-              "a node's log cannot be salvaged, because the node would lose writes that it has" + " acknowledged: start the node with the other voters," + " or save its intact data with `dcore backup FILE "
+              "a node's log cannot be salvaged, because the node would lose writes that it has"
+                  + " acknowledged: start the node with the other voters,"
+                  + " or save its intact data with `dcore backup FILE "
                   + Output.quoted(dataDirectory.toString())
                   + "` and restore that");
         }

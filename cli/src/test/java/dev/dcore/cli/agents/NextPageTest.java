@@ -17,7 +17,8 @@ class NextPageTest {
     for (String name : List.of("$(a)", "%PATH%", "a\"&b", "a`")) {
       assertEquals(MORE + Output.quoted(name) + "\n", NextPage.after(name, OperatingSystem.LINUX));
       assertEquals(
-          MORE + "followed by the last name listed above\n", NextPage.after(name, OperatingSystem.WINDOWS));
+          MORE + "followed by the last name listed above\n",
+          NextPage.after(name, OperatingSystem.WINDOWS));
     }
   }
 }

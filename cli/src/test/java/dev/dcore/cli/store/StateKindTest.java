@@ -140,7 +140,8 @@ class StateKindTest {
     assertFalse(files("state").isEmpty(), "it has not moved");
 
     assertEquals(
-        "there is no state store called cuneiform; available stores: [rocksdb]", refused.getMessage());
+        "there is no state store called cuneiform; available stores: [rocksdb]",
+        refused.getMessage());
   }
 
   private NodeBuilder builder() {

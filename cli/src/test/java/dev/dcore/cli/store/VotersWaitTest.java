@@ -33,7 +33,8 @@ class VotersWaitTest {
     assertEquals(
         List.of(ErrorCode.UNAVAILABLE, ErrorCode.INDETERMINATE),
         Stream.of(ErrorCode.values())
-            .filter(code -> VotersCommand.indicatesLostLeader(new AdminClient.Refused(503, code, "")))
+            .filter(
+                code -> VotersCommand.indicatesLostLeader(new AdminClient.Refused(503, code, "")))
             .toList());
     assertEquals(
         new GroupApi.ChangeVoters(List.of("d"), List.of("a", "0b")),

@@ -198,7 +198,8 @@ final class Conventions extends AnnotationIntrospectorPair {
   /// Adds the Java name of a record's field as an alias. The default codec stores fields under
   /// those names, regardless of annotations and naming strategies.
   @Override
-  public @Nullable List<PropertyName> findPropertyAliases(MapperConfig<?> config, Annotated element) {
+  public @Nullable List<PropertyName> findPropertyAliases(
+      MapperConfig<?> config, Annotated element) {
     List<PropertyName> declared = super.findPropertyAliases(config, element);
     String name =
         element instanceof AnnotatedMember member && member.getDeclaringClass().isRecord()

@@ -46,7 +46,8 @@ final class InitialValues extends ValueDeserializerModifier {
           }
         }
       }
-      builder.setValueInstantiator(new DefaultingInstantiator((StdValueInstantiator) creator, fields));
+      builder.setValueInstantiator(
+          new DefaultingInstantiator((StdValueInstantiator) creator, fields));
     }
     return builder;
   }
@@ -118,13 +119,15 @@ final class InitialValues extends ValueDeserializerModifier {
     }
 
     private @Nullable Object newPrototype() {
-      return callOrNull(() -> makeAccessible(getValueClass().getDeclaredConstructor()).newInstance());
+      return callOrNull(
+          () -> makeAccessible(getValueClass().getDeclaredConstructor()).newInstance());
     }
   }
 
   private static @Nullable Object builderDefault(Field field) {
     String name = "$default$" + field.getName();
-    return callOrNull(() -> makeAccessible(field.getDeclaringClass().getDeclaredMethod(name)).invoke(null));
+    return callOrNull(
+        () -> makeAccessible(field.getDeclaringClass().getDeclaredMethod(name)).invoke(null));
   }
 
   private static @Nullable Object valueOf(Field field, Object owner) {

@@ -126,7 +126,8 @@ final class JacksonFormat extends CheckedFormat implements Codec {
             .filter(Objects::nonNull)
             .limit(PATH_NAMES_MAX)
             .collect(Collectors.joining("."));
-    String reason = String.valueOf(e.getOriginalMessage()).lines().findFirst().orElse("") + remedy(e);
+    String reason =
+        String.valueOf(e.getOriginalMessage()).lines().findFirst().orElse("") + remedy(e);
     return new IOException(path.isEmpty() ? reason : path + ": " + reason, e);
   }
 

@@ -34,7 +34,8 @@ final class JacksonRules implements Comparison.Rules {
   /// A summary of the Jackson annotations on a field and its accessors.
   ///
   /// @param ignoredInside the properties of the field's value that are not serialized
-  private record FieldAnnotations(boolean ignored, boolean backReference, Set<String> ignoredInside) {}
+  private record FieldAnnotations(
+      boolean ignored, boolean backReference, Set<String> ignoredInside) {}
 
   private static final FieldAnnotations NONE = new FieldAnnotations(false, false, Set.of());
 

@@ -32,7 +32,8 @@ final class ReadOnlyProperties extends AnnotationIntrospectorPair {
   }
 
   @Override
-  public JsonProperty.@Nullable Access findPropertyAccess(MapperConfig<?> config, Annotated element) {
+  public JsonProperty.@Nullable Access findPropertyAccess(
+      MapperConfig<?> config, Annotated element) {
     JsonProperty.Access declared = super.findPropertyAccess(config, element);
     return declared == JsonProperty.Access.READ_ONLY ? JsonProperty.Access.READ_WRITE : declared;
   }

@@ -201,7 +201,9 @@ final class Candidacy {
   static CompletableFuture<Void> whenEnded(Collection<Candidacy> candidacies) {
     Thread caller = Thread.currentThread();
     return CompletableFuture.allOf(
-        candidacies.stream().map(each -> each.whenEnded(caller)).toArray(CompletableFuture<?>[]::new));
+        candidacies.stream()
+            .map(each -> each.whenEnded(caller))
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   private CompletableFuture<Void> whenEnded(Thread caller) {

@@ -50,7 +50,8 @@ final class Codecs {
           "set dcore.codec to jackson or to the name of such a bean");
     } else if (!ClassUtils.isPresent(
         "dev.dcore.jackson.JacksonCodec", Codecs.class.getClassLoader())) {
-      throw new Misconfigured("dcore.codec=jackson requires a dependency that is missing", "add dcore-jackson");
+      throw new Misconfigured(
+          "dcore.codec=jackson requires a dependency that is missing", "add dcore-jackson");
     }
     return WithJackson.codec(beans);
   }

@@ -23,7 +23,9 @@ final class DcoreHealthIndicator extends AbstractHealthIndicator {
       health.withDetail("address", node.address().toString());
       if (node.whenDown().isDone()) {
         String detail = node.phaseDetail();
-        health.down().withDetail("reasons", List.of(detail.isEmpty() ? "the member has stopped" : detail));
+        health
+            .down()
+            .withDetail("reasons", List.of(detail.isEmpty() ? "the member has stopped" : detail));
         return;
       }
     }

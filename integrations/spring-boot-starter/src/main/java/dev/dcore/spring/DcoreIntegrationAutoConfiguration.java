@@ -55,8 +55,10 @@ public final class DcoreIntegrationAutoConfiguration {
         var _ = StartProperties.resolved("dcore.leader.roles", role);
       }
       Misconfigured.check("dcore.leader.roles", () -> Elections.requireName(role));
-      List<Candidate> roleCandidates = beans.stream().filter(each -> each.getRole().equals(role)).toList();
-      candidates.addAll(roleCandidates.isEmpty() ? List.of(new DefaultCandidate(role, role)) : roleCandidates);
+      List<Candidate> roleCandidates =
+          beans.stream().filter(each -> each.getRole().equals(role)).toList();
+      candidates.addAll(
+          roleCandidates.isEmpty() ? List.of(new DefaultCandidate(role, role)) : roleCandidates);
     }
     return new LeaderRoles(
         elections,

@@ -155,7 +155,8 @@ final class Elections implements AutoCloseable {
                 .toArray(CompletableFuture<?>[]::new);
         var _ = CompletableFuture.allOf(working).thenRun(session::close);
       } else if (session != null) {
-        LOG.warn("A leader's work is still running after an interrupt, so its lease is left to expire");
+        LOG.warn(
+            "A leader's work is still running after an interrupt, so its lease is left to expire");
         session.abandon();
       }
     }

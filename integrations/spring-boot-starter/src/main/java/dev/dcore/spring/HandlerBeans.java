@@ -134,7 +134,8 @@ final class HandlerBeans
     if (origin.getName().startsWith("org.springframework.") && origin != FactoryBean.class) {
       return;
     }
-    List<Class<?>> producedTypes = factory == null ? List.of() : classes.possibleResultTypes(factory, type);
+    List<Class<?>> producedTypes =
+        factory == null ? List.of() : classes.possibleResultTypes(factory, type);
     if (producedTypes.stream().anyMatch(this::hasHandlersCached)) {
       create(name, definition);
     } else if (producedTypes.isEmpty()

@@ -58,7 +58,9 @@ final class HandlerMethod {
       Class<?> kind = EXTRAS.contains(type.toClass()) ? type.toClass() : Object.class;
       if (parameterKinds.contains(kind) || (kind != Object.class && !extras.contains(kind))) {
         throw new Misconfigured(
-            subject + " has an unsupported or duplicate parameter of type " + type.toClass().getSimpleName(),
+            subject
+                + " has an unsupported or duplicate parameter of type "
+                + type.toClass().getSimpleName(),
             "declare at most one each of: the body, "
                 + extras.stream().map(Class::getSimpleName).collect(Collectors.joining(", ")));
       }
@@ -139,7 +141,8 @@ final class HandlerMethod {
     ReflectionUtils.makeAccessible(invocable);
     return (body, extras) -> {
       try {
-        invocable.invoke(bean, parameterKinds.stream().map(kind -> argument(kind, body, extras)).toArray());
+        invocable.invoke(
+            bean, parameterKinds.stream().map(kind -> argument(kind, body, extras)).toArray());
       } catch (InvocationTargetException e) {
         ReflectionUtils.rethrowException(e.getTargetException());
       }

@@ -72,7 +72,8 @@ final class Readiness {
       }
       return List.of(String.valueOf(e.getCause()));
     } catch (TimeoutException _) {
-      return List.of("no agent answered a read: the agents are unreachable, or the store has no leader");
+      return List.of(
+          "no agent answered a read: the agents are unreachable, or the store has no leader");
     }
   }
 
@@ -89,7 +90,8 @@ final class Readiness {
         }
         requireRunning(dcore);
         if (Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) >= 0) {
-          LOG.warn("The application is starting before its cluster is ready: {}", problems.getFirst());
+          LOG.warn(
+              "The application is starting before its cluster is ready: {}", problems.getFirst());
           break;
         }
         Thread.sleep(POLL);

@@ -177,7 +177,8 @@ final class RunHistory {
 
   /// Returns the latest tick that really ran under the unqualified name, ignoring ticks that were
   /// only copied there.
-  private Instant latestUnqualifiedRun(TextTransaction keys) throws DcoreException, InterruptedException {
+  private Instant latestUnqualifiedRun(TextTransaction keys)
+      throws DcoreException, InterruptedException {
     Instant tick = parseTime(keys.get(unqualifiedKey).orElse(""), 0);
     String copied = keys.get(copyKey).orElse("");
     return tick.equals(parseTime(copied, 0)) ? parseTime(copied, 1) : tick;

@@ -64,7 +64,9 @@ sealed interface Schedule {
     /// the search starts in the past, twice as far back with each attempt.
     private @Nullable Instant latest(ZonedDateTime now) {
       Instant last = null;
-      for (long lookbackSeconds = 1; last == null && lookbackSeconds < INTERVAL_MAX.toSeconds(); lookbackSeconds *= 2) {
+      for (long lookbackSeconds = 1;
+          last == null && lookbackSeconds < INTERVAL_MAX.toSeconds();
+          lookbackSeconds *= 2) {
         ZonedDateTime tick = expression.next(now.minusSeconds(lookbackSeconds));
         for (; tick != null && !tick.isAfter(now); tick = expression.next(tick)) {
           last = tick.toInstant();

@@ -223,7 +223,8 @@ final class ScheduledJob {
       }
       boolean succeeded = false;
       try {
-        new ScheduledRun(currentTerm.fencingToken(), currentTerm::held, run.tick()).execute(method::run);
+        new ScheduledRun(currentTerm.fencingToken(), currentTerm::held, run.tick())
+            .execute(method::run);
         succeeded = true;
       } finally {
         end(run, currentTerm, succeeded);
@@ -275,7 +276,8 @@ final class ScheduledJob {
             Instant latest = cron.latest(clock.get());
             boolean neverRan = snapshot.tick().equals(NEVER);
             if (latest != null
-                && latest.isAfter(RunHistory.later(tick, neverRan ? snapshot.since() : snapshot.tick()))
+                && latest.isAfter(
+                    RunHistory.later(tick, neverRan ? snapshot.since() : snapshot.tick()))
                 && (neverRan || hasTick(snapshot.tick()))) {
               request(latest);
             }
@@ -303,7 +305,8 @@ final class ScheduledJob {
         Run earlier = unconfirmed;
         unconfirmed = null;
         Run run =
-            new Run(schedule instanceof Schedule.Cron ? tick : null, now, currentTerm.fencingToken());
+            new Run(
+                schedule instanceof Schedule.Cron ? tick : null, now, currentTerm.fencingToken());
         return earlier != null && tick.equals(earlier.tick()) ? earlier : run;
       }
     }

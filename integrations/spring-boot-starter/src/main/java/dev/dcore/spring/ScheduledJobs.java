@@ -127,7 +127,9 @@ final class ScheduledJobs implements SmartLifecycle, ApplicationListener<Context
 
   @Override
   public void start() {
-    context.getBeanProvider(TaskScheduler.class).ifUnique(scheduler -> clock = scheduler.getClock());
+    context
+        .getBeanProvider(TaskScheduler.class)
+        .ifUnique(scheduler -> clock = scheduler.getClock());
     Elections _ = elections.obtain();
     synchronized (this) {
       running = true;

@@ -100,7 +100,8 @@ record ScheduledName(String text, String unqualified) {
       // (`text` without the ELECTION prefix), only to obtain a new token.
       Grant substitute = store.vacancy(text).acquire(timeout);
       LOG.info(
-          "{} may also run on instances that use release 0.3 or have no application name:" + " if there are any, add --write locks:{} to the token's grant",
+          "{} may also run on instances that use release 0.3 or have no application name:"
+              + " if there are any, add --write locks:{} to the token's grant",
           text,
           unqualified);
       return substitute;

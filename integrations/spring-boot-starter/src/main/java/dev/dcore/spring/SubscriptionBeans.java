@@ -66,7 +66,8 @@ final class SubscriptionBeans implements BeanFactoryPostProcessor {
   }
 
   /// Wraps Spring's instantiation strategy to capture the workers that factory methods start.
-  private record CapturingStrategy(InstantiationStrategy delegate) implements InstantiationStrategy {
+  private record CapturingStrategy(InstantiationStrategy delegate)
+      implements InstantiationStrategy {
     @Override
     public Object instantiate(
         RootBeanDefinition definition,

@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 /// @param lease how long a Vert.x instance stays in the cluster after it stops responding
 /// @param ownedDirectory the temporary directory to delete on release. It is null if the
 ///   application supplied `dcore`, in which case the application must close `dcore` itself
-record Backing(Dcore dcore, Keys keys, Duration lease, @Nullable TemporaryDirectory ownedDirectory) {
+record Backing(
+    Dcore dcore, Keys keys, Duration lease, @Nullable TemporaryDirectory ownedDirectory) {
   private static final Logger LOG = LoggerFactory.getLogger(Backing.class);
 
   static final String DEFAULT_CLUSTER = "default";
@@ -59,7 +60,8 @@ record Backing(Dcore dcore, Keys keys, Duration lease, @Nullable TemporaryDirect
 
   private static Duration requireValidLease(Duration lease) {
     if (lease.compareTo(LEASE_MIN) < 0 || lease.compareTo(LEASE_MAX) > 0) {
-      throw new IllegalArgumentException("the lease must be between 1 second and 1 day, not " + lease);
+      throw new IllegalArgumentException(
+          "the lease must be between 1 second and 1 day, not " + lease);
     }
     return lease;
   }

@@ -56,7 +56,9 @@ final class CallOrder {
   /// behind the running write to its key. The `clear` itself starts once all earlier calls have
   /// finished.
   private void admit(ByteBuffer id, MapState state) {
-    for (Call call = state.blockedByClear.peek(); call != null; call = state.blockedByClear.peek()) {
+    for (Call call = state.blockedByClear.peek();
+        call != null;
+        call = state.blockedByClear.peek()) {
       ByteBuffer key = call.key();
       if (key == null) {
         if (state.admitted == 0) {

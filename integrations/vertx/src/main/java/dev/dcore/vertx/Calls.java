@@ -92,6 +92,7 @@ final class Calls {
   }
 
   private static DcoreException overloaded(String reason) {
-    return new DcoreException(ErrorCode.OVERLOADED, reason + ": retry when earlier calls have completed");
+    return new DcoreException(
+        ErrorCode.OVERLOADED, reason + ": retry when earlier calls have completed");
   }
 }

@@ -58,7 +58,8 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
           StoredMap.Write write = write(key, value, ttl);
           return calls.runInOrder(
               map,
-              write.key().canonical(), /* writes= */ true,
+              write.key().canonical(),
+              /* writes= */ true,
               () -> {
                 map.put(write);
                 return null;
@@ -113,7 +114,8 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
   }
 
   private Future<V> getAndWriteIf(Predicate<Object> condition, K key, V value, long ttl) {
-    return catching(() -> writeIf(condition, write(key, value, ttl)).map(outcome -> (V) outcome.found()));
+    return catching(
+        () -> writeIf(condition, write(key, value, ttl)).map(outcome -> (V) outcome.found()));
   }
 
   /// Writes `value` if the current value matches `expected`. Values match if they are equal or have
@@ -135,7 +137,10 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
   private Future<StoredMap.Outcome> writeIf(Predicate<Object> condition, StoredMap.Write write) {
     ClassLoader loader = Values.callersLoader();
     return calls.runInOrder(
-        map, write.key().canonical(), /* writes= */ true, () -> map.writeIf(condition, write, loader));
+        map,
+        write.key().canonical(),
+        /* writes= */ true,
+        () -> map.writeIf(condition, write, loader));
   }
 
   private StoredMap.Write write(K key, @Nullable V value, long ttl) {
@@ -157,7 +162,9 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
   @Override
   public Future<Void> clear() {
     return calls.runInOrder(
-        map, /* key= */ null, /* writes= */ true,
+        map,
+        /* key= */ null,
+        /* writes= */ true,
         () -> {
           map.clear();
           return null;

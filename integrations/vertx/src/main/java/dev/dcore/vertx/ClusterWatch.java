@@ -146,7 +146,10 @@ final class ClusterWatch {
   private void catchUp(long deadlineNanos) throws DcoreException, InterruptedException {
     var read = store.list(keys.members(), null, Pages.KEYS, ReadLevel.LINEARIZABLE);
     long latest =
-        Threads.await(read, deadlineNanos).items().stream().mapToLong(KvItem::revision).max().orElse(0);
+        Threads.await(read, deadlineNanos).items().stream()
+            .mapToLong(KvItem::revision)
+            .max()
+            .orElse(0);
     synchronized (this) {
       while (appliedRevision < latest && deadlineNanos - System.nanoTime() > 0) {
         TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());

@@ -387,7 +387,8 @@ public final class DcoreClusterManager implements ClusterManager {
   public void getCounter(String name, Completable<Counter> done) {
     Instance joined = instance();
     done.succeed(
-        new ClusterCounter(joined.session().counter(keys().lockOrCounterName(name)), joined.calls()));
+        new ClusterCounter(
+            joined.session().counter(keys().lockOrCounterName(name)), joined.calls()));
   }
 
   private Instance instance() {

@@ -65,7 +65,8 @@ final class Keys {
 
   /// Returns the error message for an access token that has no permission for this cluster.
   String permissionDeniedMessage() {
-    return ("Vert.x is not permitted to join the cluster \"%s\": set dcore.vertx.cluster to" + " the token's key prefix without the slash, or add --write '%s/' to the grant")
+    return ("Vert.x is not permitted to join the cluster \"%s\": set dcore.vertx.cluster to"
+            + " the token's key prefix without the slash, or add --write '%s/' to the grant")
         .formatted(configuredName, cluster);
   }
 

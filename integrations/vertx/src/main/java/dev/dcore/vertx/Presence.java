@@ -245,7 +245,9 @@ final class Presence {
       if (waiter.isRemoval()) {
         waiter.written().complete(null);
       } else {
-        waiter.written().completeExceptionally(postponedError("this instance is not a member of its cluster"));
+        waiter
+            .written()
+            .completeExceptionally(postponedError("this instance is not a member of its cluster"));
       }
     }
   }

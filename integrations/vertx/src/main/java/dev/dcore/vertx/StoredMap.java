@@ -193,11 +193,14 @@ final class StoredMap {
     Optional<Entry> atCanonical = canonical.flatMap(this::entry);
     Optional<Entry> entry = item.flatMap(this::entry).or(() -> atCanonical);
     Optional<byte[]> pointerTarget = canonical.flatMap(StoredMap::pointerTarget);
-    if (entry.isEmpty() && pointerTarget.isPresent() && !Arrays.equals(callersStoreKey, pointerTarget.get())) {
+    if (entry.isEmpty()
+        && pointerTarget.isPresent()
+        && !Arrays.equals(callersStoreKey, pointerTarget.get())) {
       entry = read(pointerTarget.get(), unchanged).flatMap(this::entry);
     }
     byte[] encoded = entry.map(Entry::key).orElseGet(key::encoded);
-    boolean needsPointer = atCanonical.isEmpty() && !Arrays.equals(storeKey(encoded), key.canonical());
+    boolean needsPointer =
+        atCanonical.isEmpty() && !Arrays.equals(storeKey(encoded), key.canonical());
     return new Slot(encoded, entry.orElse(null), unchanged, needsPointer);
   }
 
@@ -233,7 +236,9 @@ final class StoredMap {
     byte[] key = storeKey(slot.encoded());
     List<KvOp> steps = new ArrayList<>();
     steps.add(
-        value == null ? KvOp.Delete.of(key) : new KvOp.Put(key, encodeItem(write, slot, value), lease));
+        value == null
+            ? KvOp.Delete.of(key)
+            : new KvOp.Put(key, encodeItem(write, slot, value), lease));
     if (slot.needsPointer()) {
       byte[] pointer = write.key().canonical();
       steps.add(

@@ -124,7 +124,8 @@ final class Subscriptions {
 
   void onStored(long lease, long number, byte[] record) {
     String address = new String(record, Long.BYTES, record.length - Long.BYTES, UTF_8);
-    ConsumerRecord stored = new ConsumerRecord(lease, number, ByteBuffer.wrap(record).getLong(), address);
+    ConsumerRecord stored =
+        new ConsumerRecord(lease, number, ByteBuffer.wrap(record).getLong(), address);
     onDeleted(lease, number);
     byLease.computeIfAbsent(lease, _ -> new HashMap<>()).put(number, stored);
     byAddress.computeIfAbsent(address, _ -> new LinkedHashSet<>()).add(stored);
@@ -137,7 +138,8 @@ final class Subscriptions {
     if (stored != null) {
       byLease.remove(lease, Map.of());
       byAddress.computeIfPresent(
-          stored.address(), (_, consumers) -> consumers.remove(stored) && consumers.isEmpty() ? null : consumers);
+          stored.address(),
+          (_, consumers) -> consumers.remove(stored) && consumers.isEmpty() ? null : consumers);
       markChangedIfRemote(stored);
     }
   }

@@ -137,15 +137,15 @@ final class Threads {
     try {
       var _ = await(CompletableFuture.anyOf(done, permanentFailure), deadlineNanos);
     } catch (DcoreException e) {
-      throw new DcoreException(
-          e.code(), "Vert.x cannot join its cluster: " + lastFailure, e);
+      throw new DcoreException(e.code(), "Vert.x cannot join its cluster: " + lastFailure, e);
     }
   }
 
   /// Stops all background tasks.
   void stop() {
     stopped = true;
-    permanentFailure.completeExceptionally(new IllegalStateException("Vert.x has left its cluster"));
+    permanentFailure.completeExceptionally(
+        new IllegalStateException("Vert.x has left its cluster"));
     backgroundThreads.forEach(Thread::interrupt);
   }
 }

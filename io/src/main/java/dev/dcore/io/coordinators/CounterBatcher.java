@@ -83,7 +83,8 @@ final class CounterBatcher {
   private synchronized List<Call> take(String key) {
     List<Call> batch = new ArrayList<>();
     long total = 0;
-    for (Iterator<Call> queued = waiting.getOrDefault(key, Set.of()).iterator(); queued.hasNext(); ) {
+    for (Iterator<Call> queued = waiting.getOrDefault(key, Set.of()).iterator();
+        queued.hasNext(); ) {
       Call call = queued.next();
       if (total == 0 || ((total < 0) == (call.amount < 0) && sumFitsInLong(total, call.amount))) {
         total += call.amount;

@@ -29,7 +29,10 @@ public record KvServers(
     endpoints = List.copyOf(endpoints);
     if (space.contains("/")) {
       throw new IllegalArgumentException(
-          "the space \"" + space + "\" must not contain a slash, or its keys could overlap" + " those of another space");
+          "the space \""
+              + space
+              + "\" must not contain a slash, or its keys could overlap"
+              + " those of another space");
     }
   }
 

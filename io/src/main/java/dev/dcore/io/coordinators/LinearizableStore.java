@@ -132,7 +132,8 @@ public class LinearizableStore implements Registry, AutoCloseable {
     String prefix = Names.prefix("permits", name);
     return newQueueLock(
         name,
-        new StoreLock.Queue(prefix + permits + StoreLock.PERMITS_SEPARATOR, prefix, prefix, permits),
+        new StoreLock.Queue(
+            prefix + permits + StoreLock.PERMITS_SEPARATOR, prefix, prefix, permits),
         exclusiveQueue("gate", name));
   }
 
@@ -245,7 +246,8 @@ public class LinearizableStore implements Registry, AutoCloseable {
   /// @hidden
   @Internal
   public boolean share() {
-    return !isClosed() && ownership.compareAndExchange(Ownership.EXCLUSIVE, Ownership.SHARED) != Ownership.CLOSED;
+    return !isClosed()
+        && ownership.compareAndExchange(Ownership.EXCLUSIVE, Ownership.SHARED) != Ownership.CLOSED;
   }
 
   /// Releases everything that this program holds, unless this object is [shared][#share].

@@ -169,8 +169,8 @@ final class SessionLoop implements AutoCloseable {
     return Long.toHexString(lease) + "-" + contenders.incrementAndGet();
   }
 
-  /// A blocking version of [#open]. If the current session is still valid, returns it
-  /// without involving the loop.
+  /// A blocking version of [#open]. If the current session is still valid, returns it without
+  /// involving the loop.
   ClientSession awaitOpen() throws KvStoreFailed, InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();

@@ -96,7 +96,9 @@ final class StoreBarrier extends Barrier {
       throw SessionLoop.closed();
     }
     var answer = loop.store().ask(new KvQuery.Get(state, 0), ReadLevel.LINEARIZABLE);
-    return StoreCalls.await(StoreCalls.awaitDone(answer, deadline), KvAnswer.Found.class).items().stream()
+    return StoreCalls.await(StoreCalls.awaitDone(answer, deadline), KvAnswer.Found.class)
+        .items()
+        .stream()
         .findFirst();
   }
 

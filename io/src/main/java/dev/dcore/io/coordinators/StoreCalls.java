@@ -52,7 +52,8 @@ public final class StoreCalls {
     } catch (TimeoutException _) {
       String detail = lastError.get();
       throw new KvStoreFailed(
-          ErrorCode.UNAVAILABLE, "the store does not answer" + (detail.isEmpty() ? "" : ": " + detail));
+          ErrorCode.UNAVAILABLE,
+          "the store does not answer" + (detail.isEmpty() ? "" : ": " + detail));
     } catch (ExecutionException _) {
       return await(answer);
     }
@@ -76,7 +77,8 @@ public final class StoreCalls {
   ///   once and may still be pending
   static <T> CompletableFuture<T> awaitDone(CompletableFuture<T> read, long deadline)
       throws NotGranted, InterruptedException {
-    if (deadline != SessionLoop.NEVER && !SessionLoop.isDoneBy(read, SessionLoop.answerBy(deadline))) {
+    if (deadline != SessionLoop.NEVER
+        && !SessionLoop.isDoneBy(read, SessionLoop.answerBy(deadline))) {
       throw new NotGranted("the store did not answer in time", false);
     }
     return read;

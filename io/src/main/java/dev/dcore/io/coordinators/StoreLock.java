@@ -159,7 +159,8 @@ final class StoreLock extends Lock {
   /// does not respond.
   void downgrade(SessionGrant grant) throws InterruptedException {
     long deadline = System.nanoTime() + SessionLoop.ANSWER_NANOS;
-    Claim.Place place = place(Queue.ofReaders(queue.rootPrefix, 1), grant.session().runner.held.join());
+    Claim.Place place =
+        place(Queue.ofReaders(queue.rootPrefix, 1), grant.session().runner.held.join());
     ProtocolRunner reader = loop.claim(grant.session(), place, false);
     boolean moved = false;
     try {
@@ -207,7 +208,9 @@ final class StoreLock extends Lock {
         throw heldByOthers();
       }
       long giveUpNanos =
-          Math.min(Math.max(startNanos, turn.grantedNanos()) + STALL_NANOS, startNanos + OVERRUN_NANOS_MAX);
+          Math.min(
+              Math.max(startNanos, turn.grantedNanos()) + STALL_NANOS,
+              startNanos + OVERRUN_NANOS_MAX);
       if (System.nanoTime() >= giveUpNanos) {
         throw storeUnavailable("earlier callers in this program are still waiting for the store");
       }
@@ -281,7 +284,8 @@ final class StoreLock extends Lock {
     while (true) {
       long wait = backoff.next().toNanos();
       try {
-        return gate.enter(session, turn, Math.clamp(System.nanoTime() + wait, deadline, giveUpNanos));
+        return gate.enter(
+            session, turn, Math.clamp(System.nanoTime() + wait, deadline, giveUpNanos));
       } catch (NotGranted e) {
         if (!e.taken()
             || System.nanoTime() >= giveUpNanos
@@ -303,7 +307,8 @@ final class StoreLock extends Lock {
       if (separator > 0 && !key.startsWith(queue.ownPrefix)) {
         throw new IllegalArgumentException(
             "others hold %s with %s permits, not %d: use the same number everywhere"
-                .formatted(name, key.substring(queue.rootPrefix.length(), separator), queue.permits));
+                .formatted(
+                    name, key.substring(queue.rootPrefix.length(), separator), queue.permits));
       }
     }
     return items;
@@ -328,7 +333,8 @@ final class StoreLock extends Lock {
 
   @Override
   public List<Contender> contenders() throws KvStoreFailed, InterruptedException {
-    List<KvItem> items = new ArrayList<>(StoreCalls.list(loop.store(), Bytes.utf8(queue.rootPrefix)));
+    List<KvItem> items =
+        new ArrayList<>(StoreCalls.list(loop.store(), Bytes.utf8(queue.rootPrefix)));
     items.sort(Comparator.comparingLong(KvItem::createRevision));
     List<KvItem> base = StoreCalls.get(loop.store(), TokenBase.key()).stream().toList();
     return items.stream().map(item -> contender(item, base)).toList();

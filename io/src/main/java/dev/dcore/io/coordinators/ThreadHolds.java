@@ -133,7 +133,8 @@ final class ThreadHolds {
       if (!thread.isAlive()) {
         remove(hold);
         if (hold.grant.held()) {
-          LOG.warn("releasing the lock {} because {} ended without unlocking it", hold.name, thread);
+          LOG.warn(
+              "releasing the lock {} because {} ended without unlocking it", hold.name, thread);
         }
         hold.grant.forfeit("its thread has ended");
       } else if (hold.lossReported && ++hold.reportedSweeps > REPORTED_SWEEPS_MAX) {

@@ -85,6 +85,7 @@ public final class DnsPort implements AutoCloseable {
 
   // The open TCP connections, oldest first. Confined to the event loop.
   private final Set<Channel> connections = new LinkedHashSet<>();
+
   /// The UDP sockets that `send` has bound on demand, by local address.
   private final Map<InetSocketAddress, ChannelFuture> sources = new HashMap<>();
 

@@ -67,7 +67,8 @@ final class DnsResponder {
     response.setOpCode(query.opCode()).setRecursionDesired(query.isRecursionDesired());
     List<DnsRecord> options = options(query);
     int flags = options.isEmpty() ? 0 : (int) options.getFirst().timeToLive() & DNSSEC_OK;
-    ResponseBuilder builder = new ResponseBuilder(response, datagram ? PLAIN_DATAGRAM_MAX : STREAM_MAX);
+    ResponseBuilder builder =
+        new ResponseBuilder(response, datagram ? PLAIN_DATAGRAM_MAX : STREAM_MAX);
     DnsQuestion question = question(query);
     if (question != null) {
       response.addRecord(DnsSection.QUESTION, question);
@@ -79,7 +80,8 @@ final class DnsResponder {
       if (datagram) {
         // An OPT record stores the client's maximum datagram size in its class field.
         int wanted = options.getFirst().dnsClass();
-        builder.remainingBytes += Math.clamp(wanted, PLAIN_DATAGRAM_MAX, DATAGRAM_MAX) - PLAIN_DATAGRAM_MAX;
+        builder.remainingBytes +=
+            Math.clamp(wanted, PLAIN_DATAGRAM_MAX, DATAGRAM_MAX) - PLAIN_DATAGRAM_MAX;
       }
       builder.remainingBytes -= OPT_BYTES;
       if (version > 0) {
@@ -193,7 +195,8 @@ final class DnsResponder {
                   question.name(),
                   DnsRecordType.SRV,
                   // Priority 0 and weight 1, so all instances rank equally.
-                  writeName(Unpooled.buffer().writeShort(0).writeShort(1).writeShort(port),
+                  writeName(
+                      Unpooled.buffer().writeShort(0).writeShort(1).writeShort(port),
                       host + suffix));
           case Entry.Text(String text) -> {
             byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
@@ -216,7 +219,8 @@ final class DnsResponder {
   /// Returns the zone's `SOA` record, which says how long a client may cache a negative answer.
   private DnsRecord soaRecord() {
     String domain = suffix.substring(1);
-    ByteBuf content = writeName(writeName(Unpooled.buffer(), SERVER + suffix), "hostmaster" + suffix);
+    ByteBuf content =
+        writeName(writeName(Unpooled.buffer(), SERVER + suffix), "hostmaster" + suffix);
     for (int each : new int[] {1, 3_600, 600, 86_400, TTL_SECONDS}) {
       content.writeInt(each); // Serial, refresh, retry, expire, and the negative-caching TTL.
     }

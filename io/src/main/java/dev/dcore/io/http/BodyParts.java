@@ -37,7 +37,8 @@ public final class BodyParts {
   void add(byte[] bytes, boolean last) {
     lock.lock();
     try {
-      int consumed = inlineConsumer == null || buffer.size() > 0 ? 0 : inlineConsumer.applyAsInt(bytes);
+      int consumed =
+          inlineConsumer == null || buffer.size() > 0 ? 0 : inlineConsumer.applyAsInt(bytes);
       buffer.write(bytes, consumed, bytes.length - consumed);
       full = buffer.size() > BUFFERED_BYTES_MAX;
       complete |= last;

@@ -68,8 +68,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private final ProbingEncoder encoder = new ProbingEncoder();
   private final long openedNanos = System.nanoTime();
   private State state = State.WAITING;
+
   /// The number of bytes received of the next request's head (request line and headers).
   private long headBytes;
+
   private boolean receivedRequest;
   // Whether the current request's body has been consumed completely.
   private boolean bodyEnded = true;
@@ -372,7 +374,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /// Processes the decoded input that the current state can use, and then enables or disables
   /// reading from the socket, depending on whether more input is needed.
   void advance() {
-    while (!pendingInput.isEmpty() && (state != State.SERVING || pendingBody != null || parts != null)) {
+    while (!pendingInput.isEmpty()
+        && (state != State.SERVING || pendingBody != null || parts != null)) {
       HttpObject next = pendingInput.remove();
       PendingBody body = pendingBody;
       if (state == State.WAITING && next instanceof HttpRequest head) {
@@ -514,9 +517,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       close();
     } else {
       long seconds = port.limits().stallWait().toSeconds();
-      refuse(
-          body,
-          new RequestRefused(408, "the request body stalled for " + seconds + " s"));
+      refuse(body, new RequestRefused(408, "the request body stalled for " + seconds + " s"));
     }
   }
 }

@@ -97,8 +97,8 @@ public final class Request {
   /// response is never sent.
   ///
   /// @param watchDisconnect whether to watch for a disconnect while the handler runs. A client that
-  ///   closes only its sending side still gets the response, unless it has sent
-  ///   `Dcore-Withdraw: on-close`
+  ///   closes only its sending side still gets the response, unless it has sent `Dcore-Withdraw:
+  ///   on-close`
   /// @param action the cleanup action. It must not block, and may run on any thread
   public void onAbandoned(boolean watchDisconnect, Runnable action) {
     exchange.onAbandoned(watchDisconnect, action);

@@ -76,7 +76,8 @@ final class ResponseBudget {
         long now = System.nanoTime();
         // After the deadline, keep waiting only while an eviction is about to free memory.
         // Otherwise make one last attempt.
-        lastAttempt = !evictStalledBefore(Math.min(now, deadline) - stallNanos) && now - deadline > 0;
+        lastAttempt =
+            !evictStalledBefore(Math.min(now, deadline) - stallNanos) && now - deadline > 0;
       }
       progressed();
       holders.add(this);

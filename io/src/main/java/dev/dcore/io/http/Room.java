@@ -59,7 +59,8 @@ final class Room {
       memory.add(-heldUnits * unitCost);
       boolean fits = false;
       try {
-        fits = memory.tryAdd(wantedUnits * unitCost, Duration.ofNanos(deadline - System.nanoTime()));
+        fits =
+            memory.tryAdd(wantedUnits * unitCost, Duration.ofNanos(deadline - System.nanoTime()));
       } finally {
         if (fits) {
           heldUnits = wantedUnits;

@@ -194,8 +194,8 @@ public final class Authority {
   /// Issues a node's certificate for the given public key.
   ///
   /// @param hosts additional host names and addresses of the node's admin API
-  public X509Certificate issue(Peer node, PublicKey publicKey, List<String> hosts, Duration lifetime)
-      throws IOException {
+  public X509Certificate issue(
+      Peer node, PublicKey publicKey, List<String> hosts, Duration lifetime) throws IOException {
     return new Signer(certificate, key).issue(node, publicKey, hosts, lifetime);
   }
 

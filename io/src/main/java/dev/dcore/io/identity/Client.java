@@ -65,7 +65,8 @@ public record Client(String cluster, String name) {
   /// @param authorityDirectory the directory with the authority's key
   /// @param directory the client's directory, which is created if necessary
   /// @throws IOException if the authority cannot sign, or a file cannot be written
-  public X509Certificate issue(Path authorityDirectory, Duration validity, Path directory) throws IOException {
+  public X509Certificate issue(Path authorityDirectory, Duration validity, Path directory)
+      throws IOException {
     KeyPair keys = Authority.newKeys();
     Authority issuer = Authority.load(authorityDirectory);
     X509Certificate certificate = issuer.issue(this, keys.getPublic(), validity);

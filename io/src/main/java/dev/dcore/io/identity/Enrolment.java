@@ -99,7 +99,8 @@ public final class Enrolment {
   ///
   /// @param destination the directory to write them to
   /// @throws IOException if the member is unreachable or refuses, or a file cannot be written
-  public static void enrol(Address member, JoinToken token, Peer node, List<String> hosts, Path destination)
+  public static void enrol(
+      Address member, JoinToken token, Peer node, List<String> hosts, Path destination)
       throws IOException {
     enrol(member, token, node, hosts, destination, Instant.MIN);
   }
@@ -138,7 +139,12 @@ public final class Enrolment {
   /// Gets credentials from a member, but rejects a certificate authority whose validity began
   /// before `earliest`.
   private static void enrol(
-      Address member, JoinToken token, Peer node, List<String> hosts, Path destination, Instant earliest)
+      Address member,
+      JoinToken token,
+      Peer node,
+      List<String> hosts,
+      Path destination,
+      Instant earliest)
       throws IOException {
     KeyPair keys = Authority.newKeys();
     Request request =

@@ -87,7 +87,8 @@ public record JoinToken(String id, String secret, String authority) {
 
   /// Returns whether a token has expired, given the entry that the cluster stores for it.
   public static boolean hasEnded(String storedEntry) {
-    return Instant.parse(storedEntry.substring(storedEntry.indexOf(' ') + 1)).isBefore(Instant.now());
+    return Instant.parse(storedEntry.substring(storedEntry.indexOf(' ') + 1))
+        .isBefore(Instant.now());
   }
 
   /// Checks a token's secret and expiry.

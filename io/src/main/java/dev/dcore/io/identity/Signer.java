@@ -57,8 +57,8 @@ final class Signer {
     return root(name(commonName), pair.getPublic(), pair.getPrivate(), expiry);
   }
 
-  private static X509Certificate root(X500Name name, PublicKey publicKey, PrivateKey key, Instant expiry)
-      throws IOException {
+  private static X509Certificate root(
+      X500Name name, PublicKey publicKey, PrivateKey key, Instant expiry) throws IOException {
     return sign(
         certificateBuilder(name, name, publicKey, expiry)
             .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
@@ -94,7 +94,8 @@ final class Signer {
 
   X509Certificate issue(Client client, PublicKey publicKey, Duration validity) throws IOException {
     GeneralName uri = new GeneralName(GeneralName.uniformResourceIdentifier, client.uri());
-    return issue(name(client.name()), List.of(uri), publicKey, validity, KeyPurposeId.id_kp_clientAuth);
+    return issue(
+        name(client.name()), List.of(uri), publicKey, validity, KeyPurposeId.id_kp_clientAuth);
   }
 
   private X509Certificate issue(

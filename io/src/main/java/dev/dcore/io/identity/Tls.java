@@ -258,7 +258,8 @@ public final class Tls {
   /// Returns why a cluster's members would reject a node with these credentials, or an empty string
   /// if they would accept it.
   public static String distrust(Credentials credentials, String cluster) {
-    return new Tls(credentials, credentials.secrets(), cluster).distrust(credentials.chain().toArray(new X509Certificate[0]));
+    return new Tls(credentials, credentials.secrets(), cluster)
+        .distrust(credentials.chain().toArray(new X509Certificate[0]));
   }
 
   /// Returns a certificate's serial number in hexadecimal.
@@ -359,7 +360,9 @@ public final class Tls {
       }
       if (now.isBefore(notBefore)) {
         throw refused(
-            "the certificate is not valid yet, or a clock is wrong", peer, "begins at " + notBefore);
+            "the certificate is not valid yet, or a clock is wrong",
+            peer,
+            "begins at " + notBefore);
       }
       // Check for a permanent revocation, which readmitting the node's name cannot undo.
       if (revocations.isFinal(serial(leaf), peer.id(), issuedAt(leaf, peer))) {

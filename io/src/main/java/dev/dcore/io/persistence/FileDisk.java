@@ -185,12 +185,16 @@ public final class FileDisk implements Disk {
   @Override
   public void sync(long ticket, String file) {
     submitMutation(
-        Kind.SYNC, ticket, file, () -> openFiles.useExisting(file, channel -> channel.force(false)));
+        Kind.SYNC,
+        ticket,
+        file,
+        () -> openFiles.useExisting(file, channel -> channel.force(false)));
   }
 
   @Override
   public void syncDirectory(long ticket, String subdirectory) {
-    OrderedBytes attachedBackend = subdirectory.equals(OrderedBytes.DIRECTORY) ? stateBackend : null;
+    OrderedBytes attachedBackend =
+        subdirectory.equals(OrderedBytes.DIRECTORY) ? stateBackend : null;
     submitMutation(
         Kind.SYNC,
         ticket,

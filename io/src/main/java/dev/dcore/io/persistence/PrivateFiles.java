@@ -219,7 +219,8 @@ public final class PrivateFiles {
     }
   }
 
-  private static void addIfExposed(Path path, Privacy privacy, List<Path> exposed) throws IOException {
+  private static void addIfExposed(Path path, Privacy privacy, List<Path> exposed)
+      throws IOException {
     try {
       if (!Files.isSymbolicLink(path) && privacy.isExposed(path)) {
         exposed.add(path);

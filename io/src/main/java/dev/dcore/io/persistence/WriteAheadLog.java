@@ -480,7 +480,8 @@ public final class WriteAheadLog implements AutoCloseable {
     // The directory is unlocked after the disk's last operation, even if the wait below times out.
     disk.close(directoryLock::release);
     if (!Uninterruptibly.await(() -> disk.awaitClosed(CLOSE_TIMEOUT))) {
-      throw new IOException("the disk does not respond; the log's files stay locked until it recovers");
+      throw new IOException(
+          "the disk does not respond; the log's files stay locked until it recovers");
     }
   }
 }

@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 /// Thread-safe.
 public final class PerProgram<T> {
   private final Supplier<T> factory;
+
   /// The value that is used outside a simulation.
   private final T real;
 

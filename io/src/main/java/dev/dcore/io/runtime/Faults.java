@@ -111,7 +111,8 @@ public final class Faults {
     }
     LOG.warn("Chaos begins, for {}: {}", TypedSpan.text(lasts.toMillis()), fault);
     Duration activeFor = fault instanceof Fault.Kill ? DETECTION_MAX : lasts;
-    Active activeFault = new Active(id, fault, activeFor, platform.uptimeNanos() + activeFor.toNanos());
+    Active activeFault =
+        new Active(id, fault, activeFor, platform.uptimeNanos() + activeFor.toNanos());
     active.add(activeFault);
     Loop eventLoop = requireLoop();
     try {

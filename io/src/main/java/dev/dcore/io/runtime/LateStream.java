@@ -64,7 +64,9 @@ final class LateStream {
     // Decide at random how many transmissions of this frame are lost. Each loss adds a
     // retransmission timeout to the delay.
     int lost = 0;
-    while (!link.isCut() && lost <= Transport.RETRANSMISSIONS_MAX && transport.chance(link.drop())) {
+    while (!link.isCut()
+        && lost <= Transport.RETRANSMISSIONS_MAX
+        && transport.chance(link.drop())) {
       due += RETRANSMIT_NANOS << lost++;
     }
     if (!delayedFrames.isEmpty()) {

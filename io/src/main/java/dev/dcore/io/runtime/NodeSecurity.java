@@ -191,7 +191,8 @@ final class NodeSecurity {
     X509Certificate certificate = credentials.chain().getFirst();
     String expiry = certificate.getNotAfter().toInstant().toString();
     serviceRequests.accept(
-        new SecretSharing.Announce(Tls.serial(certificate), expiry, isIssuer, credentials.node().name()));
+        new SecretSharing.Announce(
+            Tls.serial(certificate), expiry, isIssuer, credentials.node().name()));
   }
 
   /// Warns if the name in the certificate differs from the node's name. This is not an error,

@@ -193,7 +193,8 @@ public final class OfflineGroup {
       Boundary found = lastCheckpoint(directory, GroupConfig.of(voters));
       Optional<StagedRestore> earlierRestore = RestoreFiles.read(directory);
       highestPosition = Math.max(highestPosition, found.index() + records);
-      highestPosition = Math.max(highestPosition, earlierRestore.map(StagedRestore::known).orElse(0L));
+      highestPosition =
+          Math.max(highestPosition, earlierRestore.map(StagedRestore::known).orElse(0L));
       term = Math.max(term, found.term());
       term = Math.max(term, earlierRestore.map(StagedRestore::knownTerm).orElse(0L));
     }
@@ -203,7 +204,8 @@ public final class OfflineGroup {
     // position is reused.
     boolean jumpToWallClock =
         BackupFormat.version(backup) == BackupFormat.STORE_ONLY && !options.shortRevisions();
-    long clock = jumpToWallClock ? wallMicros : EraClock.reading(wallMicros, position, highestPosition);
+    long clock =
+        jumpToWallClock ? wallMicros : EraClock.reading(wallMicros, position, highestPosition);
     long floor = Math.max(options.positionMin(), EraClock.position(clock, highestPosition));
     boolean hasAllVoters = !voters.isEmpty() && restoredNodes.containsAll(voters);
     return new StagedRestore(

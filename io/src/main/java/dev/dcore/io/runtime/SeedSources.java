@@ -35,7 +35,8 @@ public record SeedSources(List<Address> hosts, List<Path> files, List<Address> n
     return resolve(address, InetAddress::getAllByName);
   }
 
-  static List<Address> resolve(Address name, SeedWatch.Resolver resolver) throws UnknownHostException {
+  static List<Address> resolve(Address name, SeedWatch.Resolver resolver)
+      throws UnknownHostException {
     List<Address> found = new ArrayList<>();
     for (InetAddress each : resolver.find(name.host())) {
       found.add(new Address(NetUtil.toAddressString(each), name.port()));

@@ -118,7 +118,8 @@ public record Encryption(
       case SSLException tlsError when isCertificateAlert(tlsError) ->
           new Mismatch(Mismatch.Kind.OWN_CERTIFICATE, CERTIFICATE_REJECTED, failure);
       case SSLException tlsError ->
-          new IOException("the two nodes disagree on encryption: " + tlsError.getMessage(), failure);
+          new IOException(
+              "the two nodes disagree on encryption: " + tlsError.getMessage(), failure);
       default -> new IOException(NettyTransport.describe(cause), failure);
     };
   }

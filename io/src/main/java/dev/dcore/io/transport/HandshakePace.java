@@ -55,7 +55,8 @@ final class HandshakePace {
           inProgress.isEmpty() || (!lastStepStartedHandshake && !notStarted.isEmpty());
       long startNanos = nanos.getAsLong();
       try {
-        (lastStepStartedHandshake ? notStarted.removeLast() : inProgress.removeFirst()).deliverInput();
+        (lastStepStartedHandshake ? notStarted.removeLast() : inProgress.removeFirst())
+            .deliverInput();
       } finally {
         long elapsedNanos = nanos.getAsLong() - startNanos;
         timer.accept(Duration.ofNanos(Math.min(elapsedNanos, PAUSE_NANOS_MAX)), this::step);
@@ -91,7 +92,8 @@ final class HandshakePace {
     public void channelReadComplete(ChannelHandlerContext ctx) {}
 
     void deliverInput() {
-      ChannelHandlerContext ctx = Invariant.present(context, "a queued gate must have received input");
+      ChannelHandlerContext ctx =
+          Invariant.present(context, "a queued gate must have received input");
       started = true;
       // Resume reading before delivering the input. The input may fill a flow-control window and so
       // pause reading again, and that pause must not be undone.

@@ -30,7 +30,8 @@ final class HttpOnly extends ChannelInboundHandlerAdapter {
     } else {
       bytes.release();
       var _ =
-          ctx.writeAndFlush(Unpooled.copiedBuffer(UPGRADE_REQUIRED_RESPONSE, StandardCharsets.US_ASCII))
+          ctx.writeAndFlush(
+                  Unpooled.copiedBuffer(UPGRADE_REQUIRED_RESPONSE, StandardCharsets.US_ASCII))
               .addListener(ChannelFutureListener.CLOSE);
     }
   }

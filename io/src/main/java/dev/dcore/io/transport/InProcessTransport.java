@@ -50,14 +50,18 @@ public final class InProcessTransport implements NodeTransport {
 
   /// Creates a transport on the port of `bindAddress`, or on any free port if that is 0. Implements
   /// [NodeTransport.Binder#bind].
-  public static NodeTransport bind(LoopThread thread, InetSocketAddress bindAddress) throws IOException {
+  public static NodeTransport bind(LoopThread thread, InetSocketAddress bindAddress)
+      throws IOException {
     for (int tries = 0; tries < PORT_MAX; tries++) {
       boolean anyPort = bindAddress.getPort() == 0;
       int port =
-          anyPort ? Math.floorMod(LAST_PORT.getAndIncrement(), PORT_MAX) + 1 : bindAddress.getPort();
+          anyPort
+              ? Math.floorMod(LAST_PORT.getAndIncrement(), PORT_MAX) + 1
+              : bindAddress.getPort();
       InProcessTransport node =
           new InProcessTransport(
-              thread, NettyTransport.address(new InetSocketAddress(bindAddress.getAddress(), port)));
+              thread,
+              NettyTransport.address(new InetSocketAddress(bindAddress.getAddress(), port)));
       if (NODES.putIfAbsent(port, node) == null) {
         return node;
       }

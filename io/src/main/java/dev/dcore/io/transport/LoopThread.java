@@ -185,7 +185,9 @@ public final class LoopThread implements Loop {
   /// enabled.
   public Bootstrap datagrams(InetAddress localAddress, ByteBufAllocator allocator) {
     SocketProtocolFamily family =
-        localAddress instanceof Inet6Address ? SocketProtocolFamily.INET6 : SocketProtocolFamily.INET;
+        localAddress instanceof Inet6Address
+            ? SocketProtocolFamily.INET6
+            : SocketProtocolFamily.INET;
     ChannelFactory<Channel> sockets =
         () -> epoll ? new EpollDatagramChannel(family) : new NioDatagramChannel(family);
     return new Bootstrap()

@@ -61,11 +61,14 @@ final class OutboundStream extends ChannelInboundHandlerAdapter {
   private final Deque<byte[]> outbox = new ArrayDeque<>();
   private State state = State.OPENING;
   private @Nullable Channel channel;
+
   /// How many bytes of the first frame in the outbox have already been written.
   private int headOffset;
+
   private long unsentBytes;
   private boolean full;
   private boolean tcpCheckScheduled;
+
   /// Whether the stream should close as soon as its outbox is empty.
   private boolean retired;
 

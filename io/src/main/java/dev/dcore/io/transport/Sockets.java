@@ -64,8 +64,8 @@ public record Sockets(Channel streams, @Nullable Channel datagrams) {
   /// blocks, so it must not be called on the sockets' event loop.
   ///
   /// @throws IOException if binding fails; its message is meant for the user
-  public static Sockets bind(InetSocketAddress address, ServerBootstrap tcp, @Nullable Bootstrap udp)
-      throws IOException {
+  public static Sockets bind(
+      InetSocketAddress address, ServerBootstrap tcp, @Nullable Bootstrap udp) throws IOException {
     for (int attempt = 1; ; attempt++) {
       ChannelFuture streams = tcp.bind(address).awaitUninterruptibly();
       if (!streams.isSuccess()) {
@@ -115,7 +115,8 @@ public record Sockets(Channel streams, @Nullable Channel datagrams) {
         .handler(receiver);
   }
 
-  private static IOException bindFailure(InetSocketAddress address, String protocol, Throwable cause) {
+  private static IOException bindFailure(
+      InetSocketAddress address, String protocol, Throwable cause) {
     String reason = NettyTransport.describe(cause);
     String hostAndPort = address.getAddress().getHostAddress() + ":" + address.getPort();
     if (!isInUse(address, cause)) {
@@ -123,7 +124,8 @@ public record Sockets(Channel streams, @Nullable Channel datagrams) {
           "cannot listen on " + protocol + " port " + hostAndPort + " (" + reason + ")", cause);
     }
     String remedy = "stop the program that listens there, or choose another port";
-    IOException inUse = new BindException(protocol + " port " + hostAndPort + " is in use: " + remedy);
+    IOException inUse =
+        new BindException(protocol + " port " + hostAndPort + " is in use: " + remedy);
     inUse.initCause(cause);
     return inUse;
   }

@@ -60,7 +60,8 @@ final class WebSocketCaller extends ChannelDuplexHandler {
       // If the response is not HTTP at all, assume that it is a TLS alert from a peer that requires
       // encryption.
       boolean http = refused.response().status().code() != UNPARSABLE_STATUS;
-      String message = "the HTTP server at that address responded with " + refused.response().status();
+      String message =
+          "the HTTP server at that address responded with " + refused.response().status();
       return http
           ? new IOException(message, cause)
           : new Mismatch(Mismatch.Kind.PROTOCOL, FirstByte.ONLY_ENCRYPTED, cause);

@@ -204,7 +204,8 @@ class CrowdTest {
     held.forEach(Grant::close);
 
     assertEquals(CROWD, assertTimeout(Duration.ofSeconds(25), () -> all(tokens)).size());
-    assertTrue(counted.watches.get() < 2 * SharedWatches.DEDICATED_MAX, counted.watches + " watches");
+    assertTrue(
+        counted.watches.get() < 2 * SharedWatches.DEDICATED_MAX, counted.watches + " watches");
   }
 
   @Test

@@ -145,7 +145,8 @@ public final class AccessMachine implements StateMachine {
 
   @Override
   public byte[] apply(byte[] command, StateWriter state) throws UnknownCommand {
-    return switch (COMMANDS.decodeOrThrow(command, "an access control command", UnknownCommand::new)) {
+    return switch (COMMANDS.decodeOrThrow(
+        command, "an access control command", UnknownCommand::new)) {
       case Advance(String subject, long atLeast) -> advance(state, subject, atLeast);
       case Replace(long expected, Accounts accounts) -> {
         if (expected != version(state, ACCOUNTS)) {
@@ -208,7 +209,8 @@ public final class AccessMachine implements StateMachine {
       var _ = COMMANDS.decode(command);
       return Refusal.NONE;
     } catch (MalformedFrame e) {
-      return new Refusal(ErrorCode.UNSUPPORTED, "an access control command cannot be read: " + e.reason());
+      return new Refusal(
+          ErrorCode.UNSUPPORTED, "an access control command cannot be read: " + e.reason());
     }
   }
 

@@ -58,7 +58,8 @@ public interface AccountChange {
   static AccountChange deleteUser(String name) {
     return old -> {
       require(!old.enabled() || !name.equals(ROOT), EtcdError.INVALID_AUTH_MANAGEMENT);
-      return nextRevision(old, without(old.users(), user(old, name).name(), User::name), old.roles());
+      return nextRevision(
+          old, without(old.users(), user(old, name).name(), User::name), old.roles());
     };
   }
 
@@ -101,7 +102,8 @@ public interface AccountChange {
   static AccountChange deleteRole(String name) {
     return old -> {
       require(!old.enabled() || !name.equals(ROOT), EtcdError.INVALID_AUTH_MANAGEMENT);
-      return nextRevision(old,
+      return nextRevision(
+          old,
           old.users().stream().map(each -> withoutRole(each, name)).toList(),
           without(old.roles(), role(old, name).name(), Role::name));
     };
@@ -115,7 +117,8 @@ public interface AccountChange {
       boolean valid = granted.key().length > 0 && !Arrays.equals(keys.from(), keys.to());
       require(valid, EtcdError.INVALID_AUTH_MANAGEMENT);
       List<Permission> permissions = new ArrayList<>(role(old, name).permissions());
-      permissions.replaceAll(each -> hasRange(each, granted.key(), granted.rangeEnd()) ? granted : each);
+      permissions.replaceAll(
+          each -> hasRange(each, granted.key(), granted.rangeEnd()) ? granted : each);
       if (!permissions.contains(granted)) {
         permissions.add(granted);
         permissions.sort(Comparator.comparing(Permission::key, Arrays::compareUnsigned));
@@ -128,7 +131,8 @@ public interface AccountChange {
     return old -> {
       List<Permission> permissions = new ArrayList<>(role(old, name).permissions());
       require(
-          permissions.removeIf(each -> hasRange(each, key, rangeEnd)), EtcdError.PERMISSION_NOT_GRANTED);
+          permissions.removeIf(each -> hasRange(each, key, rangeEnd)),
+          EtcdError.PERMISSION_NOT_GRANTED);
       return with(old, new Role(name, permissions));
     };
   }

@@ -93,7 +93,8 @@ public final class AccountMerge {
     // revision cannot be copied from `other`, because the two sides count revisions independently.
     // So if `other` has a different one, invalidate all existing logins.
     boolean invalidatesLogins = other.disabledAt() > 0 && other.disabledAt() != base.disabledAt();
-    return new Accounts(revision, enabled, users, roles, invalidatesLogins ? revision : base.disabledAt());
+    return new Accounts(
+        revision, enabled, users, roles, invalidatesLogins ? revision : base.disabledAt());
   }
 
   private static <T> List<T> pick(
@@ -114,7 +115,9 @@ public final class AccountMerge {
     SortedMap<String, byte[]> items = new TreeMap<>();
     items.put(AUTH_ITEM, Bytes.utf8(accounts.enabled() + " " + accounts.disabledAt()));
     accounts.users().forEach(user -> items.put(userItem(user), encode(List.of(user), List.of())));
-    accounts.roles().forEach(role -> items.put(roleItem(role.name()), encode(List.of(), List.of(role))));
+    accounts
+        .roles()
+        .forEach(role -> items.put(roleItem(role.name()), encode(List.of(), List.of(role))));
     return items;
   }
 

@@ -23,8 +23,10 @@ final class Branch {
   private boolean tried;
   private boolean failing;
   private Table table = Table.EMPTY;
+
   /// The maximum number of published names that the branch's members support.
   private int namesMax = Table.NAMES_MAX;
+
   private NodeId answeredBy = NodeId.NONE;
   private long answeredNanos;
 

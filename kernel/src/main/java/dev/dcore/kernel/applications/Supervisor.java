@@ -284,7 +284,9 @@ public final class Supervisor {
   private boolean shouldRun(Run run, Entry entry) {
     return entry.wanted
         && !entry.broken
-        && (closing ? entry.state != State.WAITING : missingDependency(spec(run.application())).isEmpty());
+        && (closing
+            ? entry.state != State.WAITING
+            : missingDependency(spec(run.application())).isEmpty());
   }
 
   /// Returns the first dependency that is not available, or an empty string.
@@ -330,7 +332,8 @@ public final class Supervisor {
     runs.forEach(
         (run, entry) -> {
           if (entry.wanted || entry.state != State.WAITING) {
-            String awaited = entry.state == State.WAITING ? missingDependency(spec(run.application())) : "";
+            String awaited =
+                entry.state == State.WAITING ? missingDependency(spec(run.application())) : "";
             all.put(
                 run,
                 new Status(

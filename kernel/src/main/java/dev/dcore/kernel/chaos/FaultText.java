@@ -75,7 +75,10 @@ final class FaultText {
               + "\"");
     }
     Link impairment =
-        new Link(parseDuration(option("--delay")), parseDuration(option("--jitter")), parsePercentage(option("--drop")));
+        new Link(
+            parseDuration(option("--delay")),
+            parseDuration(option("--jitter")),
+            parsePercentage(option("--drop")));
     return new Fault.Net(
         names(link.substring(0, arrow)), names(link.substring(arrow + ARROW.length())), impairment);
   }
@@ -84,7 +87,8 @@ final class FaultText {
     String victim = next("the member whose disk is affected");
     String impairment = next("the disk fault: --slow TIME, --full or --fail-sync");
     return switch (impairment) {
-      case "--slow" -> new Fault.SlowDisk(victim, parseDuration(next("the added latency, like 500ms")));
+      case "--slow" ->
+          new Fault.SlowDisk(victim, parseDuration(next("the added latency, like 500ms")));
       case "--full" -> new Fault.FullDisk(victim);
       case "--fail-sync" -> new Fault.FailingDisk(victim);
       default ->

@@ -44,7 +44,11 @@ public final class Majority {
   /// @param suspected the voters that are suspected or declared dead
   /// @param faults the active faults
   public static boolean mayBeLost(
-      List<String> voters, Set<String> stopped, Set<String> suspected, List<Fault> faults, Fault next) {
+      List<String> voters,
+      Set<String> stopped,
+      Set<String> suspected,
+      List<Fault> faults,
+      Fault next) {
     List<Fault> withNext = new ArrayList<>(faults);
     withNext.add(next);
     List<String> suspectedVoters = voters.stream().filter(suspected::contains).toList();

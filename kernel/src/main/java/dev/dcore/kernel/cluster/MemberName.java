@@ -23,7 +23,11 @@ public final class MemberName {
             && name.chars().allMatch(MemberName::isNameCharacter);
     if (!legal) {
       throw new IllegalArgumentException(
-          what + " must have 1 to 64 characters of a-z A-Z 0-9 . _ - and no leading dot or hyphen," + " not \"" + name + "\"");
+          what
+              + " must have 1 to 64 characters of a-z A-Z 0-9 . _ - and no leading dot or hyphen,"
+              + " not \""
+              + name
+              + "\"");
     }
     return name;
   }

@@ -110,7 +110,8 @@ public final class ConfigurationDuty implements Duty {
 
   @Override
   public void onFailure(String subject, String reason, boolean outcomeUnknown) {
-    onFailure(subject, outcomeUnknown ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION, reason);
+    onFailure(
+        subject, outcomeUnknown ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION, reason);
   }
 
   @Override

@@ -91,6 +91,7 @@ final class ConfigurationKey {
 
   // Whether this program subscribes to the key. The fields from here on are local to this program.
   private boolean follows;
+
   /// Whether the program has become a judge or an observer, so that values may be reported to it.
   private boolean joined;
 
@@ -265,7 +266,8 @@ final class ConfigurationKey {
     KvOp.Put put = new KvOp.Put(key, Verdict.CODEC.encode(verdict), writes.lease());
     writes.write(
         name + JUDGE,
-        new KvMutation.Txn(List.of(KvCompare.revisionIs(key, previousRevision)), List.of(put), List.of()));
+        new KvMutation.Txn(
+            List.of(KvCompare.revisionIs(key, previousRevision)), List.of(put), List.of()));
   }
 
   private void judge(Duty.Writes writes) {
@@ -287,7 +289,8 @@ final class ConfigurationKey {
     if (why != null
         && judgingChangeId == proposedChange.id()
         && ownVerdict.verdict.change() != judgingChangeId) {
-      writeVerdict(writes, ownVerdict.revision, new Verdict(member, judgingChangeId, why.sentence()));
+      writeVerdict(
+          writes, ownVerdict.revision, new Verdict(member, judgingChangeId, why.sentence()));
     }
   }
 
@@ -339,7 +342,8 @@ final class ConfigurationKey {
     StateUpdate update = new StateUpdate();
     Change change = proposal.change();
     if (!proposal.deletes()) {
-      update.steps.add(new KvOp.Put(ConfigurationKeys.value(name, change.number()), proposal.value()));
+      update.steps.add(
+          new KvOp.Put(ConfigurationKeys.value(name, change.number()), proposal.value()));
     }
     KeyState next =
         directDeletionId == proposal.id()
@@ -416,7 +420,9 @@ final class ConfigurationKey {
       storeFullError = null;
     }
     StateUpdate update = new StateUpdate();
-    Change decided = tallyVerdicts(proposed, update.liveJudges, nowNanos >= firstSeenNanos + VERDICT_TIMEOUT_NANOS);
+    Change decided =
+        tallyVerdicts(
+            proposed, update.liveJudges, nowNanos >= firstSeenNanos + VERDICT_TIMEOUT_NANOS);
     if (decided != null) {
       update.steps.add(
           new KvOp.Put(
@@ -435,7 +441,8 @@ final class ConfigurationKey {
   ///
   /// @param timedOut whether the judges' time to answer has expired
   /// @return the accepted or refused change, or null if a verdict is still missing
-  private @Nullable Change tallyVerdicts(Change proposed, List<KeyState.Judge> liveJudges, boolean timedOut) {
+  private @Nullable Change tallyVerdicts(
+      Change proposed, List<KeyState.Judge> liveJudges, boolean timedOut) {
     Change decided = proposed;
     for (KeyState.Judge judge : liveJudges) {
       StoredVerdict stored = verdicts.get(judge.lease());

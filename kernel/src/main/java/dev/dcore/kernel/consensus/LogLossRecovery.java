@@ -356,7 +356,8 @@ final class LogLossRecovery {
           furthest,
           "all",
           "the logs of "
-              + damagedLogs + " of "
+              + damagedLogs
+              + " of "
               + replica.log.configuration().all().size()
               + " voters ended in records that were not known to be synced: entries that none "
               + "of them has count as never acknowledged");

@@ -107,7 +107,10 @@ public record Quorum(Configuration configuration, List<Voter> voters) {
 
   private List<Voter> matching(String selector, BiPredicate<String, String> equality) {
     return voters.stream()
-        .filter(each -> selectorsOf(each).stream().anyMatch(candidate -> equality.test(candidate, selector)))
+        .filter(
+            each ->
+                selectorsOf(each).stream()
+                    .anyMatch(candidate -> equality.test(candidate, selector)))
         .toList();
   }
 

@@ -106,7 +106,8 @@ final class RaftState {
     commit = start.applied();
     durable = log.lastIndex();
     trace(new RaftTrace.Started(ballot, boundary, start.entries()));
-    Invariant.check(commit >= log.boundary() && commit <= durable, "the applied index is not in the log");
+    Invariant.check(
+        commit >= log.boundary() && commit <= durable, "the applied index is not in the log");
   }
 
   /// Appends the intact entries of a damaged log that was set aside.

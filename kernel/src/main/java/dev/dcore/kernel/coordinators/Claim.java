@@ -177,8 +177,8 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     this(place, otherClaims, Guarantees.Watches.LATEST_CHANGE);
   }
 
-  /// @param otherClaims the number of other claims in the session; the more there are, the less often
-  ///   each holder polls
+  /// @param otherClaims the number of other claims in the session; the more there are, the less
+  ///   often each holder polls
   /// @param watches which changes the store's watches deliver
   public Claim(Place place, int otherClaims, Guarantees.Watches watches) {
     this.place = place;
@@ -313,7 +313,9 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
         List.of(
             new KvOp.Get(place.key()), new KvOp.Get(TokenBase.key()), new KvOp.Get(place.guard()));
     execute(
-        nowNanos, new KvMutation.Txn(List.of(keyAbsent, sameGuard, sameBase), steps, reads), effects);
+        nowNanos,
+        new KvMutation.Txn(List.of(keyAbsent, sameGuard, sameBase), steps, reads),
+        effects);
   }
 
   private void readQueue(long nowNanos, Effects<HolderEffect> effects) {

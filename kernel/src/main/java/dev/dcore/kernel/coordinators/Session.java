@@ -149,7 +149,8 @@ public final class Session implements Protocol<HolderInput, HolderEffect> {
           extend(sent + ttl - ttl / PERIODS, effects);
         } else {
           // The grant was retried, and more than one attempt succeeded. Revoke the extra lease.
-          effects.add(new HolderEffect.Execute(++request, new KvMutation.RevokeLease(grantedLease)));
+          effects.add(
+              new HolderEffect.Execute(++request, new KvMutation.RevokeLease(grantedLease)));
         }
       }
       case KvAnswer.Failed failed when state == State.OPENING ->

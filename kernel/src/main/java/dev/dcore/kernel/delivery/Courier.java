@@ -248,7 +248,8 @@ public final class Courier implements Service {
       return;
     }
     if (sender == null) {
-      answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "the sender is not a known member"));
+      answer.accept(
+          new Outcome.Rejected(ErrorCode.UNAVAILABLE, "the sender is not a known member"));
       return;
     }
     whenOpen(

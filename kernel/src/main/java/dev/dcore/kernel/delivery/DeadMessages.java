@@ -40,7 +40,8 @@ final class DeadMessages {
     }
     for (Entry entry : keys.list(UNSURE, 0, Integer.MAX_VALUE)) {
       long number = OutboxKeys.number(entry);
-      Route route = Invariant.present(byNumber.get(number), "an unsure marker has no dead letter").route;
+      Route route =
+          Invariant.present(byNumber.get(number), "an unsure marker has no dead letter").route;
       route.unsure.add(number);
     }
   }

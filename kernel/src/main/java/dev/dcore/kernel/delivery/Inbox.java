@@ -160,7 +160,8 @@ final class Inbox {
     List<Item> unhandled = items.subList(first, route.full ? first + 1 : items.size());
     route.single = unhandled.size() == 1;
     application.receive(
-        new Courier.Arrival(route.ticket, from, shipment.channel(), unhandled, shipment.failures()));
+        new Courier.Arrival(
+            route.ticket, from, shipment.channel(), unhandled, shipment.failures()));
   }
 
   private RouteState loadRoute(RouteId name) {
@@ -225,8 +226,7 @@ final class Inbox {
   private void refuse(RouteState route, long number, String reason) {
     release(route);
     answer(
-        route,
-        new Receipt(route.handled, false, route.single ? number : 0, reason, route.single));
+        route, new Receipt(route.handled, false, route.single ? number : 0, reason, route.single));
   }
 
   private void end(RouteState route, Courier.Handled handled) {
@@ -261,7 +261,8 @@ final class Inbox {
     byte[] to = read.range().to();
     byte[] from = valueKey(read.channel(), read.range().from());
     KeyRange channelRange = KeyRange.ofPrefix(valueKey(read.channel(), new byte[0]));
-    KeyRange range = new KeyRange(from, to == null ? channelRange.to() : valueKey(read.channel(), to));
+    KeyRange range =
+        new KeyRange(from, to == null ? channelRange.to() : valueKey(read.channel(), to));
     int prefix = channelRange.from().length;
     List<Entry> entries = new ArrayList<>();
     for (Entry entry : keys.read().list(range, read.limit(), OrderedView.Order.ASCENDING)) {

@@ -82,8 +82,10 @@ final class Outbox {
   private final OutboxKeys keys;
   private final DeadMessages dead;
   private final long bytesMax;
+
   /// The timer for the next batch to expire. There is only one, so its key is always `true`.
   private final Timers<Boolean> deadline;
+
   private final Timers<Route.Name> backoffs;
   private final Choice jitter;
   private final Map<Route.Name, Route> routes = new LinkedHashMap<>();

@@ -17,7 +17,8 @@ final class Route {
   /// A batch of pending messages that is stored under one key.
   static final class Batch {
     static final Comparator<Batch> BY_DUE =
-        Comparator.<Batch>comparingLong(batch -> batch.dueNanos).thenComparingLong(batch -> batch.key);
+        Comparator.<Batch>comparingLong(batch -> batch.dueNanos)
+            .thenComparingLong(batch -> batch.key);
 
     final Route route;
 

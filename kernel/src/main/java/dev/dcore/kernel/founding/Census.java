@@ -78,7 +78,8 @@ final class Census {
 
   /// Encodes the response of a member that has no replica.
   static byte[] encodeResponse(List<Holder> holders) {
-    return encodeResponse(AcceptorState.waiting(0), new View(ABSENT, holders, List.of(), false, false));
+    return encodeResponse(
+        AcceptorState.waiting(0), new View(ABSENT, holders, List.of(), false, false));
   }
 
   static byte[] encodeResponse(AcceptorState acceptor, View view) {
@@ -101,7 +102,8 @@ final class Census {
 
   /// Records one node's response.
   ///
-  /// @param isOtherStore tests whether a response comes from a store that the asking node must not join
+  /// @param isOtherStore tests whether a response comes from a store that the asking node must not
+  ///   join
   void add(NodeId node, Outcome outcome, Predicate<AcceptorState> isOtherStore) {
     if (outcome instanceof Outcome.Ok(byte[] answer)) {
       try {
@@ -191,7 +193,9 @@ final class Census {
     List<NodeId> differing = new ArrayList<>();
     views.forEach(
         (node, theirs) -> {
-          if (theirs.digest() != ABSENT && theirs.digest() != digest && !belongsToOtherStore(node)) {
+          if (theirs.digest() != ABSENT
+              && theirs.digest() != digest
+              && !belongsToOtherStore(node)) {
             differing.add(node);
           }
         });

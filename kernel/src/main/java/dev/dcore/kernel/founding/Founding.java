@@ -212,7 +212,8 @@ public final class Founding implements Service {
   /// before its leader had announced them.
   private static void serveWithoutReplica(
       @Nullable Member sender, byte[] body, KnownHolders knownHolders, Consumer<Outcome> answer) {
-    Runnable respond = () -> answer.accept(new Outcome.Ok(Census.encodeResponse(knownHolders.holders())));
+    Runnable respond =
+        () -> answer.accept(new Outcome.Ok(Census.encodeResponse(knownHolders.holders())));
     try {
       if (Proposal.CODEC.decode(body).step() == Step.PREPARE && sender != null) {
         knownHolders.add(Holder.of(sender), respond);
@@ -231,7 +232,8 @@ public final class Founding implements Service {
       knownHolders.start(identity);
     }
     if (disk != null && disk.get().length > 0) {
-      state = AcceptorState.CODEC.decodeOwn(disk.get(), "service-founding").expecting(state.expected());
+      state =
+          AcceptorState.CODEC.decodeOwn(disk.get(), "service-founding").expecting(state.expected());
       saved = state;
     }
     Era decided = restoring == null ? Era.NONE : restoring.decided();
@@ -300,7 +302,8 @@ public final class Founding implements Service {
       boolean refused = proposal.step() == Step.ACCEPT && !accepts(proposal.era());
       persist(
           refused ? state : state.on(proposal),
-          () -> answer.accept(new Outcome.Ok(Census.encodeResponse(saved, view(proposal, holders)))));
+          () ->
+              answer.accept(new Outcome.Ok(Census.encodeResponse(saved, view(proposal, holders)))));
     } catch (MalformedFrame e) {
       answer.accept(new Outcome.Rejected(ErrorCode.INVALID_ARGUMENT, e.reason()));
     }
@@ -418,7 +421,8 @@ public final class Founding implements Service {
       committed = each.committed() ? each : committed;
     }
     if (state.committed()) {
-      long commits = state.voters().stream().filter(id -> hasCommittedOwnValue(states.get(id))).count();
+      long commits =
+          state.voters().stream().filter(id -> hasCommittedOwnValue(states.get(id))).count();
       if (commits > state.voters().size() / 2) {
         persist(state.decide(state.voters(), state.era()), () -> {});
       }
@@ -481,7 +485,8 @@ public final class Founding implements Service {
       return waitFor(
           "this node has not heard from "
               + Names.abbreviate(unheard)
-              + ", which may hold a store: start those nodes, or restart this node without the" + " seeds that are permanently lost"
+              + ", which may hold a store: start those nodes, or restart this node without the"
+              + " seeds that are permanently lost"
               + (restoring != null && restoring.isSizeUnknown() ? ", and with --expect" : ""));
     }
     List<String> silent =
@@ -494,14 +499,16 @@ public final class Founding implements Service {
       return waitFor(
           "no answer from "
               + Names.abbreviate(silent)
-              + ", which may hold a store: start those nodes, or run `dcore force-leave NODE` for" + " any that is permanently lost");
+              + ", which may hold a store: start those nodes, or run `dcore force-leave NODE` for"
+              + " any that is permanently lost");
     }
     List<String> absent = absentHolders(census);
     if (!absent.isEmpty()) {
       return waitFor(
           "members remember a store on "
               + Names.abbreviate(absent)
-              + ": start those nodes; if a node is permanently lost, run `dcore force-leave NODE`" + " or start a new node under its name");
+              + ": start those nodes; if a node is permanently lost, run `dcore force-leave NODE`"
+              + " or start a new node under its name");
     }
     List<NodeId> others = withOtherMembership(census, digest);
     return others.isEmpty()
@@ -550,7 +557,8 @@ public final class Founding implements Service {
         : waitFor(
             "a store may already have been created with "
                 + Names.of(host, absent)
-                + ": start those nodes, or restart this node with an empty directory if they are" + " permanently lost");
+                + ": start those nodes, or restart this node with an empty directory if they are"
+                + " permanently lost");
   }
 
   private void report(Refusal latest, Census census) {
@@ -664,7 +672,8 @@ public final class Founding implements Service {
         && withOtherMembership(census, now).isEmpty();
   }
 
-  private void onAccepted(Proposal accept, List<NodeId> acceptors, Map<NodeId, AcceptorState> states) {
+  private void onAccepted(
+      Proposal accept, List<NodeId> acceptors, Map<NodeId, AcceptorState> states) {
     proposing = false;
     if (acceptors.stream().allMatch(id -> hasAccepted(states.get(id), accept.round()))) {
       broadcast(
@@ -697,7 +706,8 @@ public final class Founding implements Service {
   ///   round in which the value was proposed.
   private static boolean mayBeCommitted(AcceptorState proposal, Map<NodeId, AcceptorState> states) {
     List<NodeId> voters = proposal.voters();
-    List<AcceptorState> promised = voters.stream().filter(states::containsKey).map(states::get).toList();
+    List<AcceptorState> promised =
+        voters.stream().filter(states::containsKey).map(states::get).toList();
     boolean oneDiffers = promised.stream().anyMatch(each -> !each.hasSameValue(proposal));
     return !voters.isEmpty() && !oneDiffers && promised.size() <= voters.size() / 2;
   }

@@ -147,7 +147,8 @@ public final class VotePolicy {
         .forEach(removed::add);
     for (int count = 1; count <= Math.min(removed.size(), removableCount(voters.all())); count++) {
       remaining.remove(removed.get(count - 1));
-      if (remaining.size() % 2 == 1 && 2 * remaining.stream().filter(present).count() > remaining.size()) {
+      if (remaining.size() % 2 == 1
+          && 2 * remaining.stream().filter(present).count() > remaining.size()) {
         return List.copyOf(removed.subList(0, count));
       }
     }
@@ -214,7 +215,8 @@ public final class VotePolicy {
     voters.removeAll(removed);
     List<NodeId> added = new ArrayList<>();
     for (int i = 0; i < promotions; i++) {
-      Comparator<NodeId> byZone = Comparator.comparingLong(id -> countVotersInSameZone(id, voters, alive));
+      Comparator<NodeId> byZone =
+          Comparator.comparingLong(id -> countVotersInSameZone(id, voters, alive));
       NodeId best =
           ready.stream().min(byZone.thenComparing(Comparator.naturalOrder())).orElseThrow();
       ready.remove(best);
@@ -224,7 +226,8 @@ public final class VotePolicy {
     return new Change(added, removed);
   }
 
-  private static long countVotersInSameZone(NodeId id, List<NodeId> voters, Map<NodeId, Member> alive) {
+  private static long countVotersInSameZone(
+      NodeId id, List<NodeId> voters, Map<NodeId, Member> alive) {
     String zone = zone(id, alive);
     return voters.stream().filter(voter -> zone(voter, alive).equals(zone)).count();
   }

@@ -58,7 +58,8 @@ public final class IdTable<V> {
     for (int slot = next(hole); values[slot] != null; slot = next(slot)) {
       int home = home(keys[2 * slot], keys[2 * slot + 1]);
       // The entry can move back if the hole lies on its probe sequence, which may wrap around.
-      boolean canFillHole = hole <= slot ? home <= hole || home > slot : home <= hole && home > slot;
+      boolean canFillHole =
+          hole <= slot ? home <= hole || home > slot : home <= hole && home > slot;
       if (canFillHole) {
         set(hole, keys[2 * slot], keys[2 * slot + 1], values[slot]);
         hole = slot;

@@ -17,10 +17,10 @@ import java.util.function.Predicate;
 ///
 /// 1. A writer overwrites value A with B, but B does not reach this replica.
 /// 2. The writer is retired ([Retirement]). From then on, the version vector reports all its writes
-/// as seen, including B.
+///    as seen, including B.
 /// 3. B arrives. A write that has been seen but is not stored would normally count as deleted.
 /// 4. However, this replica still holds A, which is an ancestor of B. If it had ever received B, it
-/// would have dropped A. So B is new, and the replica keeps it.
+///    would have dropped A. So B is new, and the replica keeps it.
 final class Ancestors {
   /// The maximum number of writers in a sibling's list of ancestors. Each takes about 30 bytes.
   ///

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 /// it has completed these steps:
 ///
 /// 1. **Copy** the data from a majority. This comes first so that a member that is unable to catch
-/// up never enlarges the quorums.
+///    up never enlarges the quorums.
 /// 2. **Enrol** again in the [Roster], the list of replicas.
 /// 3. **Copy** from a majority again. Each source saves the enrolment before it answers.
 /// 4. **Lift** the [Fence] that keeps the member out of quorums.

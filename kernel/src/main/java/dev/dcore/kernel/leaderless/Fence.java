@@ -2,8 +2,7 @@ package dev.dcore.kernel.leaderless;
 
 import dev.dcore.kernel.cluster.Member;
 
-/// Keeps this member out of read and write quorums. The member is excluded
-/// in two cases:
+/// Keeps this member out of read and write quorums. The member is excluded in two cases:
 ///
 /// - The member is stopping, and is transferring its data to other members ([HandOver]). The
 ///   transfer must include every write that the member has acknowledged, so it must not acknowledge

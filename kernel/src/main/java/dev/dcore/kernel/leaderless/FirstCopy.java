@@ -82,7 +82,8 @@ final class FirstCopy {
 
   private final int replicasMin;
   private final Timers<Boolean> report;
-  private Questions.SetUnreachableNodes unreachable = new Questions.SetUnreachableNodes(List::of, List::of);
+  private Questions.SetUnreachableNodes unreachable =
+      new Questions.SetUnreachableNodes(List::of, List::of);
   private Consumer<List<String>> onUnreachable = _ -> {};
   private long formerMembersDeadlineNanos = Long.MAX_VALUE;
   private int cursor;

@@ -113,7 +113,8 @@ final class Formats {
   static Header header(byte[] bytes) throws MalformedFrame {
     Header header = HEADER.decode(bytes);
     if (header.version() != VERSION) {
-      throw new MalformedFrame("the replica's format " + header.version() + " needs a later release");
+      throw new MalformedFrame(
+          "the replica's format " + header.version() + " needs a later release");
     }
     return header;
   }

@@ -52,6 +52,7 @@ final class HandOver {
   private static final class Receiver {
     Release release = Release.UNKNOWN;
     boolean requestInFlight;
+
     /// Whether the receiver has a copy of this member's data.
     boolean delivered;
   }

@@ -447,7 +447,8 @@ public final class Leaderless implements Service {
   /// classes.
   private Parts parts() {
     if (parts == null) {
-      parts = new Parts(host, Invariant.present(self, "the service has not started"), config, storage);
+      parts =
+          new Parts(host, Invariant.present(self, "the service has not started"), config, storage);
       parts.replica.reportSizeTo(onSize);
     }
     return parts;

@@ -167,7 +167,8 @@ final class LocalWriter {
   private void add(List<Sibling> siblings, long amount) {
     fold(siblings);
     Writer current = writer();
-    List<Sibling> share = siblings.stream().filter(each -> Shares.isShareOf(current, each)).toList();
+    List<Sibling> share =
+        siblings.stream().filter(each -> Shares.isShareOf(current, each)).toList();
     Sibling updated = sibling(siblings, Shares.share(Shares.total(share) + amount), List.of(), 0);
     siblings.removeAll(share);
     siblings.add(updated);

@@ -30,8 +30,8 @@ sealed interface Message {
   ///   message
   /// @param epochMin the minimum epoch. Older writers must no longer write; see [Retirement]
   /// @param enrolled the number of replicas in the sender's [Roster]
-  /// @param supportsAbridged whether the sender understands envelopes in which `abridged` is true. Release
-  ///   0.3 does not
+  /// @param supportsAbridged whether the sender understands envelopes in which `abridged` is true.
+  ///   Release 0.3 does not
   /// @param abridged whether `seen` was shortened by omitting the dots of rows that are not in this
   ///   message; see [HeldDots]
   record Envelope(
@@ -172,7 +172,8 @@ sealed interface Message {
   /// @param accepted whether this copy counts toward the majority that the departing member needs
   ///   ([HandOver])
   /// @param counted the members from which that majority must be computed; see [Quorums#countedFor]
-  record TookOver(boolean copied, boolean accepted, List<CountedMember> counted) implements Message {}
+  record TookOver(boolean copied, boolean accepted, List<CountedMember> counted)
+      implements Message {}
 
   /// A delta that refers to one of the [Keyframes]. Its causal context is the envelope's vector
   /// joined with that keyframe. This is a separate message type because release 0.3 does not know

@@ -33,7 +33,9 @@ final class Messages {
           .build(
               in ->
                   new Row(
-                      Key.ofRow(in.bytes(1)), validateSiblings(in.list(2, SIBLING)), in.record(3, VECTOR)));
+                      Key.ofRow(in.bytes(1)),
+                      validateSiblings(in.list(2, SIBLING)),
+                      in.record(3, VECTOR)));
 
   private static final RecordCodec<Probe> PROBE =
       RecordCodec.<Probe>of("probe")

@@ -89,7 +89,8 @@ record Operations(
     Consumer<String> failWithoutEffect =
         failureCallback(answer, ErrorCode.UNAVAILABLE, "; nothing was written");
     Consumer<String> failAsIndeterminate =
-        failureCallback(answer, ErrorCode.INDETERMINATE, "; the update may still reach all replicas");
+        failureCallback(
+            answer, ErrorCode.INDETERMINATE, "; the update may still reach all replicas");
     quorums.fetch(
         keys,
         update.consistency(),

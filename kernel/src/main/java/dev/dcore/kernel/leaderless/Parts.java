@@ -68,7 +68,13 @@ final class Parts {
     roster = new Roster(replica);
     peers =
         new Peers(
-            host, storage, replica, counters, roster::size, this::onPeerMessage, this::onPeersChanged);
+            host,
+            storage,
+            replica,
+            counters,
+            roster::size,
+            this::onPeerMessage,
+            this::onPeersChanged);
     deltas = new Deltas(host, storage, replica, peers);
     Folding folding = new Folding(self.id(), replica, roster, peers);
     localWriter =

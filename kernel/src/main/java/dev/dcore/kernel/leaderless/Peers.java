@@ -144,7 +144,9 @@ final class Peers {
 
   Optional<NodeId> random() {
     List<Member> all = live();
-    return all.isEmpty() ? Optional.empty() : Optional.of(all.get(randomPeer.below(all.size())).id());
+    return all.isEmpty()
+        ? Optional.empty()
+        : Optional.of(all.get(randomPeer.below(all.size())).id());
   }
 
   /// Returns true with a probability of about `members` divided by the cluster's size. Callers use
@@ -290,7 +292,8 @@ final class Peers {
       } catch (MalformedFrame e) {
         traceDropped(from, e);
       }
-    } else if (outcome instanceof Outcome.Rejected rejected && rejected.code() == ErrorCode.UNSUPPORTED) {
+    } else if (outcome instanceof Outcome.Rejected rejected
+        && rejected.code() == ErrorCode.UNSUPPORTED) {
       peer(from).lacksReplica = true;
       live = null;
       onNonReplica.run();

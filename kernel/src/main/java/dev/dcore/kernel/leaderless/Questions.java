@@ -116,7 +116,8 @@ public final class Questions {
 
   /// Tells the replica how to list the seeds and former members that are currently unreachable. The
   /// initial sync needs these lists, because such nodes may have data. There is no answer.
-  public record SetUnreachableNodes(Supplier<List<String>> seeds, Supplier<List<String>> formerMembers)
+  public record SetUnreachableNodes(
+      Supplier<List<String>> seeds, Supplier<List<String>> formerMembers)
       implements Question<Void> {}
 
   /// Waits until the replica stops, and answers with the reason. Subscribers receive no changes

@@ -22,9 +22,9 @@ import java.util.Objects;
 ///
 /// 1. **Choose** a cutoff epoch that is old enough by every member's wall clock.
 /// 2. **Close** the old writers. Every member saves the cutoff. If its current writer is older, it
-/// switches to a new one.
+///    switches to a new one.
 /// 3. **Collect** all updates of the old writers, by running anti-entropy ([Repair]) with each
-/// member.
+///    member.
 /// 4. **Confirm** that no member has restarted and that the roster has not changed.
 /// 5. **Raise** the floors to the cutoff. Other members receive them as part of the version vector.
 ///
@@ -69,7 +69,10 @@ final class Retirement {
   void onPeriod() {
     if (pause > 0) {
       pause--;
-    } else if (!running && isFirstInRoster() && isWorthRetiring(host.wallMillis() - ageMillis) && allLive()) {
+    } else if (!running
+        && isFirstInRoster()
+        && isWorthRetiring(host.wallMillis() - ageMillis)
+        && allLive()) {
       running = true;
       new Attempt().choose();
     }
@@ -100,7 +103,8 @@ final class Retirement {
   private boolean isWorthRetiring(long epoch) {
     return countRetirableWriters(replica.seen(), epoch) > roster.size()
         || replica.residuals().contexts().stream()
-            .anyMatch(residual -> countRetirableWriters(residual.beyond(replica.seen()), epoch) > 0);
+            .anyMatch(
+                residual -> countRetirableWriters(residual.beyond(replica.seen()), epoch) > 0);
   }
 
   private long countRetirableWriters(VersionVector vector, long epoch) {

@@ -65,7 +65,8 @@ final class Shares {
   /// Returns whether `sibling` was written to replace one of `others`. If so, a replica that still
   /// holds `others` cannot have seen `sibling`.
   static boolean replacesAny(Sibling sibling, List<Sibling> others) {
-    return others.stream().anyMatch(other -> isLaterWriteOfSameWriter(sibling, other) || folds(sibling, other));
+    return others.stream()
+        .anyMatch(other -> isLaterWriteOfSameWriter(sibling, other) || folds(sibling, other));
   }
 
   /// Returns whether the sibling is a fold whose floor is higher than the version vector's floor

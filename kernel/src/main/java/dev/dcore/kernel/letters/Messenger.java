@@ -82,7 +82,8 @@ public final class Messenger implements Service {
   ///   messages instead of applying backpressure
   public record Lane(NodeId peer, boolean topic) {}
 
-  private record DeferredRequest(NodeId to, Letter letter, long untilNanos, Consumer<Outcome> answer) {}
+  private record DeferredRequest(
+      NodeId to, Letter letter, long untilNanos, Consumer<Outcome> answer) {}
 
   private record BufferedInput(int bytes, Runnable process) {}
 
@@ -180,15 +181,18 @@ public final class Messenger implements Service {
     this.responder = new Responder(host);
     host.serve(
         Requester.SUBJECT,
-        (from, body, answer) -> processOrBuffer(from, body.length, () -> onCall(from, body, false, answer)));
+        (from, body, answer) ->
+            processOrBuffer(from, body.length, () -> onCall(from, body, false, answer)));
     host.serve(
         RequestBatch.SUBJECT,
-        (from, body, answer) -> processOrBuffer(from, body.length, () -> onCall(from, body, true, answer)));
+        (from, body, answer) ->
+            processOrBuffer(from, body.length, () -> onCall(from, body, true, answer)));
     this.probeTimers = host.timers(this::probe);
     this.queuedRequestTimers = host.timers(this::onQueuedTimeout);
     this.bufferTimers = host.timers(this::releaseBuffered);
     host.serve(
-        PARCEL_SUBJECT, (from, body, _) -> processOrBuffer(from, body.length, () -> receive(from, body)));
+        PARCEL_SUBJECT,
+        (from, body, _) -> processOrBuffer(from, body.length, () -> receive(from, body)));
     host.serve(HANDLED_SUBJECT, (from, body, _) -> onHandled(from, body));
     host.answer(Handled.class, (handled, answer) -> answer.accept(tellHandled(handled)));
     host.answer(Tell.class, (tell, answer) -> answer.accept(post(tell.messages().get())));
@@ -370,7 +374,9 @@ public final class Messenger implements Service {
     Letter letter = ask.letter();
     Outgoing placeholder =
         new Outgoing(
-            ask.to(), new Letter(SETTLE, false, new byte[0], 0), sendDeferredCallback(++lastQueuedId));
+            ask.to(),
+            new Letter(SETTLE, false, new byte[0], 0),
+            sendDeferredCallback(++lastQueuedId));
     if (queuedBytes + letter.body().length > QUEUED_BYTES_MAX || !window.add(placeholder)) {
       answer.accept(
           new Outcome.Rejected(
@@ -379,7 +385,8 @@ public final class Messenger implements Service {
     }
     queuedBytes += letter.body().length;
     queued.put(
-        lastQueuedId, new DeferredRequest(to, letter, host.nowNanos() + letter.timeoutNanos(), answer));
+        lastQueuedId,
+        new DeferredRequest(to, letter, host.nowNanos() + letter.timeoutNanos(), answer));
     queuedRequestTimers.set(lastQueuedId, letter.timeoutNanos());
   }
 
@@ -440,7 +447,9 @@ public final class Messenger implements Service {
       return;
     }
     bufferedBytes += bytes;
-    bufferedInput.computeIfAbsent(from, _ -> new ArrayList<>()).add(new BufferedInput(bytes, process));
+    bufferedInput
+        .computeIfAbsent(from, _ -> new ArrayList<>())
+        .add(new BufferedInput(bytes, process));
     bufferTimers.set(from, BUFFER_TIMEOUT_NANOS);
   }
 
@@ -482,7 +491,8 @@ public final class Messenger implements Service {
     }
     Member sender = host.member(from);
     if (sender == null) {
-      answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "the sender is not a known member"));
+      answer.accept(
+          new Outcome.Rejected(ErrorCode.UNAVAILABLE, "the sender is not a known member"));
       return;
     }
     long answerTo = responder.begin(from, batch == null ? null : batch.id(), letters, answer);

@@ -113,7 +113,8 @@ final class Requester {
 
   private void call(NodeId to, Letter letter, long timeoutNanos, Consumer<Outcome> answer) {
     byte[] body = Letter.CODEC.encode(letter);
-    host.call(to, SUBJECT, body, timeoutNanos, outcome -> complete(answer, decodeReply(to, outcome)));
+    host.call(
+        to, SUBJECT, body, timeoutNanos, outcome -> complete(answer, decodeReply(to, outcome)));
   }
 
   private Outcome decodeReply(NodeId from, Outcome outcome) {
@@ -143,7 +144,8 @@ final class Requester {
     lastBatch = id;
     InFlight batch = new InFlight(to, new ArrayList<>(requests.answers));
     batches.put(id, batch);
-    RequestBatch message = new RequestBatch(id, first.timeoutNanos(), Parcel.items(requests.letters));
+    RequestBatch message =
+        new RequestBatch(id, first.timeoutNanos(), Parcel.items(requests.letters));
     host.call(
         to,
         RequestBatch.SUBJECT,
@@ -170,7 +172,8 @@ final class Requester {
     if (outcome instanceof Outcome.Ok(byte[] last)) {
       onAnswers(batch.to(), last);
       unanswered = LOST;
-    } else if (outcome instanceof Outcome.Rejected rejected && rejected.code() == ErrorCode.UNSUPPORTED) {
+    } else if (outcome instanceof Outcome.Rejected rejected
+        && rejected.code() == ErrorCode.UNSUPPORTED) {
       onChanged(batch.to());
       unanswered =
           new Outcome.Rejected(

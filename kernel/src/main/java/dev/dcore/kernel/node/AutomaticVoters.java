@@ -154,7 +154,8 @@ final class AutomaticVoters {
       // present when deciding on another node's resignation.
       raft.configuration().all().forEach(voter -> host.tell(voter, LEAVING, new byte[0]));
       resigning = false;
-    } else if (outcome instanceof Outcome.Rejected rejected && rejected.code() == ErrorCode.UNSUPPORTED) {
+    } else if (outcome instanceof Outcome.Rejected rejected
+        && rejected.code() == ErrorCode.UNSUPPORTED) {
       resigning = false; // The leader runs release 0.2, which has no resignations.
     } else {
       timers.set(Timer.RESIGN, RETRY_NANOS);

@@ -49,8 +49,7 @@ final class Boot {
 
   /// Saves the ids of the cluster that the node has joined or founded.
   void saveCluster(ClusterIds cluster) {
-    SavedIdentity last =
-        Invariant.present(latest, "the node must start before it joins a cluster");
+    SavedIdentity last = Invariant.present(latest, "the node must start before it joins a cluster");
     boolean idle = last.equals(durable);
     latest = new SavedIdentity(last.identity(), cluster);
     if (idle && !writeFailed) {

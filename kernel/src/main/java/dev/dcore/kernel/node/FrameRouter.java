@@ -268,7 +268,8 @@ final class FrameRouter {
 
   void receiveStreamFrame(StreamReceived received) {
     int bytes = received.frame().length;
-    boolean mustBuffer = !open || (clusterIdGuard.hasNoCluster() && isMembersOnly(received.frame()));
+    boolean mustBuffer =
+        !open || (clusterIdGuard.hasNoCluster() && isMembersOnly(received.frame()));
     bufferOverflowed |= mustBuffer && bufferedBytes + bytes > BUFFERED_BYTES_MAX;
     if (mustBuffer && !bufferOverflowed) {
       bufferedBytes += bytes;
@@ -371,7 +372,11 @@ final class FrameRouter {
           family.receive(frame, from);
         } else {
           dropListener.onDropped(
-              from, "message type " + frame.type() + " is not allowed on a " + (datagram ? "datagram" : "stream"));
+              from,
+              "message type "
+                  + frame.type()
+                  + " is not allowed on a "
+                  + (datagram ? "datagram" : "stream"));
         }
         return;
       }

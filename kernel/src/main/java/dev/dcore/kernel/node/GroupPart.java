@@ -638,7 +638,9 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
       return NodeId.NONE;
     }
     List<NodeId> others = byId.keySet().stream().filter(id -> !id.equals(self)).toList();
-    return others.isEmpty() ? NodeId.NONE : others.get(Math.floorMod(substitutions++ / 2, others.size()));
+    return others.isEmpty()
+        ? NodeId.NONE
+        : others.get(Math.floorMod(substitutions++ / 2, others.size()));
   }
 
   // ----------------------------------------------------------------------------------- the client
@@ -787,7 +789,8 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   @Override
   public void roleChanged(RaftEffect.RoleChanged role) {
     isLeader = role.role() == Role.LEADER;
-    leaderExit.onLeader(isLeader || role.leader() == null ? NodeId.NONE : role.leader(), role.term());
+    leaderExit.onLeader(
+        isLeader || role.leader() == null ? NodeId.NONE : role.leader(), role.term());
     if (!hasPrivateStore()) {
       loop.deliver(new Delivery.LeaderChanged(role.role(), role.term(), role.leader()));
     }

@@ -357,7 +357,8 @@ public final class NodeRuntime implements Loop {
       parts.forEach(part -> part.start(nodeIdentity));
       membership.start(savedIdentity, snapshot);
       seeds.remember(snapshot);
-      services.ask(new Questions.SetUnreachableNodes(seeds::unreachedSeeds, seeds::formerMembers), _ -> {});
+      services.ask(
+          new Questions.SetUnreachableNodes(seeds::unreachedSeeds, seeds::formerMembers), _ -> {});
       services.startAll(nodeIdentity);
       services.ask(new Surroundings.Attach(group.surroundings(seeds)), _ -> {});
       services.ask(new Era.Ask(), group::useEra);

@@ -117,7 +117,9 @@ public final class SlotPair implements Protocol<SlotPairInput, SlotPairEffect> {
   }
 
   private void onStore(byte[] value, Effects<SlotPairEffect> effects) {
-    Invariant.check(slots.idle() && !failed, "cannot store before loading, during another store, or after a failure");
+    Invariant.check(
+        slots.idle() && !failed,
+        "cannot store before loading, during another store, or after a failure");
     Invariant.check(HEADER_BYTES + value.length <= bytesMax, "the value is too large for its slot");
     ordinal++;
     slots.write(new SlotImage(ordinal, value), effects, 1 - lastSlot, lastSlot);

@@ -76,7 +76,10 @@ public record AckAndTake(QueueCommand.Take take, long number, long taken, boolea
   /// unchanged.
   public static byte[] audited(byte[] command) {
     return decode(command)
-        .map(combined -> COMMANDS.encode(new AckAndTake(combined.take, combined.number, combined.taken, false)))
+        .map(
+            combined ->
+                COMMANDS.encode(
+                    new AckAndTake(combined.take, combined.number, combined.taken, false)))
         .orElse(command);
   }
 

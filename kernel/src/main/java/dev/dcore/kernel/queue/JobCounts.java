@@ -37,8 +37,10 @@ final class JobCounts {
     List<PendingRange> uncounted = new ArrayList<>();
     for (JobCounts counts : countsByQueue) {
       for (boolean noAttemptsLeft : List.of(false, true)) {
-        uncounted.add(new PendingRange(counts, QueueState.due(counts.queue, noAttemptsLeft, nowNanos)));
-        uncounted.add(new PendingRange(counts, QueueState.notDue(counts.queue, noAttemptsLeft, nowNanos)));
+        uncounted.add(
+            new PendingRange(counts, QueueState.due(counts.queue, noAttemptsLeft, nowNanos)));
+        uncounted.add(
+            new PendingRange(counts, QueueState.notDue(counts.queue, noAttemptsLeft, nowNanos)));
       }
     }
     for (int budget = max; !uncounted.isEmpty() && budget >= uncounted.size(); ) {
@@ -58,7 +60,11 @@ final class JobCounts {
   /// @param remainders the list to which the rest of the range is added, if it has more jobs
   /// @return the number of jobs counted
   private static int count(
-      PendingRange pending, int max, StateHistory state, long nowNanos, List<PendingRange> remainders) {
+      PendingRange pending,
+      int max,
+      StateHistory state,
+      long nowNanos,
+      List<PendingRange> remainders) {
     int[] counted = {0};
     state.walk(
         pending.range(),
@@ -66,7 +72,9 @@ final class JobCounts {
         1,
         entry -> {
           if (counted[0] == max) {
-            remainders.add(new PendingRange(pending.counts(), new KeyRange(entry.key(), pending.range().to())));
+            remainders.add(
+                new PendingRange(
+                    pending.counts(), new KeyRange(entry.key(), pending.range().to())));
             return false;
           }
           counted[0]++;

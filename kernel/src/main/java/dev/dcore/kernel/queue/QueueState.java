@@ -180,7 +180,9 @@ final class QueueState {
 
   /// Returns the range of the order index that holds the jobs that are taken or delayed.
   static KeyRange notDue(String queue, boolean noAttemptsLeft, long nowNanos) {
-    return new KeyRange(order(queue, noAttemptsLeft, nowNanos + 1, 0), order(queue, noAttemptsLeft, Long.MAX_VALUE, 0));
+    return new KeyRange(
+        order(queue, noAttemptsLeft, nowNanos + 1, 0),
+        order(queue, noAttemptsLeft, Long.MAX_VALUE, 0));
   }
 
   /// Returns the next time at which a job of any queue becomes due or dead, or `Long.MAX_VALUE` if
@@ -381,7 +383,8 @@ final class QueueState {
     return job != null && taken != 0 && job.taken() == taken ? job : null;
   }
 
-  private QueueAnswer change(String queue, long number, long taken, UnaryOperator<QueuedJob> update) {
+  private QueueAnswer change(
+      String queue, long number, long taken, UnaryOperator<QueuedJob> update) {
     QueuedJob job = findHeld(queue, number, taken);
     if (job == null) {
       return new QueueAnswer.Changed(0);

@@ -117,7 +117,8 @@ public enum StandardRule implements Rule {
     } catch (NumberFormatException _) {
       // Fall through to the exception below.
     }
-    String excerpt = text.length() <= EXCERPT_LENGTH_MAX ? text : text.substring(0, EXCERPT_LENGTH_MAX) + "…";
+    String excerpt =
+        text.length() <= EXCERPT_LENGTH_MAX ? text : text.substring(0, EXCERPT_LENGTH_MAX) + "…";
     throw new Unmergeable(member + " has \"" + ShownText.of(excerpt) + "\", which is not a number");
   }
 

@@ -98,7 +98,9 @@ final class CheckpointPace {
         Math.max(
             0,
             Math.min(
-                Math.min(historyIntervalBytes, DELAY_FACTOR_MAX * configuredIntervalBytes) - intervalBytes(), freeBytesMin));
+                Math.min(historyIntervalBytes, DELAY_FACTOR_MAX * configuredIntervalBytes)
+                    - intervalBytes(),
+                freeBytesMin));
     delayBytesMax = Math.max(delayBytesMax, delayBytes);
   }
 

@@ -16,7 +16,8 @@ final class CheckpointWaiters {
   /// @param remaining the number of checkpoints that the caller still waits for
   /// @param currentCheckpointCounts whether the checkpoint in progress began after the request, and
   ///   so counts for this caller
-  private record Waiter(Consumer<GroupAnswer> callback, int remaining, boolean currentCheckpointCounts) {}
+  private record Waiter(
+      Consumer<GroupAnswer> callback, int remaining, boolean currentCheckpointCounts) {}
 
   private final List<Waiter> waiters = new ArrayList<>();
 

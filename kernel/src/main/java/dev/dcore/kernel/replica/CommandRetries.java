@@ -55,7 +55,8 @@ final class CommandRetries {
     inFlight.put(key, caller.answer());
     return Caller.writer(
         answer ->
-            Invariant.present(inFlight.remove(key), "the proposal has no waiting caller").accept(answer));
+            Invariant.present(inFlight.remove(key), "the proposal has no waiting caller")
+                .accept(answer));
   }
 
   /// Deduplicates a retry: attaches its caller to the entry in flight, or replays the stored

@@ -63,7 +63,8 @@ final class DurableInstall {
     this.boundary = boundary;
     this.disk = disk;
     this.state = state;
-    Invariant.check(state.position() == boundary.index(), "the state must be at the snapshot's index");
+    Invariant.check(
+        state.position() == boundary.index(), "the state must be at the snapshot's index");
     disk.onStateReplaced();
   }
 

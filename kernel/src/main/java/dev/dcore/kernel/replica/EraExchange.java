@@ -189,7 +189,11 @@ public final class EraExchange {
       if (inFlight.add(member)) {
         byte[] body = StoreEra.CODEC.encode(localEra);
         host.call(
-            member, SUBJECT, body, TIMEOUT_NANOS, outcome -> onAnswer(replica, member, localEra, outcome));
+            member,
+            SUBJECT,
+            body,
+            TIMEOUT_NANOS,
+            outcome -> onAnswer(replica, member, localEra, outcome));
       }
     }
     return !uninformed.isEmpty();
@@ -205,7 +209,8 @@ public final class EraExchange {
     boolean delivered =
         outcome instanceof Outcome.Ok(byte[] body)
             ? body.length == 0 || receive(replica, member, body)
-            : outcome instanceof Outcome.Rejected rejected && rejected.code() == ErrorCode.UNSUPPORTED;
+            : outcome instanceof Outcome.Rejected rejected
+                && rejected.code() == ErrorCode.UNSUPPORTED;
     if (delivered && isAnnounced(sent)) {
       informed.add(member);
     }

@@ -245,7 +245,8 @@ final class GroupDisk {
     SalvagedLog salvagedLog = salvaged;
     salvaged = null;
     return damaged.exists()
-        ? new RaftInput.SetAside(lostEnd(), salvagedLog == null ? List.of() : salvagedLog.after(state))
+        ? new RaftInput.SetAside(
+            lostEnd(), salvagedLog == null ? List.of() : salvagedLog.after(state))
         : null;
   }
 

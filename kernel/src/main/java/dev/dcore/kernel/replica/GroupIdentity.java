@@ -83,7 +83,8 @@ final class GroupIdentity {
   void saveVotersIfChanged(long nowNanos, Raft raft) {
     List<NodeId> saved = disk.latestVoters();
     List<NodeId> initialVoters = origin.voters();
-    boolean wasInitiallySoleVoter = initialVoters.size() == 1 && initialVoters.getFirst().equals(self);
+    boolean wasInitiallySoleVoter =
+        initialVoters.size() == 1 && initialVoters.getFirst().equals(self);
     // The saved list only has to show whether this node is the sole voter. Until that first
     // changes, the initial voters show it too, so nothing needs saving.
     if (saved.isEmpty() && wasInitiallySoleVoter == raft.votesAlone()) {

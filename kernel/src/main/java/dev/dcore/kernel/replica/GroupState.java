@@ -269,7 +269,8 @@ final class GroupState {
         };
     try (OrderedBytes fork = bytes.fork()) {
       StateMachine defaultMachine = GroupConfig.of(List.of()).machine();
-      GroupState next = new GroupState(fork, defaultMachine, config, batch -> batch.forEach(collect));
+      GroupState next =
+          new GroupState(fork, defaultMachine, config, batch -> batch.forEach(collect));
       next.restore(era.voters(), era.position(), era.term());
       next.settle();
     }

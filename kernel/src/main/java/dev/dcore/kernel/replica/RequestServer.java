@@ -251,7 +251,8 @@ final class RequestServer {
       caller.answer(
           new ClientReply.Rejected(
               ErrorCode.UNAVAILABLE,
-              "reads wait until the previous leader's writes meet the quorum policy: " + blockedReason));
+              "reads wait until the previous leader's writes meet the quorum policy: "
+                  + blockedReason));
     }
   }
 

@@ -32,9 +32,11 @@ final class RestoredJobs {
     List<byte[]> releases = new ArrayList<>();
     // A state machine that does not support queues has no pages to read.
     boolean more =
-        machine.features().stream().anyMatch(feature -> feature.startsWith(QueueMachine.NAME + "/"));
+        machine.features().stream()
+            .anyMatch(feature -> feature.startsWith(QueueMachine.NAME + "/"));
     for (String cursor = ""; more; ) {
-      var page = (QueueAnswer.Queues) ask(state, new QueueQuestion.Queues(cursor, Integer.MAX_VALUE));
+      var page =
+          (QueueAnswer.Queues) ask(state, new QueueQuestion.Queues(cursor, Integer.MAX_VALUE));
       for (QueueAnswer.Counts counts : page.queues()) {
         cursor = counts.queue();
         releases.addAll(releases(state, cursor));

@@ -190,9 +190,7 @@ final class StagedSnapshot {
     if (length != chunk.length()
         || ChunkFormat.checksum(loadedChunks, chunk.offset(), ByteBuffer.wrap(content))
             != chunk.checksum()) {
-      failure =
-          ReplicaFailure.of(
-              FILE + " is corrupt at byte " + chunk.offset());
+      failure = ReplicaFailure.of(FILE + " is corrupt at byte " + chunk.offset());
       return;
     }
     byte[] whole = fragments.join(content);

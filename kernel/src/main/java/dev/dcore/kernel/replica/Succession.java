@@ -186,15 +186,18 @@ final class Succession {
         "the replica has stopped: other nodes have restored the store at revision "
             + successor().position();
     if (stage == Stage.SAVING) {
-      return restored + "; this replica will join them once its old data is saved; if this persists, see the log";
+      return restored
+          + "; this replica will join them once its old data is saved; if this persists, see the log";
     }
     if (isAhead()) {
       return restored
-          + ", which this replica has already reached, so revisions would repeat:" + " restore again with --min-revision "
+          + ", which this replica has already reached, so revisions would repeat:"
+          + " restore again with --min-revision "
           + (highestIndex() + 1);
     }
     return restored
-        + "; this replica will join them once a majority of the earlier voters is gone;" + " if the restore was a"
+        + "; this replica will join them once a majority of the earlier voters is gone;"
+        + " if the restore was a"
         + " mistake, stop the restored agents, back up an earlier voter with `dcore backup FILE"
         + " --read local`, and restore that file with --min-revision "
         + (successor().position() + 1);

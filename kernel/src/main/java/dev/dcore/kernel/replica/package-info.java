@@ -47,8 +47,8 @@
 ///
 /// Raft's side of the exchange is in `SnapshotSender` and `Follower`, in `kernel.consensus`.
 ///
-/// 1. A follower needs entries that are no longer in memory. [CatchUpReader#read] looks for
-///    them on the disk.
+/// 1. A follower needs entries that are no longer in memory. [CatchUpReader#read] looks for them on
+///    the disk.
 /// 2. If they are compacted, [SnapshotServer#serve] pins an immutable view of the leader's state,
 ///    and Raft offers it as a snapshot. The follower pulls it chunk by chunk through
 ///    [SnapshotServer#read].

@@ -15,7 +15,8 @@ import java.util.function.LongBinaryOperator;
 public record BackoffPolicy(long firstNanos, long maxNanos) {
   public BackoffPolicy {
     if (firstNanos <= 0 || maxNanos < firstNanos) {
-      throw new IllegalArgumentException("the first pause must be positive and at most the maximum");
+      throw new IllegalArgumentException(
+          "the first pause must be positive and at most the maximum");
     }
   }
 

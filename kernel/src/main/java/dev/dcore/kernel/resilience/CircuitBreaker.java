@@ -27,7 +27,8 @@ public final class CircuitBreaker {
   /// @param cooldownNanos the cooldown before a trial request is allowed
   public CircuitBreaker(int failuresMax, long cooldownNanos) {
     if (failuresMax < 1 || cooldownNanos < 0) {
-      throw new IllegalArgumentException("failuresMax must be positive, and cooldownNanos at least 0");
+      throw new IllegalArgumentException(
+          "failuresMax must be positive, and cooldownNanos at least 0");
     }
     this.failuresMax = failuresMax;
     this.cooldownNanos = cooldownNanos;

@@ -316,14 +316,18 @@ final class Hosting {
   }
 
   /// Stops and releases a resource that this member no longer owns.
-  private boolean stopAndRelease(String resource, @Nullable Kept stored, LocalResource local, Duty.Writes writes) {
+  private boolean stopAndRelease(
+      String resource, @Nullable Kept stored, LocalResource local, Duty.Writes writes) {
     if (local.stage == Stage.RUNNING) {
       stop(resource, local);
       return true;
     }
     byte[] state = local.state;
     boolean closingWithoutSession = closing && self == null;
-    if (state != null && stored != null && stored.fencingToken() == local.token && !closingWithoutSession) {
+    if (state != null
+        && stored != null
+        && stored.fencingToken() == local.token
+        && !closingWithoutSession) {
       // The session has expired, but there is no new owner yet. Save the state for that owner.
       if (local.attemptRevision != stored.revision()) {
         local.attemptRevision = stored.revision();
@@ -347,7 +351,8 @@ final class Hosting {
     effects.add(new ResourceEffect.Stop(resource));
   }
 
-  private boolean advanceAsOwner(String resource, Kept stored, @Nullable LocalResource local, Duty.Writes writes) {
+  private boolean advanceAsOwner(
+      String resource, Kept stored, @Nullable LocalResource local, Duty.Writes writes) {
     Resource current = stored.resource();
     boolean mustStop = closing || current.ending() || current.prepared();
     if (local == null || local.stage == Stage.PREPARED) {
@@ -394,7 +399,10 @@ final class Hosting {
     if (sameToken && current.prepared()) {
       Resource next =
           stored.ownedBy(
-              current.target(), true, describeMove(current, local), inventory.tokenAt(writes.revision()));
+              current.target(),
+              true,
+              describeMove(current, local),
+              inventory.tokenAt(writes.revision()));
       return write(resource, stored, next, state, writes);
     }
     if (sameToken && local.giveUpReason != null) {
@@ -416,7 +424,8 @@ final class Hosting {
   /// Cancels a handover because the store has no room for the state, and restarts the resource
   /// here. The cancelling write also invalidates any earlier handover write that is still in
   /// flight.
-  private boolean cancelHandover(String resource, Kept stored, LocalResource local, Duty.Writes writes) {
+  private boolean cancelHandover(
+      String resource, Kept stored, LocalResource local, Duty.Writes writes) {
     if (local.attemptRevision != 0
         && local.attemptRevision != stored.revision()
         && !stored.resource().prepared()) {
@@ -447,7 +456,8 @@ final class Hosting {
       return handOver(resource, stored, local, writes);
     }
     local.attemptRevision = stored.revision();
-    return write(resource, stored, stored.resource().withHandoverCancelled(NOT_STORED), null, writes);
+    return write(
+        resource, stored, stored.resource().withHandoverCancelled(NOT_STORED), null, writes);
   }
 
   private static String describeMove(Resource current, LocalResource local) {
@@ -465,7 +475,8 @@ final class Hosting {
   }
 
   /// Prepares for a resource that is moving here, and records the result in the store.
-  private boolean advanceAsTarget(String resource, Kept stored, @Nullable LocalResource local, Duty.Writes writes) {
+  private boolean advanceAsTarget(
+      String resource, Kept stored, @Nullable LocalResource local, Duty.Writes writes) {
     Resource current = stored.resource();
     if (local == null) {
       localResources.put(resource, new LocalResource(Stage.PREPARING));

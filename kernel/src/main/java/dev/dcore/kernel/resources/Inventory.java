@@ -143,7 +143,13 @@ public final class Inventory {
     } else {
       Host decoded = ResourceKeys.HOSTS.decode(item.value());
       Host host =
-          new Host(id, decoded.name(), decoded.tags(), decoded.capacity(), decoded.draining(), decoded.writes());
+          new Host(
+              id,
+              decoded.name(),
+              decoded.tags(),
+              decoded.capacity(),
+              decoded.draining(),
+              decoded.writes());
       typeHosts.put(id, new StoredHost(host, item.createRevision(), item.revision()));
     }
     return new Change.OfHost(type);

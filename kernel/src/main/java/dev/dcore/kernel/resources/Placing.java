@@ -237,7 +237,8 @@ final class Placing {
             rebalanceDue || state.rebalanceMovesLeft > 0)) {
       state.moves.put(move.resource(), move);
     }
-    state.rebalanceMovesLeft = rebalanceDue ? state.moves.size() : Math.min(state.rebalanceMovesLeft, state.moves.size());
+    state.rebalanceMovesLeft =
+        rebalanceDue ? state.moves.size() : Math.min(state.rebalanceMovesLeft, state.moves.size());
     state.retryFailedNanos = NEVER;
     resources.forEach((name, resource) -> addToPlan(nowNanos, name, resource, state));
   }
@@ -271,11 +272,13 @@ final class Placing {
       SortedMap<String, Resource> resources) {
     SortedMap<String, Resource> cleared = new TreeMap<>();
     resources.forEach(
-        (name, each) -> cleared.put(name, each.refused().isEmpty() ? each : each.withoutRefusals()));
+        (name, each) ->
+            cleared.put(name, each.refused().isEmpty() ? each : each.withoutRefusals()));
     return cleared;
   }
 
-  private void writeMoves(Duty.Writes writes, Inventory.Decider decider, String type, TypeState state) {
+  private void writeMoves(
+      Duty.Writes writes, Inventory.Decider decider, String type, TypeState state) {
     for (Iterator<Planner.Move> each = state.moves.values().iterator(); each.hasNext(); ) {
       Planner.Move move = each.next();
       Kept stored = inventory.resource(move.resource());
@@ -294,7 +297,8 @@ final class Placing {
       writes.write(
           subject(move.resource()),
           KvMachine.withReserve(
-              conditions(decider, move.resource(), stored, type), operations(move.resource(), next)));
+              conditions(decider, move.resource(), stored, type),
+              operations(move.resource(), next)));
       state.inFlight.put(move.resource(), stored.revision());
       state.rebalanceMovesLeft = Math.max(0, state.rebalanceMovesLeft - 1);
       each.remove();
@@ -332,7 +336,8 @@ final class Placing {
   ///
   /// @param stored the resource's current record, with its revisions in the store
   /// @param tokenBound an upper bound on the fencing tokens issued so far
-  private @Nullable Resource afterMove(Kept stored, Planner.Move move, String type, long tokenBound) {
+  private @Nullable Resource afterMove(
+      Kept stored, Planner.Move move, String type, long tokenBound) {
     Resource current = stored.resource();
     boolean handled = inventory.type(type).handled();
     boolean owned = isOwned(current);

@@ -159,7 +159,8 @@ public final class Planner {
       if (obstacle(current, resource) == Obstacle.NONE) {
         put(current, name, resource.spec());
         if (!current.host().id().equals(resource.place())) {
-          moves.put(name, new Move(name, resource.place(), current.host().id(), "its target was gone"));
+          moves.put(
+              name, new Move(name, resource.place(), current.host().id(), "its target was gone"));
         }
       } else {
         unplaced.add(new Unplaced(name, resource, describeObstacle(current, resource), current));
@@ -193,7 +194,8 @@ public final class Planner {
           move(each.name, each.fallback, "its target was gone");
         }
       } else {
-        String reason = each.resource.refused().isEmpty() ? NO_ELIGIBLE_MEMBER : each.resource.reason();
+        String reason =
+            each.resource.refused().isEmpty() ? NO_ELIGIBLE_MEMBER : each.resource.reason();
         moves.put(each.name, new Move(each.name, each.resource.place(), "", reason));
       }
     }
@@ -301,7 +303,8 @@ public final class Planner {
           continue;
         }
         Load best = choose(name, resource, donor);
-        if (best != null && countInZone(best, resource.spec()) + 1 < countInZone(donor, resource.spec())) {
+        if (best != null
+            && countInZone(best, resource.spec()) + 1 < countInZone(donor, resource.spec())) {
           String tag = resource.spec().spread();
           shift(
               name,
@@ -338,7 +341,11 @@ public final class Planner {
 
   private static boolean inSameZone(Load first, Load second, ResourceSpec spec) {
     return spec.spread().isEmpty()
-        || first.host().tags().value(spec.spread()).equals(second.host().tags().value(spec.spread()));
+        || first
+            .host()
+            .tags()
+            .value(spec.spread())
+            .equals(second.host().tags().value(spec.spread()));
   }
 
   /// Lets the strategy choose again for every resource, and moves those whose member differs.

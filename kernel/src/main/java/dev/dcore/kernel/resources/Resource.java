@@ -46,14 +46,16 @@ public record Resource(
 
   /// Assigns the resource to `host`, and ends any move in progress.
   Resource ownedBy(String host, boolean run, String newReason, long nextEpoch) {
-    return new Resource(spec, host, nextEpoch, "", run, false, ending, newReason, refusedAfterAssigning(host));
+    return new Resource(
+        spec, host, nextEpoch, "", run, false, ending, newReason, refusedAfterAssigning(host));
   }
 
   /// Starts or cancels a move.
   ///
   /// @param host the target's host id, or empty to cancel the move
   public Resource movingTo(String host, String newReason) {
-    return new Resource(spec, owner, epoch, host, runs, false, ending, newReason, refusedAfterAssigning(host));
+    return new Resource(
+        spec, owner, epoch, host, runs, false, ending, newReason, refusedAfterAssigning(host));
   }
 
   Resource preparedAtTarget() {
@@ -72,7 +74,8 @@ public record Resource(
 
   /// Cancels the move, after the target has failed to prepare.
   Resource refusedByTarget(String newReason) {
-    return new Resource(spec, owner, epoch, "", runs, false, ending, newReason, refusedWith(target));
+    return new Resource(
+        spec, owner, epoch, "", runs, false, ending, newReason, refusedWith(target));
   }
 
   /// Keeps the resource with its owner, because the handover could not be written to the store. The

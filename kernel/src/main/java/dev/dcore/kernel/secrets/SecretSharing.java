@@ -205,7 +205,8 @@ public final class SecretSharing implements Service {
 
   private void change(Change change, Consumer<String> answer) {
     Refusal refusal = write(change.changes());
-    boolean compactionDue = secrets.tombstones() > TOMBSTONES_MAX && host.nowNanos() >= compactFromNanos;
+    boolean compactionDue =
+        secrets.tombstones() > TOMBSTONES_MAX && host.nowNanos() >= compactFromNanos;
     if (compactionDue && !refusal.isEmpty()) {
       compact(() -> answer.accept(write(change.changes()).sentence()));
       return;
@@ -280,7 +281,12 @@ public final class SecretSharing implements Service {
     String name = host.members().getFirst().name();
     Announced announced =
         new Announced(
-            name, announcement.serial(), self.toString(), announcement.expiry(), announcement.issues(), announcement.subject());
+            name,
+            announcement.serial(),
+            self.toString(),
+            announcement.expiry(),
+            announcement.issues(),
+            announcement.subject());
     certificate = announced;
     announce();
     answer.accept(announced);
@@ -289,7 +295,10 @@ public final class SecretSharing implements Service {
   /// Returns this node's certificate if its entry is missing or different, and otherwise null.
   private @Nullable Announced certificateToAnnounce() {
     Announced announcement = certificate;
-    return announcement == null || Arrays.equals(announcement.value(), secrets.get(announcement.entry())) ? null : announcement;
+    return announcement == null
+            || Arrays.equals(announcement.value(), secrets.get(announcement.entry()))
+        ? null
+        : announcement;
   }
 
   /// Writes this node's certificate entry if necessary. If the secrets are at their size limit, the

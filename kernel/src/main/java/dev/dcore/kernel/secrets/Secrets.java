@@ -330,7 +330,8 @@ public final class Secrets {
   /// can be used as a credential.
   public Secrets forBackup() {
     SortedMap<String, Entry> result = new TreeMap<>(entries);
-    result.values()
+    result
+        .values()
         .removeIf(
             entry ->
                 !entry.isCompactable() && BACKED_UP.stream().noneMatch(entry.name()::startsWith));
@@ -367,7 +368,9 @@ public final class Secrets {
         result.put(local.name(), local.liftedAbove(backup.horizon));
       } else if (backedUp != null && backedUp.isLaterThan(local) && local.isTransient()) {
         boolean timestamped = hasTimestamp(local, wallMillis) && hasTimestamp(backedUp, wallMillis);
-        result.put(local.name(), sameCluster || timestamped ? local : local.liftedAbove(backedUp.version()));
+        result.put(
+            local.name(),
+            sameCluster || timestamped ? local : local.liftedAbove(backedUp.version()));
       }
     }
     for (Entry backedUp : backup.entries.values()) {

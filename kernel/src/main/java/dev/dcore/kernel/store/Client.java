@@ -509,7 +509,8 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   /// Returns the outcome of a failed operation. A command that may have been executed is reported
   /// as indeterminate, never as rejected.
-  private static Outcome failed(ClientOperation operation, boolean mayHaveExecuted, Refusal refusal) {
+  private static Outcome failed(
+      ClientOperation operation, boolean mayHaveExecuted, Refusal refusal) {
     return mayHaveExecuted && operation.isCommand()
         ? new Outcome.Indeterminate(refusal.sentence())
         : Outcome.failed(refusal);
@@ -577,7 +578,8 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   /// Combines the refusals of all stopped replicas. It is empty if there are none.
   private Refusal stoppedRefusal() {
-    boolean full = stopped.values().stream().allMatch(refusal -> refusal.code() == ErrorCode.STORE_FULL);
+    boolean full =
+        stopped.values().stream().allMatch(refusal -> refusal.code() == ErrorCode.STORE_FULL);
     List<String> messages = stopped.values().stream().map(Refusal::sentence).distinct().toList();
     return new Refusal(
         full ? ErrorCode.STORE_FULL : ErrorCode.FAILED_PRECONDITION, String.join("; ", messages));

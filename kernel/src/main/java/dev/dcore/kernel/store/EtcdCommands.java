@@ -252,7 +252,8 @@ final class EtcdCommands {
     List<KeyValue> previous = new ArrayList<>();
     if (delete.prevKv()) {
       for (Entry head : found) {
-        previous.add(Invariant.present(reads.previous(head.key()), "a key that was just listed must exist"));
+        previous.add(
+            Invariant.present(reads.previous(head.key()), "a key that was just listed must exist"));
       }
     }
     var _ = writes.delete(found);

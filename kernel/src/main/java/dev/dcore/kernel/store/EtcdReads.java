@@ -234,7 +234,9 @@ final class EtcdReads {
     for (Entry head : selection.sorted()) {
       Entry data =
           byValue || range.keysOnly() ? head : source.get(head.key(), readableValueBytes());
-      kvs.add(toKeyValue(Invariant.present(data, "a key that was just listed must exist"), range.keysOnly()));
+      kvs.add(
+          toKeyValue(
+              Invariant.present(data, "a key that was just listed must exist"), range.keysOnly()));
       checkBytes();
     }
     return new EtcdResponse.Range(revision(), kvs, selection.matched > kvs.size(), count);
@@ -455,7 +457,12 @@ final class EtcdReads {
       @Override
       public void walk(KeyRange data, int valueBytes, Predicate<Entry> visitor) {
         base.walkAt(
-            data, Order.ASCENDING, revision, valueBytes, EtcdReads.this::chargeHistoricalKey, visitor);
+            data,
+            Order.ASCENDING,
+            revision,
+            valueBytes,
+            EtcdReads.this::chargeHistoricalKey,
+            visitor);
       }
     };
   }

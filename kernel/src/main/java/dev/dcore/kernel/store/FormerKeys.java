@@ -34,7 +34,8 @@ public final class FormerKeys {
         byte[] record = new Lease(lease, remainingNanos, lease, 1).encode();
         converted.add(withMetadataOf(entry, LeaseKind.NATIVE.lease(lease), record));
         converted.add(
-            withMetadataOf(entry, LeaseKind.NATIVE.attached(lease, entry.key()), KvLayout.attachment(true)));
+            withMetadataOf(
+                entry, LeaseKind.NATIVE.attached(lease, entry.key()), KvLayout.attachment(true)));
       }
       converted.add(
           withMetadataOf(

@@ -35,7 +35,9 @@ public final class KvEra {
   /// Extracts the era from the answer to [#query]. Returns 0 if the store was never restored, or if
   /// it is an external system such as etcd.
   public static long of(KvAnswer.Found answer) {
-    return answer.items().isEmpty() ? 0 : Math.max(0, parseNumber(answer.items().getFirst().value(), 0));
+    return answer.items().isEmpty()
+        ? 0
+        : Math.max(0, parseNumber(answer.items().getFirst().value(), 0));
   }
 
   /// Returns a transaction that the leader refuses with [ErrorCode#CONFLICT] in any later era.

@@ -217,7 +217,8 @@ public final class KvMachine implements StateMachine {
       case KvQuery.Get get -> onGet(get, state);
       case KvQuery.Scan scan -> onScan(scan, state);
       case KvQuery.Leases(long after, int limit) -> onLeases(after, limit, state);
-      case KvQuery.Predecessor search -> new PredecessorSearch(search.revision()).run(search, state);
+      case KvQuery.Predecessor search ->
+          new PredecessorSearch(search.revision()).run(search, state);
     };
   }
 
@@ -382,7 +383,9 @@ public final class KvMachine implements StateMachine {
           capacityRefusal(EtcdCommands.sizeEquivalentOps(List.of(put), state), state, limit);
       case EtcdRequest.Txn txn ->
           capacityRefusal(EtcdCommands.sizeEquivalentOps(txn.success(), state), state, limit)
-              .or(capacityRefusal(EtcdCommands.sizeEquivalentOps(txn.failure(), state), state, limit));
+              .or(
+                  capacityRefusal(
+                      EtcdCommands.sizeEquivalentOps(txn.failure(), state), state, limit));
       case EtcdRequest.LeaseGrant _ ->
           capacityRefusal(StoreLimits.KEY_OVERHEAD_BYTES, state, limit);
       case EtcdRequest.DeleteRange _,
@@ -439,7 +442,8 @@ public final class KvMachine implements StateMachine {
   private static Refusal partRefusal(int keys) {
     return keys > KvMutation.PART_KEYS
         ? new Refusal(
-            ErrorCode.LIMIT_EXCEEDED, "a partial deletion can remove at most " + KvMutation.PART_KEYS + " keys")
+            ErrorCode.LIMIT_EXCEEDED,
+            "a partial deletion can remove at most " + KvMutation.PART_KEYS + " keys")
         : Refusal.NONE;
   }
 

@@ -47,7 +47,8 @@ public sealed interface KvMutation
     }
 
     private static Txn putIf(KvCompare condition, byte[] key, byte[] value) {
-      return new Txn(List.of(condition), List.of(new KvOp.Put(key, value)), List.of(new KvOp.Get(key)));
+      return new Txn(
+          List.of(condition), List.of(new KvOp.Put(key, value)), List.of(new KvOp.Get(key)));
     }
   }
 

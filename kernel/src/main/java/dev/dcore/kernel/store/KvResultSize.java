@@ -49,7 +49,8 @@ final class KvResultSize {
             case KvOp.Get(byte[] key) ->
                 KvState.heldBytes(key, state) + Math.min(entryBytesMax, bytesInFlight);
             case KvOp.Scan scan ->
-                currentScanBytes(scan, state) + Math.min(entryBytesMax * scan.limit(), bytesInFlight);
+                currentScanBytes(scan, state)
+                    + Math.min(entryBytesMax * scan.limit(), bytesInFlight);
             case KvOp.Put _, KvOp.Delete _ -> 0;
           };
       if (bytes > KvState.ANSWER_BYTES_MAX) {

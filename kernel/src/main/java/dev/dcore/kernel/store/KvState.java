@@ -250,7 +250,9 @@ final class KvState {
   /// deletes the lease itself.
   KvAnswer deleteLease(LeaseKind kind, Lease lease, int keysMax) {
     List<Entry> attached = state.list(kind.allAttached(lease.id()), keysMax, Order.ASCENDING);
-    Invariant.check(attached.size() == Math.min(lease.keys(), keysMax), "a lease's key count must match its attachments");
+    Invariant.check(
+        attached.size() == Math.min(lease.keys(), keysMax),
+        "a lease's key count must match its attachments");
     for (Entry entry : attached) {
       byte[] key = KvLayout.keyOfAttached(entry.key());
       Invariant.check(state.delete(KvLayout.data(key)), "an attached key must exist");
@@ -297,7 +299,8 @@ final class KvState {
     LeaseKind kind = LeaseKind.ofData(data);
     Lease lease = Invariant.present(Lease.find(state, kind, id), "a key's lease must exist");
     byte[] attached = kind.attached(id, key);
-    Entry attachment = Invariant.present(state.entry(attached), "a leased key must have an attachment");
+    Entry attachment =
+        Invariant.present(state.entry(attached), "a leased key must have an attachment");
     if (KvLayout.ownsLease(attachment) && lease.keys() == 1) {
       Invariant.check(state.erase(kind.lease(id)), "the lease to revoke must exist");
     } else {

@@ -39,8 +39,10 @@ final class LeaseAllowance {
   private static final int LISTED_MAX = 4_000;
 
   private static final Owner UNNAMED = new Owner(true, "(unnamed)");
+
   /// The number of leading characters in a guard key's name that identify its owner.
   private static final int OWNER_DIGITS = 8;
+
   private static final byte[] GUARDS = KvLayout.data(Bytes.utf8("dcore/guard/"));
 
   /// The bytes charged to each owner. Owners without usage have no entry.
@@ -93,7 +95,8 @@ final class LeaseAllowance {
         Charge newCharge = chargeFor(newEntry);
         add(oldCharge, -1);
         add(newCharge, 1);
-        boolean grows = newCharge != null && (oldCharge == null || newCharge.bytes > oldCharge.bytes);
+        boolean grows =
+            newCharge != null && (oldCharge == null || newCharge.bytes > oldCharge.bytes);
         // A lease can be refused only when it is created. A guard key can be refused unless the
         // write releases a lock.
         boolean refusable =

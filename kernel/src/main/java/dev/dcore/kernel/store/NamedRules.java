@@ -44,7 +44,8 @@ public final class NamedRules {
     boolean legal = !name.isBlank() && name.length() <= NAME_MAX;
     for (int i = 0; legal && i < name.length(); i = name.offsetByCodePoints(i, 1)) {
       int codePoint = name.codePointAt(i);
-      legal = !Character.isISOControl(codePoint) && Character.getType(codePoint) != Character.SURROGATE;
+      legal =
+          !Character.isISOControl(codePoint) && Character.getType(codePoint) != Character.SURROGATE;
     }
     return legal
         ? ""

@@ -51,7 +51,8 @@ record QuotaArea(byte[] start, ToLongFunction<Entry> meter) {
       areas.addAll(addedInVersion6(prefix));
     }
     for (String directory : NamedRules.PRIMITIVES) {
-      areas.add(new QuotaArea(storageKey("dcore/" + directory + "/" + escaped), QuotaArea::keyBytes));
+      areas.add(
+          new QuotaArea(storageKey("dcore/" + directory + "/" + escaped), QuotaArea::keyBytes));
     }
     areas.add(reservedArea("service/" + prefix, SERVICE_BYTES_MIN));
     for (String directory : List.of("dcore/resource/at/", "dcore/resource/type/")) {

@@ -141,7 +141,8 @@ final class QuotaLedger {
       }
       for (Entry each : state.written()) {
         if (Arrays.mismatch(each.key(), QUOTAS.prefix()) == QUOTAS.prefix().length) {
-          updateIndex(new String(QUOTAS.out(each).key(), StandardCharsets.UTF_8),
+          updateIndex(
+              new String(QUOTAS.out(each).key(), StandardCharsets.UTF_8),
               !each.tombstone(),
               state.version());
         }

@@ -197,8 +197,7 @@ public final class QuotaMachine implements StateMachine {
     try {
       return new Refusal(ErrorCode.INVALID_ARGUMENT, validationError(COMMANDS.decode(bytes)));
     } catch (MalformedFrame e) {
-      return new Refusal(
-          ErrorCode.UNSUPPORTED, "a quota command cannot be read: " + e.reason());
+      return new Refusal(ErrorCode.UNSUPPORTED, "a quota command cannot be read: " + e.reason());
     }
   }
 

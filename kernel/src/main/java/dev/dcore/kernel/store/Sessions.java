@@ -269,7 +269,8 @@ final class Sessions {
       KeyRange sessionRange = KeyRange.ofPrefix(key(id));
       // This limit covers all of the session's records: at most one window of results, plus the
       // record of the session itself.
-      for (Entry record : state.list(sessionRange, limits.windowMax() + 1, OrderedView.Order.ASCENDING)) {
+      for (Entry record :
+          state.list(sessionRange, limits.windowMax() + 1, OrderedView.Order.ASCENDING)) {
         changes.add(new Change.Erase(record.key()));
       }
     }
@@ -310,7 +311,8 @@ final class Sessions {
     KeyRange sessionRange = KeyRange.ofPrefix(key(session.id));
     byte[] value = new byte[Long.BYTES];
     Bytes.putLong(value, 0, session.firstIncomplete | NO_RESULT_FLAG);
-    for (Entry record : state.list(sessionRange, limits.windowMax() + 1, OrderedView.Order.ASCENDING)) {
+    for (Entry record :
+        state.list(sessionRange, limits.windowMax() + 1, OrderedView.Order.ASCENDING)) {
       if (heldBytes > bytesMax && record.value().length > LARGE_RESULT_BYTES) {
         int slot = slot(Bytes.getLong(record.key(), ID_BYTES));
         heldBytes += session.put(slot, heldBytes(value));

@@ -179,7 +179,8 @@ public final class StateWriter implements StateReader {
 
   /// Allows the store to discard versions that were replaced up to this position.
   public void forget(long upTo) {
-    Invariant.check(upTo >= 0 && upTo <= position, "upTo must be between 0 and the command's position");
+    Invariant.check(
+        upTo >= 0 && upTo <= position, "upTo must be between 0 and the command's position");
     horizon = Math.max(horizon, upTo);
   }
 

@@ -205,7 +205,8 @@ final class WatchFeeds {
         notices.add(FeedMessages.NOTICES.encode(missed));
       }
       if (!batch.revisions().isEmpty()) {
-        List<Long> watcherIds = receivers.computeIfAbsent(batch.revisions(), _ -> new ArrayList<>());
+        List<Long> watcherIds =
+            receivers.computeIfAbsent(batch.revisions(), _ -> new ArrayList<>());
         if (watcherIds.isEmpty()) {
           for (SharedChanges each : batch.revisions()) {
             bytes += each.heapBytes();

@@ -331,8 +331,7 @@ public final class Watches {
   }
 
   private StateHistory latest() {
-    StateHistory latest =
-        Invariant.present(history, "no watcher has been added yet").latest();
+    StateHistory latest = Invariant.present(history, "no watcher has been added yet").latest();
     Invariant.check(latest.position() == revision, "the watches missed an applied position");
     return latest;
   }

@@ -114,7 +114,8 @@ final class TopicCompanion extends WakingCompanion {
   /// Returns the logical time of the next trim if it lies in the future, and otherwise `NEVER`.
   @Override
   public long awaitedNanos(StateHistory state) {
-    boolean inFuture = nextTrimNanos != NEVER && nextTrimNanos + clockOffsetNanos > state.nowNanos();
+    boolean inFuture =
+        nextTrimNanos != NEVER && nextTrimNanos + clockOffsetNanos > state.nowNanos();
     return inFuture ? nextTrimNanos + clockOffsetNanos : NEVER;
   }
 

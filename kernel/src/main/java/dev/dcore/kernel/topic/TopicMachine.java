@@ -145,7 +145,8 @@ public final class TopicMachine implements StateMachine, Metered {
   }
 
   /// Validates the topic name in a query, and returns the topic, or null if it does not exist.
-  private static @Nullable TopicRecord findQueriedTopic(String name, StateHistory state) throws UnknownQuery {
+  private static @Nullable TopicRecord findQueriedTopic(String name, StateHistory state)
+      throws UnknownQuery {
     String refusal = NamedRules.name("a topic's name", name);
     if (!refusal.isEmpty()) {
       throw new UnknownQuery(refusal);
@@ -221,7 +222,8 @@ public final class TopicMachine implements StateMachine, Metered {
   private static TopicAnswer topics(String after, StateHistory state) {
     KeyRange allTopics = KeyRange.ofPrefix(new byte[] {TopicState.TOPIC});
     byte[] from = KeyRange.ofPrefix(NamedRules.keys(TopicState.TOPIC, after)).to();
-    KeyRange rest = after.isEmpty() || from == null ? allTopics : new KeyRange(from, allTopics.to());
+    KeyRange rest =
+        after.isEmpty() || from == null ? allTopics : new KeyRange(from, allTopics.to());
     List<Entry> found = state.list(rest, LISTED_MAX + 1, Order.ASCENDING);
     List<TopicAnswer.Listed> topics = new ArrayList<>();
     List<TopicSubscriber> subscribers = new ArrayList<>();
@@ -332,7 +334,8 @@ public final class TopicMachine implements StateMachine, Metered {
   }
 
   private static boolean wouldDismissReader(String topic, String subscriber, StateReader state) {
-    return NamedMachines.replicasAreUpgraded(state) && TopicState.hasLeasedReader(state, topic, subscriber);
+    return NamedMachines.replicasAreUpgraded(state)
+        && TopicState.hasLeasedReader(state, topic, subscriber);
   }
 
   private static Refusal refusal(TopicCommand.Publish publish, StateReader state) {

@@ -201,11 +201,13 @@ final class TopicState {
 
   /// Removes the messages that exceed the topic's retention.
   private TopicRecord trimmed(String name, TopicRecord topic) {
-    return removeBatchesWhile(name, topic, remaining -> remaining.exceedsRetention(state.nowNanos()));
+    return removeBatchesWhile(
+        name, topic, remaining -> remaining.exceedsRetention(state.nowNanos()));
   }
 
   /// Removes the oldest batches while `condition` holds, up to the limits per command.
-  private TopicRecord removeBatchesWhile(String name, TopicRecord topic, Predicate<TopicRecord> condition) {
+  private TopicRecord removeBatchesWhile(
+      String name, TopicRecord topic, Predicate<TopicRecord> condition) {
     TopicRecord remaining = topic;
     for (int i = 0;
         i < REMOVED_MAX
@@ -224,7 +226,10 @@ final class TopicState {
     Invariant.check(state.erase(removed.key()), "a batch that was just listed must exist");
     TopicBatch next =
         oldest.size() == 1 ? null : read(TopicMessages.BATCH, oldest.getLast().value());
-    return topic.withoutBatch(read(TopicMessages.BATCH, removed.value()), size(removed), next == null ? 0 : next.keptNanos());
+    return topic.withoutBatch(
+        read(TopicMessages.BATCH, removed.value()),
+        size(removed),
+        next == null ? 0 : next.keptNanos());
   }
 
   /// Acquires or renews a reader's lease, and records its progress. A lease duration of 0 releases
@@ -302,7 +307,8 @@ final class TopicState {
   ///
   /// @param leaseNanos the duration to assume for that lease
   private long busyUntil(TopicSubscriber subscriber, long leaseNanos) {
-    boolean seenSinceRestore = Math.abs(subscriber.reader()) >= era() || subscriber.untilNanos() == -era();
+    boolean seenSinceRestore =
+        Math.abs(subscriber.reader()) >= era() || subscriber.untilNanos() == -era();
     return Math.max(subscriber.untilNanos(), seenSinceRestore ? 0 : state.eraNanos() + leaseNanos);
   }
 

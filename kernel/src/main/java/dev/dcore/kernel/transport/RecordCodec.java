@@ -224,8 +224,7 @@ public final class RecordCodec<T> {
     /// Returns an enum field.
     ///
     /// @throws IllegalArgumentException if the sender used a constant that this version does not
-    ///   know
-    /// Adds an enum field, encoded as a varint.
+    ///   know Adds an enum field, encoded as a varint.
     ///
     /// @hidden
     @Internal

@@ -135,7 +135,8 @@ class SealsTest {
       Bytes.putLong(forged, Frame.NONCE_OFFSET + Integer.BYTES, counter);
       forged[forged.length - TAG]++;
       String refusal = refusal(receiver, forged);
-      assertEquals(counter < 0 ? AGAIN : "authentication with key 1 failed", refusal, "counter " + counter);
+      assertEquals(
+          counter < 0 ? AGAIN : "authentication with key 1 failed", refusal, "counter " + counter);
     }
   }
 

@@ -372,7 +372,9 @@ public record AdminClient(
           method,
           target,
           requestBody,
-          cancellation == null ? keepAliveHeader : keepAliveHeader + "\r\nDcore-Withdraw: on-close");
+          cancellation == null
+              ? keepAliveHeader
+              : keepAliveHeader + "\r\nDcore-Withdraw: on-close");
       // Cancelling the request races with returning the connection to the pool, and must not shut
       // down a pooled connection. Only the side that sets this flag first may proceed.
       AtomicBoolean socketClaimed = new AtomicBoolean();
@@ -390,7 +392,9 @@ public record AdminClient(
       // Do not reuse the connection after a request with a body was rejected, because an agent of
       // release 0.2 then closes the connection without notice.
       boolean reusable =
-          response.keepsAlive() && response.hasLength() && (response.isOk() || requestBody.length == 0);
+          response.keepsAlive()
+              && response.hasLength()
+              && (response.isOk() || requestBody.length == 0);
       pooled =
           connections != null
               && reusable
@@ -553,7 +557,8 @@ public record AdminClient(
   /// Writes a request to the socket.
   ///
   /// @param extraHeaders additional header lines, each preceded by a line break; may be empty
-  private void write(Socket socket, String method, String target, byte[] requestBody, String extraHeaders)
+  private void write(
+      Socket socket, String method, String target, byte[] requestBody, String extraHeaders)
       throws IOException {
     socket.setSoTimeout((int) timeout.toMillis());
     String head =

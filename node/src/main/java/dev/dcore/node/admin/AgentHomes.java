@@ -52,7 +52,9 @@ final class AgentHomes {
   /// Returns a new copy of the address, with the directory attached to it.
   static Address attach(Address address, Path home) {
     AgentHomes table = INSTANCE.get();
-    for (Reference<?> stale = table.collected.poll(); stale != null; stale = table.collected.poll()) {
+    for (Reference<?> stale = table.collected.poll();
+        stale != null;
+        stale = table.collected.poll()) {
       table.homes.remove(stale);
     }
     Address copy = new Address(address.host(), address.port());

@@ -44,8 +44,7 @@ final class AgentProof {
   ///
   /// @param home the agent's data directory
   /// @throws IOException if the connection may lead to another program
-  static void require(Path home, Address address, String token, Peer peer)
-      throws IOException {
+  static void require(Path home, Address address, String token, Peer peer) throws IOException {
     JsonObject recorded = AgentFacts.readJson(home);
     boolean genuine;
     if (recorded == null) {

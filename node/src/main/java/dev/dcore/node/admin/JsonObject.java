@@ -155,7 +155,8 @@ public final class JsonObject extends LinkedHashMap<String, @Nullable Object> {
     return object;
   }
 
-  private static List<JsonObject> listOf(@Nullable Object value, String description) throws IOException {
+  private static List<JsonObject> listOf(@Nullable Object value, String description)
+      throws IOException {
     if (!(value instanceof List<?> list)) {
       throw new IOException(description + " is not a JSON array");
     }

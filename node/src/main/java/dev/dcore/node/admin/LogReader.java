@@ -38,6 +38,7 @@ final class LogReader implements AutoCloseable {
   private final @Nullable Object fileKey;
   private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
   private final Deque<Entry> parsed = new ArrayDeque<>();
+
   /// The most recent entry. A line that has no timestamp inherits its time and level.
   private Entry lastEntry = new Entry(Instant.EPOCH, Level.WARNING, "");
 

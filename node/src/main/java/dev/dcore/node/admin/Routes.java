@@ -210,7 +210,8 @@ public abstract class Routes implements RequestHandler, AutoCloseable {
         case Failures.StoppedInFlight _, CancellationException _ ->
             new Unfinished(Failures.causeOf(e));
         // The node is stopped, and did not accept the call.
-        case IllegalStateException stopped -> new RequestRefused(503, String.valueOf(stopped.getMessage()));
+        case IllegalStateException stopped ->
+            new RequestRefused(503, String.valueOf(stopped.getMessage()));
         case null, default -> new Unfinished(Failures.causeOf(e));
       };
     }

@@ -20,6 +20,8 @@ final class AgentApi {
 
   record Proof(
       @Field(
-              "The hex-encoded HMAC-SHA256 of the agent's admin address and the challenge, joined " + "by a space. The address is the field `admin` in `agent.json`, and the HMAC " + "key is the text of the field `proofKey`.")
+              "The hex-encoded HMAC-SHA256 of the agent's admin address and the challenge, joined "
+                  + "by a space. The address is the field `admin` in `agent.json`, and the HMAC "
+                  + "key is the text of the field `proofKey`.")
           String proof) {}
 }

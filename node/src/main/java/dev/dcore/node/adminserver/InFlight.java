@@ -44,7 +44,9 @@ final class InFlight {
       try {
         return handler.answer(request, body);
       } catch (RequestRefused e) {
-        throw isLeaving() && (e.status() == CONFLICT || e.status() == INTERNAL_ERROR) ? leavingError() : e;
+        throw isLeaving() && (e.status() == CONFLICT || e.status() == INTERNAL_ERROR)
+            ? leavingError()
+            : e;
       }
     }
     begin();

@@ -44,7 +44,9 @@ final class Probe {
       return passes() ? successResponse() : failureResponse(List.of(), ANONYMOUS_FAILURE_MESSAGE);
     }
     List<String> reasons = check.get();
-    return reasons.isEmpty() ? successResponse() : failureResponse(reasons, String.join("; ", reasons));
+    return reasons.isEmpty()
+        ? successResponse()
+        : failureResponse(reasons, String.join("; ", reasons));
   }
 
   private boolean passes() {

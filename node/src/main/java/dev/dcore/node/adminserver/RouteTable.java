@@ -119,8 +119,10 @@ public final class RouteTable extends Routes {
     private final List<String> parameters;
     private final int bodyBytesMax;
     private final BodyHandler handler;
+
     /// The parameters that any HTTP method on this path accepts.
     private List<String> parametersOfPath = List.of();
+
     private Role role;
 
     /// Whether a grant on the requested object, such as a key, can substitute for `role`. If so,
@@ -129,6 +131,7 @@ public final class RouteTable extends Routes {
 
     /// Who may call this route without a token.
     private Endpoint.Open openTo = Endpoint.Open.NOBODY;
+
     private boolean audited;
     private boolean servedWhileLeaving;
     private boolean bodyStreamed;
@@ -240,7 +243,8 @@ public final class RouteTable extends Routes {
     Map<String, List<String>> parameterNames = new TreeMap<>();
     byPath.forEach(
         (path, methods) ->
-            methods.forEach((method, route) -> parameterNames.put(method + " " + path, route.parameters)));
+            methods.forEach(
+                (method, route) -> parameterNames.put(method + " " + path, route.parameters)));
     return parameterNames;
   }
 
@@ -290,7 +294,8 @@ public final class RouteTable extends Routes {
         entry.status(status);
       }
       if (caller == null || entry.isNotable()) {
-        RequestAudit.addTarget(entry, request, path, matched == null ? List.of() : matched.parameters);
+        RequestAudit.addTarget(
+            entry, request, path, matched == null ? List.of() : matched.parameters);
         audit.record(actor(request, caller), entry);
       }
     }

@@ -29,12 +29,16 @@ public final class AggregatesApi {
           .refuses(409, "The members have too many tags, or too many values of this tag.");
 
   public static final Endpoint<Publish, Changed> PUBLISH =
-      Endpoint.put("/v1/aggregate", "Publishes a number as this agent's contribution to an aggregate.")
+      Endpoint.put(
+              "/v1/aggregate", "Publishes a number as this agent's contribution to an aggregate.")
           .takes(Publish.class)
           .returns(Changed.class)
           .idempotent()
           .needs(Need.write(Kind.AGGREGATES, Publish::name))
-          .refuses(409, "The cluster already has 128 other aggregates, or the caller's access is limited to" + " name prefixes that already have 32.");
+          .refuses(
+              409,
+              "The cluster already has 128 other aggregates, or the caller's access is limited to"
+                  + " name prefixes that already have 32.");
 
   public static final Endpoint<Withdraw, Changed> WITHDRAW =
       Endpoint.delete("/v1/aggregate", "Withdraws this agent's contribution to an aggregate.")
@@ -47,16 +51,21 @@ public final class AggregatesApi {
 
   public record Listed(List<Figures> aggregates) {}
 
-  public record Get(String name, @Param("The tag to group the members by, such as `zone`.") @Nullable String by) {}
+  public record Get(
+      String name,
+      @Param("The tag to group the members by, such as `zone`.") @Nullable String by) {}
 
   public record Found(
-      @Field("The cluster-wide statistics, or null if no member publishes the name.") @Nullable Figures all,
+      @Field("The cluster-wide statistics, or null if no member publishes the name.")
+          @Nullable Figures all,
       @Field("The statistics for each value of the tag.") List<Figures> groups) {}
 
   public record Publish(
       String name,
       @Param("A decimal number, such as `0.75` or `2e6`.") String value,
-      @Param(value = "How long to publish the number. The default is until the agent stops.", min = 1)
+      @Param(
+              value = "How long to publish the number. The default is until the agent stops.",
+              min = 1)
           @Nullable Duration ttl) {}
 
   public record Withdraw(String name) {}

@@ -67,7 +67,8 @@ public final class AggregatesFeature implements Feature, Served {
         results.get(request.name()).map(it -> Figures.of(request.name(), it)).orElse(null);
     String tag = request.by();
     try {
-      return new Found(overall, tag == null ? List.of() : figures(results.byTag(request.name(), tag)));
+      return new Found(
+          overall, tag == null ? List.of() : figures(results.byTag(request.name(), tag)));
     } catch (DcoreException e) {
       throw new RequestRefused(CONFLICT, e.code(), e.sentence());
     }
@@ -101,6 +102,8 @@ public final class AggregatesFeature implements Feature, Served {
   }
 
   private static List<Figures> figures(SortedMap<String, Aggregate> byName) {
-    return byName.entrySet().stream().map(each -> Figures.of(each.getKey(), each.getValue())).toList();
+    return byName.entrySet().stream()
+        .map(each -> Figures.of(each.getKey(), each.getValue()))
+        .toList();
   }
 }

@@ -58,7 +58,9 @@ public record Results(Table table) {
               .formatted(name, key, Series.GROUPS_MAX, Series.TAGS_MAX));
     }
     if (groups != null) {
-      groups.byValue().forEach((value, summary) -> aggregates.put(value, aggregate(series, summary)));
+      groups
+          .byValue()
+          .forEach((value, summary) -> aggregates.put(value, aggregate(series, summary)));
     }
     return aggregates;
   }

@@ -271,7 +271,8 @@ public final class ApplicationRuns {
               if (slot.scope != null && slot.run == null) {
                 // A start from this node's previous ownership of the share is still in progress. It
                 // was given state that is now stale, so make it fail.
-                slot.failure = new IllegalStateException("the share was reassigned while it was starting");
+                slot.failure =
+                    new IllegalStateException("the share was reassigned while it was starting");
               }
               return supervisor.onWanted(run, true, now);
             });
@@ -452,7 +453,8 @@ public final class ApplicationRuns {
     try {
       boolean _ =
           scheduler
-              .timeout(scheduler.supply(() -> scope.call(stop)), Duration.ofNanos(stopTimeoutNanos()))
+              .timeout(
+                  scheduler.supply(() -> scope.call(stop)), Duration.ofNanos(stopTimeoutNanos()))
               .get();
     } catch (ExecutionException e) {
       LOG.warn("the application {} did not stop cleanly", scope.run(), e);

@@ -108,7 +108,8 @@ public final class ApplicationShares implements ResourceHandler {
     Run run = byName.get(resource.name());
     if (run == null) {
       throw new IllegalStateException(
-          "this resource was created when the application had a different number of shares:" + " delete the resource");
+          "this resource was created when the application had a different number of shares:"
+              + " delete the resource");
     }
     return run;
   }

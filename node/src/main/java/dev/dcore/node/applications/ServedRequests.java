@@ -62,10 +62,12 @@ record ServedRequests(ApplicationContext.Answers handler, boolean local) impleme
     String host = request.header("Host");
     String origin = request.header("Origin");
     if (local && host != null && !LOOPBACK_HOST.matcher(host).matches()) {
-      throw new RequestRefused(FORBIDDEN, "the host " + host + " is not allowed: use the address 127.0.0.1");
+      throw new RequestRefused(
+          FORBIDDEN, "the host " + host + " is not allowed: use the address 127.0.0.1");
     }
     if (origin != null && !hostName(origin).equalsIgnoreCase(hostName(String.valueOf(host)))) {
-      throw new RequestRefused(FORBIDDEN, "cross-origin requests from " + origin + " are not allowed");
+      throw new RequestRefused(
+          FORBIDDEN, "cross-origin requests from " + origin + " are not allowed");
     }
   }
 

@@ -356,7 +356,10 @@ public final class AgentClient extends DcoreClient {
   @Override
   public void publish(String topic, Object message) throws ClientFailed {
     var _ =
-        call(MessagingApi.PUBLISH, new MessagingApi.Publish(topic, null, encode(message)), RESPONSE_GRACE);
+        call(
+            MessagingApi.PUBLISH,
+            new MessagingApi.Publish(topic, null, encode(message)),
+            RESPONSE_GRACE);
   }
 
   @Override

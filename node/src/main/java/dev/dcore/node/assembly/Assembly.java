@@ -95,7 +95,8 @@ public final class Assembly
   }
 
   @Override
-  public Routes routes(Node node, String token, AgentFacts facts, List<Routes.Subject> extraRoutes) {
+  public Routes routes(
+      Node node, String token, AgentFacts facts, List<Routes.Subject> extraRoutes) {
     return RouteTable.of(node, MemberNode.of(node).features(), token, facts, extraRoutes);
   }
 

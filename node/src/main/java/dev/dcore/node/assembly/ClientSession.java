@@ -49,7 +49,8 @@ final class ClientSession {
 
   /// The state that belongs to one client name. Locks are held under this name, through the leases
   /// of `sessions`. The configuration and the service catalogue use the same sessions.
-  record NamedState(Sessions sessions, ConfigurationFeature configuration, CatalogueFeature services) {}
+  record NamedState(
+      Sessions sessions, ConfigurationFeature configuration, CatalogueFeature services) {}
 
   final Remote remote;
   final Scheduler scheduler;

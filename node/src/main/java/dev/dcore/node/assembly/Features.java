@@ -128,7 +128,10 @@ final class Features implements Feature {
     coordination =
         add(
             new CoordinationFeature(
-                context, store, setup.coordinator, coordinator -> coordinator.opening().open(node)));
+                context,
+                store,
+                setup.coordinator,
+                coordinator -> coordinator.opening().open(node)));
     Sessions sessions = coordination.sessions();
     configuration = add(new ConfigurationFeature(sessions, context.scheduler(), store::gossips));
     catalogue = add(CatalogueFeature.ofMember(context, sessions));

@@ -234,7 +234,8 @@ public final class MemberBuilder extends NodeBuilder {
   @Override
   public NodeBuilder crdtReplicas(int minReplicas) {
     if (minReplicas < 1) {
-      throw new IllegalArgumentException("the number of replicas must be 1 or more, not " + minReplicas);
+      throw new IllegalArgumentException(
+          "the number of replicas must be 1 or more, not " + minReplicas);
     }
     crdtReplicas = minReplicas;
     return this;
@@ -558,7 +559,8 @@ public final class MemberBuilder extends NodeBuilder {
     Path found = setup.obtain(!hasSeeds() && !loopback);
     if (found == null && !loopback && !insecure) {
       throw new NodeFailed(
-          "the node has no certificate, which it needs to listen on a non-loopback address: for" + " a new cluster, run `dcore"
+          "the node has no certificate, which it needs to listen on a non-loopback address: for"
+              + " a new cluster, run `dcore"
               + " certs init DIR` once and start every agent with `--authority-dir DIR`; for a"
               + " running cluster, give it that cluster's directory, or a join token from `dcore"
               + " join-token create`");
@@ -608,7 +610,8 @@ public final class MemberBuilder extends NodeBuilder {
     if (socket.getAddress().isAnyLocalAddress() && advertise == null) {
       throw new NodeFailed(
           bind
-              + " means every address of this machine: use advertise to set the address that " + "other nodes should connect to");
+              + " means every address of this machine: use advertise to set the address that "
+              + "other nodes should connect to");
     }
     return socket;
   }

@@ -30,13 +30,18 @@ public final class AuditApi {
   public record Filter(
       @Param("Returns only calls by the token holder with this name.") @Nullable String who,
       @Param(
-              "Returns only calls on a key, queue or other object whose name has this prefix. A" + " call may also match if its names were truncated in the log.")
+              "Returns only calls on a key, queue or other object whose name has this prefix. A"
+                  + " call may also match if its names were truncated in the log.")
           @Nullable String name,
       @Param("Returns only calls with this result: `OK`, an error code, or `FAILED` (any error).")
           @Nullable String result,
       @Param("Returns only calls that are at most this old.") @Nullable Duration since,
       @Param("Returns only calls that are at least this old.") @Nullable Duration until,
-      @Param(value = "The maximum number of lines to return.", orElse = "100", min = 1, max = LINES_MAX)
+      @Param(
+              value = "The maximum number of lines to return.",
+              orElse = "100",
+              min = 1,
+              max = LINES_MAX)
           int lines) {}
 
   public record Trail(
@@ -60,7 +65,8 @@ public final class AuditApi {
       List<String> names,
       @Field(
               value =
-                  "The number of names omitted from `names`. If there are any, the last entry of" + " `names` is the common prefix of the omitted names.",
+                  "The number of names omitted from `names`. If there are any, the last entry of"
+                      + " `names` is the common prefix of the omitted names.",
               optional = true)
           int omitted,
       @Field("`OK`, or an error code.") String result,

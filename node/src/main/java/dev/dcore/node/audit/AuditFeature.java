@@ -101,7 +101,9 @@ public final class AuditFeature implements Feature, Served {
       log.record(Actor.MACHINE, startEntry());
       log.flush();
       log.keepOpenWhile(this::isRunning);
-      context.scheduler().execute(() -> poll(context.scheduler().backoff(INITIAL_BACKOFF, POLL_INTERVAL)));
+      context
+          .scheduler()
+          .execute(() -> poll(context.scheduler().backoff(INITIAL_BACKOFF, POLL_INTERVAL)));
     }
   }
 
@@ -135,7 +137,10 @@ public final class AuditFeature implements Feature, Served {
     boolean running = isRunning();
     log.closeFiles();
     if (running) {
-      context.scheduler().after(observe() ? POLL_INTERVAL : retries.next()).execute(() -> poll(retries));
+      context
+          .scheduler()
+          .after(observe() ? POLL_INTERVAL : retries.next())
+          .execute(() -> poll(retries));
     }
   }
 
@@ -199,7 +204,8 @@ public final class AuditFeature implements Feature, Served {
     for (Member member : members) {
       if (member.state().participates()) {
         String id = member.id().toString();
-        responses.put(member, messages.request(id, SEARCH_MESSAGE, request, byte[].class, AuditApi.TIMEOUT));
+        responses.put(
+            member, messages.request(id, SEARCH_MESSAGE, request, byte[].class, AuditApi.TIMEOUT));
       } else {
         boolean dead = member.state() == MemberState.DEAD;
         unansweredMembers.add(new Silent(member.name(), dead ? "it is dead" : "it has left"));

@@ -137,7 +137,8 @@ final class Continuity {
     SortedMap<String, KnownMember> byId = new TreeMap<>();
     // Mark all known members as gone. The next loop clears the mark for those that are running.
     for (KnownMember each : state.members()) {
-      byId.put(each.id(), each.gone() == null ? new KnownMember(each.id(), each.name(), now) : each);
+      byId.put(
+          each.id(), each.gone() == null ? new KnownMember(each.id(), each.name(), now) : each);
     }
     int running = 0;
     for (Member each : members) {
@@ -151,7 +152,10 @@ final class Continuity {
     }
     List<KnownMember> newestFirst = new ArrayList<>(byId.values());
     newestFirst.sort(Comparator.comparing(KnownMember::until).reversed());
-    state = new State(state.era(), newestFirst.subList(0, Math.min(newestFirst.size(), running + FORMER_MAX)));
+    state =
+        new State(
+            state.era(),
+            newestFirst.subList(0, Math.min(newestFirst.size(), running + FORMER_MAX)));
     save();
   }
 

@@ -72,7 +72,8 @@ final class MergedTrail {
     }
     for (KnownMember member : Objects.requireNonNullElse(found.gone(), List.<KnownMember>of())) {
       if (!memberIds.contains(member.id())) {
-        former.merge(member.name(), member, BinaryOperator.maxBy(Comparator.comparing(KnownMember::until)));
+        former.merge(
+            member.name(), member, BinaryOperator.maxBy(Comparator.comparing(KnownMember::until)));
       }
     }
   }
@@ -80,11 +81,15 @@ final class MergedTrail {
   /// Returns the merged trail. `silent` lists the members that did not answer the search.
   Trail finish(List<Silent> silent) {
     for (KnownMember member : former.values()) {
-      String reason = Search.gap(member.until(), "the member was replaced or removed, so its log is gone");
+      String reason =
+          Search.gap(member.until(), "the member was replaced or removed, so its log is gone");
       gaps.add(new Gap(member.name(), 0, null, reason));
     }
     List<Line> merged =
-        lines.stream().filter(each -> !each.at().isBefore(completeFrom)).map(TimestampedLine::line).toList();
+        lines.stream()
+            .filter(each -> !each.at().isBefore(completeFrom))
+            .map(TimestampedLine::line)
+            .toList();
     return new Trail(merged, truncated, gaps, silent);
   }
 }

@@ -133,7 +133,9 @@ record Name(Form form, byte[] from, byte[] to) {
       int leadingOnes = Integer.numberOfLeadingZeros(~bytes[i] << 24);
       int length = Math.min(Math.clamp(leadingOnes, 1, 4), bytes.length - i);
       String next = new String(bytes, i, length, StandardCharsets.UTF_8);
-      if (next.indexOf(REPLACEMENT_CHARACTER) < 0 && !MARKS.contains(next) && ShownText.isHarmless(next)) {
+      if (next.indexOf(REPLACEMENT_CHARACTER) < 0
+          && !MARKS.contains(next)
+          && ShownText.isHarmless(next)) {
         text.append(next);
         i += length;
       } else {

@@ -90,7 +90,8 @@ final class Search {
         namePrefix == null
             ? Rights.NONE
             : new Rights.Builder()
-                .names(Action.WRITE, new Scope(null, new String(namePrefix, StandardCharsets.UTF_8)))
+                .names(
+                    Action.WRITE, new Scope(null, new String(namePrefix, StandardCharsets.UTF_8)))
                 .build();
   }
 

@@ -139,7 +139,9 @@ record HealthCheck(Scheduler scheduler, Map<String, BooleanSupplier> functions) 
   /// Reads up to the empty line after the headers.
   private void skipHead(Socket socket, InputStream in, long deadlineNanos) throws IOException {
     boolean lineIsEmpty = false;
-    for (int next = read(socket, in, deadlineNanos); next >= 0; next = read(socket, in, deadlineNanos)) {
+    for (int next = read(socket, in, deadlineNanos);
+        next >= 0;
+        next = read(socket, in, deadlineNanos)) {
       if (next == '\n' && lineIsEmpty) {
         return;
       }

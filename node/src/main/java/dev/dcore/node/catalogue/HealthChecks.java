@@ -78,7 +78,8 @@ final class HealthChecks {
   /// unhealthy copy. An overdue check means that this process was paused, so the last result is
   /// stale.
   Instance unlessOverdue(Instance instance) {
-    return instance.healthy() && isOverdue(new InstanceKey(instance.registration(), instance.registered()))
+    return instance.healthy()
+            && isOverdue(new InstanceKey(instance.registration(), instance.registered()))
         ? new Instance(instance.registration(), instance.registered(), overdue(instance))
         : instance;
   }

@@ -60,9 +60,12 @@ public final class ServiceRegistry {
   private final Set<Thread> threads = new OrderedSet<>();
   private final Map<String, List<Instance>> services = new ConcurrentSkipListMap<>();
   private final Map<String, BooleanSupplier> functions = new ConcurrentHashMap<>();
+
   /// The controller that watches the catalogue's keys and writes the results of health checks.
   private final CatalogueDuty duty;
+
   private final HealthChecks checks;
+
   /// The handle of the loop that runs [#duty]. It is a future because the duty may call back before
   /// the constructor returns.
   private final CompletableFuture<Control> control = new CompletableFuture<>();
@@ -145,7 +148,8 @@ public final class ServiceRegistry {
           "the service catalogue cannot be read" + (why.isEmpty() ? "" : ": " + why));
     }
     // Without this wait, a node that has just started would report its own instances as unhealthy.
-    long waitNanos = Math.min(end, loadedAtNanos + STARTUP_CHECKS_TIMEOUT.toNanos()) - scheduler.nanoTime();
+    long waitNanos =
+        Math.min(end, loadedAtNanos + STARTUP_CHECKS_TIMEOUT.toNanos()) - scheduler.nanoTime();
     boolean _ = waitNanos > 0 && scheduler.await(this, waitNanos, () -> !hasUnchecked());
   }
 
@@ -260,7 +264,8 @@ public final class ServiceRegistry {
   private void awaitRemoved(
       String service, long revision, List<Long> priorRevisions, Predicate<Address> addressFilter)
       throws KvStoreFailed, InterruptedException {
-    LongPredicate removed = registered -> registered <= revision || priorRevisions.contains(registered);
+    LongPredicate removed =
+        registered -> registered <= revision || priorRevisions.contains(registered);
     if (ephemeral != null) {
       ephemeral.forget(service, addressFilter, removed);
     }
@@ -271,7 +276,8 @@ public final class ServiceRegistry {
                 .noneMatch(it -> removed.test(it.registered()));
     if (!scheduler.await(this, READ_TIMEOUT.toNanos(), gone)) {
       throw new KvStoreFailed(
-          ErrorCode.INDETERMINATE, "the removal succeeded, but this node is lagging and still lists the instance");
+          ErrorCode.INDETERMINATE,
+          "the removal succeeded, but this node is lagging and still lists the instance");
     }
   }
 

@@ -103,7 +103,8 @@ public final class ChaosFeature implements Feature, Served {
     if (fault instanceof Fault.FailingDisk) {
       context.members().stream()
           .filter(member -> member.name().equals(fault.victim()))
-          .forEach(member -> bootAtDiskFault.put(member.name(), Incarnation.boot(member.incarnation())));
+          .forEach(
+              member -> bootAtDiskFault.put(member.name(), Incarnation.boot(member.incarnation())));
     }
   }
 
@@ -144,7 +145,8 @@ public final class ChaosFeature implements Feature, Served {
       boolean dead =
           !member.alive() && Majority.hearEachOther(context.name(), member.name(), activeFaults);
       long boot = Incarnation.boot(member.incarnation());
-      if (member.state() == MemberState.LEFT || bootAtDiskFault.getOrDefault(member.name(), -1L) == boot) {
+      if (member.state() == MemberState.LEFT
+          || bootAtDiskFault.getOrDefault(member.name(), -1L) == boot) {
         gone.add(member.name());
       } else if (dead) {
         possiblyDead.add(member.name());

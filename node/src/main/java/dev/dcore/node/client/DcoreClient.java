@@ -277,7 +277,8 @@ public abstract class DcoreClient implements Dcore {
   private static DcoreClient connect(@Nullable Trust trust, List<Agent> agents) {
     List<AdminClient> clients = new ArrayList<>();
     for (Agent each : agents) {
-      clients.add(new AdminClient(each.address(), Address.parse(each.address()), each.token(), trust));
+      clients.add(
+          new AdminClient(each.address(), Address.parse(each.address()), each.token(), trust));
     }
     return Implementation.of(ClientProvider.class).client(clients, () -> clients);
   }

@@ -20,7 +20,8 @@ public final class ConfigurationApi {
   public static final int VALUE_BYTES_MAX = 512 << 10;
 
   static final String AUTHOR_DESCRIPTION =
-      "The author's name, which is not verified. The history records it along with the name of" + " the access token's holder.";
+      "The author's name, which is not verified. The history records it along with the name of"
+          + " the access token's holder.";
   private static final String NO_VALUE = "The key is not set.";
   private static final String REFUSED =
       "A member rejected the change, or a concurrent change came first.";
@@ -79,7 +80,9 @@ public final class ConfigurationApi {
   public record Key(String key) {}
 
   public record Put(
-      String key, @Param(AUTHOR_DESCRIPTION) @Nullable String by, @Param(body = VALUE_BYTES_MAX) byte[] value) {}
+      String key,
+      @Param(AUTHOR_DESCRIPTION) @Nullable String by,
+      @Param(body = VALUE_BYTES_MAX) byte[] value) {}
 
   public record Delete(String key, @Param(AUTHOR_DESCRIPTION) @Nullable String by) {}
 
@@ -114,7 +117,9 @@ public final class ConfigurationApi {
       @Field(flat = true) Version version,
       @Field(
               value =
-                  "Whether the value was truncated to 256 bytes. Values are truncated once the" + " response holds 1 MiB of them. A history gives priority to the newest" + " changes.")
+                  "Whether the value was truncated to 256 bytes. Values are truncated once the"
+                      + " response holds 1 MiB of them. A history gives priority to the newest"
+                      + " changes.")
           boolean cut) {}
 
   public record Purged(

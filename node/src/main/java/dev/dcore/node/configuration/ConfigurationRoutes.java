@@ -89,7 +89,8 @@ final class ConfigurationRoutes {
   private Changed delete(ConfigurationApi.Delete params)
       throws KvStoreFailed, RequestRefused, InterruptedException {
     String key = params.key();
-    return changed(key, writable().delete(key, authorOf(params.by())).orElseThrow(() -> notFound(key)));
+    return changed(
+        key, writable().delete(key, authorOf(params.by())).orElseThrow(() -> notFound(key)));
   }
 
   private ConfigurationApi.Keys list(Request request)
@@ -110,7 +111,8 @@ final class ConfigurationRoutes {
       throw notFound(params.key());
     }
     // The history is oldest first. Reverse it, so that the newest changes keep their full values.
-    return new ConfigurationApi.History(member, params.key(), truncateToFit(fullVersions.reversed()).reversed());
+    return new ConfigurationApi.History(
+        member, params.key(), truncateToFit(fullVersions.reversed()).reversed());
   }
 
   private ConfigurationApi.Purged purge(ConfigurationApi.Key params)
@@ -134,9 +136,12 @@ final class ConfigurationRoutes {
     long bytesLeft = FULL_VALUES_BYTES_MAX;
     for (Configuration.Version each : fullVersions) {
       byte[] value = each.value();
-      int length = value.length <= Math.max(bytesLeft, TRUNCATED_BYTES) ? value.length : TRUNCATED_BYTES;
+      int length =
+          value.length <= Math.max(bytesLeft, TRUNCATED_BYTES) ? value.length : TRUNCATED_BYTES;
       // Do not split a UTF-8 character.
-      while (length < value.length && length > TRUNCATED_BYTES - 3 && (value[length] & 0xC0) == 0x80) {
+      while (length < value.length
+          && length > TRUNCATED_BYTES - 3
+          && (value[length] & 0xC0) == 0x80) {
         length--;
       }
       bytesLeft -= length;

@@ -138,7 +138,8 @@ public final class ConfigurationSession {
       String lastError = control().trouble();
       throw new KvStoreFailed(
           ErrorCode.INDETERMINATE,
-          "timed out waiting for the vote on the change" + (lastError.isEmpty() ? "" : ": " + lastError));
+          "timed out waiting for the vote on the change"
+              + (lastError.isEmpty() ? "" : ": " + lastError));
     } finally {
       pendingProposals.remove(id);
       boolean _ = control().run(() -> duty.forget(proposal));
@@ -200,7 +201,8 @@ public final class ConfigurationSession {
     @Override
     public void judge(String key, long changeId, byte[] value) {
       group(key)
-          .validateAsync(value,
+          .validateAsync(
+              value,
               changeId > 0,
               refusal -> {
                 boolean _ = control().run(() -> duty.judged(key, changeId, refusal.sentence()));
@@ -242,7 +244,10 @@ public final class ConfigurationSession {
 
     @Override
     public void failed(Proposal proposal, String reason, boolean indeterminate) {
-      failed(proposal, indeterminate ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION, reason);
+      failed(
+          proposal,
+          indeterminate ? ErrorCode.INDETERMINATE : ErrorCode.FAILED_PRECONDITION,
+          reason);
     }
 
     @Override

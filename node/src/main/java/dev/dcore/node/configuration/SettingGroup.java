@@ -90,8 +90,8 @@ final class SettingGroup {
     run(() -> callback.accept(runValidators(proposed, typedByHand)));
   }
 
-  /// Like [#validateAsync], but waits for the result. It is safe to call from a listener of
-  /// this key.
+  /// Like [#validateAsync], but waits for the result. It is safe to call from a listener of this
+  /// key.
   Refusal validate(byte[] proposed, boolean typedByHand, Duration maxWait)
       throws InterruptedException {
     if (Thread.currentThread().equals(callbackThread)) {
@@ -143,7 +143,8 @@ final class SettingGroup {
       return;
     }
     if (!scheduler.await(this, maxWait.toNanos(), () -> applied >= change)) {
-      LOG.warn("change {} to \"{}\" is committed, but this program has not applied it yet", change, key);
+      LOG.warn(
+          "change {} to \"{}\" is committed, but this program has not applied it yet", change, key);
     }
   }
 

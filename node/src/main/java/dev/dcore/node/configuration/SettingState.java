@@ -117,7 +117,8 @@ public final class SettingState<T> {
   ///   rejected as a typo, unless the current value already has that field.
   Refusal validate(byte[] bytes, boolean typedByHand) {
     try {
-      return runValidator(values.read(bytes, field -> !typedByHand || unknownFields.contains(field)));
+      return runValidator(
+          values.read(bytes, field -> !typedByHand || unknownFields.contains(field)));
     } catch (IOException e) {
       return invalid(String.valueOf(e.getMessage()));
     } catch (Throwable e) {
@@ -158,7 +159,8 @@ public final class SettingState<T> {
       value =
           bytes == null ? values.initial() : values.read(bytes, field -> ignore(field, unknown));
     } catch (IOException e) {
-      throw new IllegalStateException("failed to decode a value that has just passed validation", e);
+      throw new IllegalStateException(
+          "failed to decode a value that has just passed validation", e);
     }
     if (!unknownFields.containsAll(unknown)) {
       LOG.warn(

@@ -97,7 +97,8 @@ record SettingValues<T>(Class<T> type, T initial) {
     if (type.isEnum()) {
       return constant(trimmed);
     }
-    Object json = JsonRecords.isText(type) && !trimmed.startsWith("\"") ? trimmed : parse(text, trimmed);
+    Object json =
+        JsonRecords.isText(type) && !trimmed.startsWith("\"") ? trimmed : parse(text, trimmed);
     if (initial instanceof Record record && json instanceof Map<?, ?> fields) {
       json = fillInDefaults(fields, record.getClass(), record, ignoreUnknown);
     }
@@ -163,7 +164,8 @@ record SettingValues<T>(Class<T> type, T initial) {
               .longValueExact());
     } catch (ArithmeticException e) {
       throw new IOException(
-          "it is not a duration: write it like 30s, 500ms, 1m30s or 1d, not \"" + trimmed + "\"", e);
+          "it is not a duration: write it like 30s, 500ms, 1m30s or 1d, not \"" + trimmed + "\"",
+          e);
     }
   }
 
@@ -203,21 +205,27 @@ record SettingValues<T>(Class<T> type, T initial) {
       if (field.getValue() == null && !Mapper.isOptional(component.type)) {
         continue;
       }
-      merged.put(component.name, fillInNestedDefaults(field.getValue(), component, initial, ignoreUnknown));
+      merged.put(
+          component.name,
+          fillInNestedDefaults(field.getValue(), component, initial, ignoreUnknown));
     }
     return merged;
   }
 
   /// Applies [#fillInDefaults] to a field that is itself a record, or an `Optional` of one.
   private static @Nullable Object fillInNestedDefaults(
-      @Nullable Object json, Part component, @Nullable Record outer, Predicate<String> ignoreUnknown)
+      @Nullable Object json,
+      Part component,
+      @Nullable Record outer,
+      Predicate<String> ignoreUnknown)
       throws IOException {
     if (!(json instanceof Map<?, ?> fields)) {
       return json;
     }
     Object initial = outer == null ? null : component.of(outer);
     Type declared = component.generic;
-    if (declared instanceof ParameterizedType parameterized && parameterized.getRawType() == Optional.class) {
+    if (declared instanceof ParameterizedType parameterized
+        && parameterized.getRawType() == Optional.class) {
       declared = parameterized.getActualTypeArguments()[0];
       initial = initial instanceof Optional<?> optional ? optional.orElse(null) : null;
     } else if (outer != null && initial == null) {

@@ -77,7 +77,14 @@ public abstract class VersionedConfiguration extends Configuration {
   public Change set(String key, byte[] value, String by)
       throws KvStoreFailed, InterruptedException {
     requireFits(value);
-    return propose(key, state(check(key)), /* deletes= */ false, 0, value.clone(), /* enteredByHand= */ true, by);
+    return propose(
+        key,
+        state(check(key)),
+        /* deletes= */ false,
+        0,
+        value.clone(),
+        /* enteredByHand= */ true,
+        by);
   }
 
   /// Sets a value that this program has encoded. Stored fields that the program's record type lacks
@@ -95,7 +102,8 @@ public abstract class VersionedConfiguration extends Configuration {
     try {
       byte[] value = stored.isEmpty() ? encoded : values.replacing(stored.get(), encoded);
       requireFits(value);
-      var _ = propose(key, state, /* deletes= */ false, 0, value, /* enteredByHand= */ false, member);
+      var _ =
+          propose(key, state, /* deletes= */ false, 0, value, /* enteredByHand= */ false, member);
     } catch (UnknownFields.WouldBeLost e) {
       throw new KvStoreFailed(
           ErrorCode.FAILED_PRECONDITION,
@@ -116,7 +124,8 @@ public abstract class VersionedConfiguration extends Configuration {
   public Optional<Change> delete(String key, String by) throws KvStoreFailed, InterruptedException {
     KeyState state = state(check(key));
     return state.current().hasValue()
-        ? Optional.of(propose(key, state, /* deletes= */ true, 0, new byte[0], /* enteredByHand= */ true, by))
+        ? Optional.of(
+            propose(key, state, /* deletes= */ true, 0, new byte[0], /* enteredByHand= */ true, by))
         : Optional.empty();
   }
 

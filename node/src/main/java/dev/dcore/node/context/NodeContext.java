@@ -310,7 +310,8 @@ public final class NodeContext {
   /// @return whether the node accepted the question
   @SuppressWarnings("unchecked") // A Question<A> is always answered with an A.
   public <A> boolean tell(Question<A> question, Consumer<A> answer) {
-    return loop.consult(new RuntimeInput.Consulted(0, question, result -> answer.accept((A) result)));
+    return loop.consult(
+        new RuntimeInput.Consulted(0, question, result -> answer.accept((A) result)));
   }
 
   /// Passes events to the listener until the watch is closed.

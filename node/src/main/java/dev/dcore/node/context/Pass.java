@@ -126,7 +126,9 @@ public final class Pass {
   }
 
   public Refusal refusal(Action action, KeyRange keys) {
-    return rights.allows(action, keys) ? Refusal.NONE : notGranted(action, KeyNames.of("all", keys));
+    return rights.allows(action, keys)
+        ? Refusal.NONE
+        : notGranted(action, KeyNames.of("all", keys));
   }
 
   /// Returns the error for a caller who tries to list or watch a range, but may not read any key in
@@ -221,8 +223,7 @@ public final class Pass {
   /// expires. The action must not block.
   public Subscription onWithdrawn(Runnable action) {
     // Wrap the action, so that registering it twice creates two entries in the set.
-    Runnable wrapper =
-        () -> action.run();
+    Runnable wrapper = () -> action.run();
     synchronized (listeners) {
       if (!withdrawn) {
         listeners.add(wrapper);

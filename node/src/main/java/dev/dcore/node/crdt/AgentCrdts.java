@@ -42,7 +42,8 @@ public record AgentCrdts(
         quorum,
         agents.waiting(quorum.timeout()).timeout(),
         sum ->
-            callBlocking(CrdtApi.ADD, new CrdtApi.Add(counter, sum, level(quorum)), quorum.timeout())
+            callBlocking(
+                    CrdtApi.ADD, new CrdtApi.Add(counter, sum, level(quorum)), quorum.timeout())
                 .count());
   }
 
@@ -149,7 +150,8 @@ public record AgentCrdts(
   }
 
   /// @param wait how long the agent may wait for other replicas
-  private <Q, A> A callBlocking(Endpoint<Q, A> endpoint, Q request, Duration wait) throws DcoreException {
+  private <Q, A> A callBlocking(Endpoint<Q, A> endpoint, Q request, Duration wait)
+      throws DcoreException {
     try {
       return agents.waiting(wait).call(endpoint, request);
     } catch (DcoreException e) {

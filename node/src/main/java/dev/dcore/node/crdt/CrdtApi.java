@@ -50,7 +50,9 @@ public final class CrdtApi {
   public static final Endpoint<Put, Written> PUT =
       Endpoint.put(
               "/v1/crdt",
-              "Updates an object according to its type: sets a register or a map's key to the" + " request body, merges the body into a custom object, adds an element to a" + " set, or enables a flag.")
+              "Updates an object according to its type: sets a register or a map's key to the"
+                  + " request body, merges the body into a custom object, adds an element to a"
+                  + " set, or enables a flag.")
           .takes(Put.class)
           .returns(Written.class)
           .needs(Need.write(VALUES, request -> request.target().name()));
@@ -99,12 +101,15 @@ public final class CrdtApi {
           .needs(Need.filtered(VALUES));
 
   public static final Endpoint<None, ReplicaStatus> STATUS =
-      Endpoint.get("/v1/crdt/status", "Returns the replication lag between this agent and the other replicas.")
+      Endpoint.get(
+              "/v1/crdt/status",
+              "Returns the replication lag between this agent and the other replicas.")
           .returns(ReplicaStatus.class)
           .needs(Role.READ);
 
   public static final Endpoint<Forget, Forgotten> FORGET =
-      Endpoint.post("/v1/crdt/forget", "Removes a permanently lost member from the set of replicas.")
+      Endpoint.post(
+              "/v1/crdt/forget", "Removes a permanently lost member from the set of replicas.")
           .takes(Forget.class)
           .returns(Forgotten.class)
           .needs(Role.ADMINISTER)
@@ -140,7 +145,11 @@ public final class CrdtApi {
 
   public record Add(
       String name,
-      @Param(value = "The amount to add, which may be negative.", min = Long.MIN_VALUE, orElse = "1") long amount,
+      @Param(
+              value = "The amount to add, which may be negative.",
+              min = Long.MIN_VALUE,
+              orElse = "1")
+          long amount,
       Level level) {}
 
   public record Counted(
@@ -166,7 +175,8 @@ public final class CrdtApi {
 
   public record Edit(
       @Field(value = KEY, optional = true) @Nullable String key,
-      @Field(value = "The new value. Omit it to remove the key.", optional = true) byte @Nullable [] value,
+      @Field(value = "The new value. Omit it to remove the key.", optional = true)
+          byte @Nullable [] value,
       @Field(value = REPLACES, optional = true) @Nullable String replaces) {}
 
   public record Clear(Target target, Level level) {}
@@ -182,7 +192,8 @@ public final class CrdtApi {
       @Field(value = "A counter's value.", optional = true) @Nullable Long count,
       @Field("The values, newest first. Only multi-value and custom types can have several.")
           List<Value> values,
-      @Field("The causal context. Pass it as `replaces` to overwrite exactly these values.") String context) {
+      @Field("The causal context. Pass it as `replaces` to overwrite exactly these values.")
+          String context) {
     static EntryInfo of(Kind kind, Item item) {
       boolean contextPerValue = kind == Kind.CUSTOM && item.values().size() > 1;
       List<Value> values = new ArrayList<>();
@@ -213,7 +224,9 @@ public final class CrdtApi {
   public record Value(
       byte[] value,
       @Field(
-              value = "Set if a custom object has several states. Pass it as `replaces` to overwrite" + " only this state.",
+              value =
+                  "Set if a custom object has several states. Pass it as `replaces` to overwrite"
+                      + " only this state.",
               optional = true)
           @Nullable String context) {}
 
@@ -236,7 +249,8 @@ public final class CrdtApi {
   public record Changed(
       @Field(
               value =
-                  "If true, discard your copy of the object; all its entries follow. This happens" + " when the stream starts, and whenever the client falls too far behind.",
+                  "If true, discard your copy of the object; all its entries follow. This happens"
+                      + " when the stream starts, and whenever the client falls too far behind.",
               optional = true)
           boolean resync,
       @Field(optional = true) @Nullable EntryInfo entry) {}

@@ -50,7 +50,8 @@ public record Item(
     } else if (valueDots.isEmpty()) {
       throw new DcoreException(
           ErrorCode.UNSUPPORTED,
-          "the stored state has fields that this program's class lacks, and the agent is too old" + " to preserve them: upgrade the agent");
+          "the stored state has fields that this program's class lacks, and the agent is too old"
+              + " to preserve them: upgrade the agent");
     }
     return valueDots.get(index);
   }

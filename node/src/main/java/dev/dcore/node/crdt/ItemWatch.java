@@ -46,8 +46,10 @@ final class ItemWatch implements Watch<Notice> {
   // Scanned items that have not been returned yet. This field and the next two are confined to the
   // polling thread.
   private final Queue<Item> scanned = new ArrayDeque<>();
+
   /// The cursor of the next page to scan, or null if no scan is in progress.
   private byte @Nullable [] scanFrom;
+
   private final Backoff backoff;
 
   // The latest change of each key that has not been returned yet. Guarded by `this`.

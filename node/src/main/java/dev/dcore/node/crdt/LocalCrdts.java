@@ -148,7 +148,8 @@ final class LocalCrdts implements CrdtPort {
     ItemWatch watch = new ItemWatch(context, this, object, watches::remove);
     watches.add(watch);
     watch.open();
-    if (!stopListenerRegistered.getAndSet(true) && !context.tell(new Questions.AwaitStop(), this::onStopped)) {
+    if (!stopListenerRegistered.getAndSet(true)
+        && !context.tell(new Questions.AwaitStop(), this::onStopped)) {
       stopListenerRegistered.set(false);
       throw watch.closeAsRejected();
     }

@@ -31,7 +31,8 @@ final class Opaque {
     try {
       return text == null ? new byte[0] : Base64.getUrlDecoder().decode(text);
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("the parameter `from` must be the `next` value of an earlier page", e);
+      throw new IllegalArgumentException(
+          "the parameter `from` must be the `next` value of an earlier page", e);
     }
   }
 
@@ -58,7 +59,8 @@ final class Opaque {
       }
       return dots;
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("the parameter `replaces` must be the `context` of an earlier read", e);
+      throw new IllegalArgumentException(
+          "the parameter `replaces` must be the `context` of an earlier read", e);
     }
   }
 

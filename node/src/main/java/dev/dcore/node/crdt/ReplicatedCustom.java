@@ -45,7 +45,8 @@ public final class ReplicatedCustom<T extends Crdt<T>> extends CrdtCustom<T> {
           // state includes an update if joining the two changes nothing.
           Writer writer = localWriter.writer(earlier -> state.join(decode(earlier)).equals(state));
           byte[] encodedResult = encode(state.join(change.apply(state, writer)));
-          return Stream.concat(Stream.of(encodedResult), values.statesWithUnknownFields(WHOLE, stored).stream())
+          return Stream.concat(
+                  Stream.of(encodedResult), values.statesWithUnknownFields(WHOLE, stored).stream())
               .toList();
         };
     return decode(object.merge(WHOLE, step, level));
@@ -102,7 +103,8 @@ public final class ReplicatedCustom<T extends Crdt<T>> extends CrdtCustom<T> {
 
   private byte[] encode(T state) throws DcoreException {
     try {
-      return ReplicatedObject.requireValueFits(defaults.withNulls(object.encode(state, values.type())));
+      return ReplicatedObject.requireValueFits(
+          defaults.withNulls(object.encode(state, values.type())));
     } catch (IOException e) {
       throw ReplicatedObject.unencodable(e);
     }

@@ -278,14 +278,21 @@ public record ReplicatedObject(CrdtSession session, ObjectId id, long ttlMillis)
 
   static DcoreException unencodable(IOException cause) {
     return new DcoreException(
-        ErrorCode.INVALID_ARGUMENT, "the value cannot be encoded: " + Failures.lineOf(cause), cause);
+        ErrorCode.INVALID_ARGUMENT,
+        "the value cannot be encoded: " + Failures.lineOf(cause),
+        cause);
   }
 
-  private static byte[] requireSize(int bytesMax, String description, byte[] bytes) throws DcoreException {
+  private static byte[] requireSize(int bytesMax, String description, byte[] bytes)
+      throws DcoreException {
     if (bytes.length > bytesMax) {
       throw new DcoreException(
           ErrorCode.LIMIT_EXCEEDED,
-          description + " may have at most " + bytesMax + " bytes, and this one has " + bytes.length);
+          description
+              + " may have at most "
+              + bytesMax
+              + " bytes, and this one has "
+              + bytes.length);
     }
     return bytes;
   }

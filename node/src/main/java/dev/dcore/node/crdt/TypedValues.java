@@ -106,12 +106,14 @@ record TypedValues<V>(ReplicatedObject object, Class<V> type) {
     return decode(key, encoded);
   }
 
-  /// Encodes a value that replaces `oldValues`. Their unknown fields are copied into the
-  /// result, unless the session is set to discard unknown fields.
-  private byte[] encodeReplacement(String key, List<byte[]> oldValues, V value) throws DcoreException {
+  /// Encodes a value that replaces `oldValues`. Their unknown fields are copied into the result,
+  /// unless the session is set to discard unknown fields.
+  private byte[] encodeReplacement(String key, List<byte[]> oldValues, V value)
+      throws DcoreException {
     byte[] encoded = object.encode(value, type);
     try {
-      return ReplicatedObject.requireValueFits(object.session().keepsUnknownFields()
+      return ReplicatedObject.requireValueFits(
+          object.session().keepsUnknownFields()
               ? UnknownFields.carry(oldValues, encoded, reencoding())
               : encoded);
     } catch (UnknownFields.WouldBeLost e) {

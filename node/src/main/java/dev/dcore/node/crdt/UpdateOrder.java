@@ -88,8 +88,7 @@ public final class UpdateOrder {
             return send.call();
           } finally {
             // Do this before the caller's callbacks run, because they may update the same key.
-            thisUpdateDone.complete(
-                true);
+            thisUpdateDone.complete(true);
           }
         });
   }

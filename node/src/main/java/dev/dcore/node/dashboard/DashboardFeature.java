@@ -115,7 +115,8 @@ public final class DashboardFeature implements Feature, Served {
         DashboardApi.LEAD,
         parameters -> forward(leader(), LEAD, parameters.member(), Leading.class));
     messages.onUnordered(DETAILS, (_, _) -> bytes(details(server.facts())));
-    messages.onUnordered(DRAIN, (on, _) -> runForwarded(() -> members.drain(text(on).equals("true"))));
+    messages.onUnordered(
+        DRAIN, (on, _) -> runForwarded(() -> members.drain(text(on).equals("true"))));
     messages.onUnordered(LEAD, (to, _) -> runForwarded(() -> transferLeadership(text(to))));
     if (!context.isStopped()) {
       Subscription _ = context.subscribe(context.memberChanges(), this::remember);

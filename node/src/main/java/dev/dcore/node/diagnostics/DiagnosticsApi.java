@@ -82,14 +82,17 @@ public final class DiagnosticsApi {
 
   public record LogLine(
       @Field(
-              value = "The number of past entries that follow. Only the first line has this field, and" + " that line has no entry.",
+              value =
+                  "The number of past entries that follow. Only the first line has this field, and"
+                      + " that line has no entry.",
               optional = true)
           @Nullable Integer past,
       @Field(flat = true) AgentLog.@Nullable Entry entry) {}
 
   public record HealthInfo(
       boolean ok,
-      @Field("Why the check failed. The list is empty for remote callers without a token.") List<String> reasons,
+      @Field("Why the check failed. The list is empty for remote callers without a token.")
+          List<String> reasons,
       @Field(
               value = "The reasons as a single message, as in other error responses.",
               optional = true)

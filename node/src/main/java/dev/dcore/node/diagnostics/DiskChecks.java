@@ -159,7 +159,8 @@ public final class DiskChecks {
               : Finding.ok("wall clock", "no file in " + directory + " is from the future"));
     } catch (IOException e) {
       Object unreadable = e instanceof AccessDeniedException denied ? denied.getFile() : directory;
-      findings.add(Finding.wrong("disk", unreadable + " cannot be read: run as the user who created it"));
+      findings.add(
+          Finding.wrong("disk", unreadable + " cannot be read: run as the user who created it"));
     }
   }
 

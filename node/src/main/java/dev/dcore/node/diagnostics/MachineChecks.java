@@ -78,7 +78,8 @@ public final class MachineChecks {
     String limit = hardLimit == Long.MAX_VALUE ? "any number of" : Long.toString(hardLimit);
     if (hardLimit < DESCRIPTORS_MIN) {
       return Finding.wrong(
-          check, "only " + limit + " open files are allowed: raise the limit with `ulimit -Hn 65536`");
+          check,
+          "only " + limit + " open files are allowed: raise the limit with `ulimit -Hn 65536`");
     }
     return hardLimit < DESCRIPTORS_WANTED
         ? Finding.note(

@@ -66,7 +66,10 @@ record ProcessDump(Path directory) {
           .dumpThreads(file.toString(), ThreadDumpFormat.TEXT_PLAIN);
       return Files.readString(file);
     } catch (IOException e) {
-      return "virtual threads are missing because the thread dump failed: " + e + "\n" + platformThreads();
+      return "virtual threads are missing because the thread dump failed: "
+          + e
+          + "\n"
+          + platformThreads();
     } finally {
       try {
         Files.deleteIfExists(file);

@@ -66,7 +66,11 @@ final class Contenders {
   /// @param value the key's value, or null to keep the value of an existing key
   /// @param keyDeletedError the error to report if the key is deleted during the wait
   <T> CompletableFuture<T> contend(
-      byte[] name, long lease, byte @Nullable [] value, EtcdError keyDeletedError, Function<Position, T> result) {
+      byte[] name,
+      long lease,
+      byte @Nullable [] value,
+      EtcdError keyDeletedError,
+      Function<Position, T> result) {
     Contender<T> contender = new Contender<>(name, lease != 0, value, keyDeletedError, result);
     if (lease == 0) {
       contender.then(calls.grant(0, TTL_SECONDS), granted -> contender.join(granted.id()));
@@ -201,7 +205,8 @@ final class Contenders {
       byte[] key = Bytes.joined(queue(name).from(), Bytes.utf8(Long.toString(lease, 16)));
       byte[] valueToWrite = value == null ? new byte[0] : value;
       // This put keeps the key's lease, and also its value if no new value was given.
-      boolean keepValue = value == null; Op takeOver = new EtcdRequest.Put(key, valueToWrite, 0, false, keepValue, true);
+      boolean keepValue = value == null;
+      Op takeOver = new EtcdRequest.Put(key, valueToWrite, 0, false, keepValue, true);
       Txn join =
           new Txn(
               List.of(createdAt(key, 0)),
@@ -212,7 +217,8 @@ final class Contenders {
 
     private void onJoined(byte[] key, long lease, EtcdResponse.Txn response) {
       long joined = response.revision();
-      long createRevision = response.succeeded() ? joined : rangeResult(response, 2).getFirst().createRevision();
+      long createRevision =
+          response.succeeded() ? joined : rangeResult(response, 2).getFirst().createRevision();
       Position position = new Position(joined, key, createRevision, lease);
       leaveTxn.complete(leave(position, joined));
       if (rangeResult(response, 1).getFirst().createRevision() == createRevision) {
@@ -242,9 +248,13 @@ final class Contenders {
               position.createRevision - 1,
               new byte[0]);
       Op step =
-          position.createRevision == joined ? delete : new Txn(List.of(isFirst), List.of(), List.of(delete));
+          position.createRevision == joined
+              ? delete
+              : new Txn(List.of(isFirst), List.of(), List.of(delete));
       return new Txn(
-          List.of(Compare.equal(position.key, Compare.Target.MOD, joined)), List.of(step), List.of());
+          List.of(Compare.equal(position.key, Compare.Target.MOD, joined)),
+          List.of(step),
+          List.of());
     }
 
     private void findPredecessor(Position position) {
@@ -261,7 +271,9 @@ final class Contenders {
         outcome.completeExceptionally(new EtcdFailed(keyDeletedError));
       } else if (rangeResult(lookup, 0).isEmpty()) {
         outcome.complete(
-            result.apply(new Position(lookup.revision(), position.key, position.createRevision, position.lease)));
+            result.apply(
+                new Position(
+                    lookup.revision(), position.key, position.createRevision, position.lease)));
       } else {
         KeyRange predecessor = singleKey(rangeResult(lookup, 0).getFirst().key());
         then(

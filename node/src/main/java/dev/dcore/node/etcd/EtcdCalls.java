@@ -221,7 +221,8 @@ final class EtcdCalls {
                     : CompletableFuture.failedFuture(
                         refused(
                             EtcdError.Code.FAILED_PRECONDITION,
-                            "the request exceeds etcd's default limits, and agents of an earlier" + " release cannot apply it; upgrade all agents")));
+                            "the request exceeds etcd's default limits, and agents of an earlier"
+                                + " release cannot apply it; upgrade all agents")));
   }
 
   private CompletableFuture<EtcdResponse> executeOrdinary(

@@ -89,6 +89,7 @@ public final class EtcdElections {
   }
 
   private CompletableFuture<EtcdResponse.Txn> ifLeader(LeaderKey leader, EtcdRequest.Op step) {
-    return Contenders.withEtcdErrors(calls.txn(Contenders.ifCreatedAt(leader.key, leader.rev, step)));
+    return Contenders.withEtcdErrors(
+        calls.txn(Contenders.ifCreatedAt(leader.key, leader.rev, step)));
   }
 }

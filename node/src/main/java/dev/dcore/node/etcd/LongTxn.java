@@ -57,7 +57,10 @@ final class LongTxn {
   }
 
   private static List<Op> wrapInTransactions(List<Op> steps) {
-    return steps.stream().gather(Gatherers.windowFixed(WIDTH)).<Op>map(LongTxn::unconditional).toList();
+    return steps.stream()
+        .gather(Gatherers.windowFixed(WIDTH))
+        .<Op>map(LongTxn::unconditional)
+        .toList();
   }
 
   private static Txn unconditional(List<Op> steps) {

@@ -120,8 +120,8 @@ final class StreamWatches {
     }
   }
 
-  /// @param highestRevisionSent a supplier of the highest revision in any response so far.
-  ///   New watches must not appear to start before that revision. The replica's own revision may be
+  /// @param highestRevisionSent a supplier of the highest revision in any response so far. New
+  ///   watches must not appear to start before that revision. The replica's own revision may be
   ///   lower, because a follower acknowledges a write before it applies the write
   StreamWatches(
       ClientMemory.Claim memory,

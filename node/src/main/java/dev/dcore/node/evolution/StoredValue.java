@@ -68,7 +68,8 @@ record StoredValue(@Nullable Tree afterRoundTrip, List<LostField> lostFields, bo
     }
     Fields wrapper = Trees.wrap(tree);
     boolean gzipped = Gzip.isPacked(stored);
-    Walk walk = new Walk(new Substitutes(afterRoundTrip, () -> roundTrip(wrapper, gzipped, reencoding)));
+    Walk walk =
+        new Walk(new Substitutes(afterRoundTrip, () -> roundTrip(wrapper, gzipped, reencoding)));
     boolean _ = walk.losesKey(wrapper, Trees.wrap(afterRoundTrip).byName(), List.of());
     walk.replaced.addAll(findIgnoredFields(walk.dropped, tree, gzipped, reencoding));
     walk.replaced.addAll(findIgnoredFields(walk.nulls, tree, gzipped, reencoding));
@@ -113,10 +114,13 @@ record StoredValue(@Nullable Tree afterRoundTrip, List<LostField> lostFields, bo
   private static final class Walk {
     /// The non-null fields that are missing after the round trip.
     final List<LostField> dropped = new ArrayList<>();
+
     /// The null fields that are missing after the round trip.
     final List<LostField> nulls = new ArrayList<>();
+
     /// The fields whose values were replaced with substitutes.
     final List<LostField> replaced = new ArrayList<>();
+
     private final Substitutes substitutes;
 
     Walk(Substitutes substitutes) {
@@ -181,7 +185,8 @@ record StoredValue(@Nullable Tree afterRoundTrip, List<LostField> lostFields, bo
         List<Tree> items, List<Tree> reencoded, List<Step> path, String field) {
       Set<Tree> storedItems = new HashSet<>(items);
       Set<Tree> reencodedItems = new HashSet<>(reencoded);
-      List<Tree> added = reencoded.stream().filter(each -> !storedItems.contains(each)).distinct().toList();
+      List<Tree> added =
+          reencoded.stream().filter(each -> !storedItems.contains(each)).distinct().toList();
       Counterparts unpaired =
           new Counterparts(items, reencoded.stream().filter(StoredValue::isNested).toList());
       // Each distinct object or list among the stored elements must reappear, either as an object
@@ -198,7 +203,8 @@ record StoredValue(@Nullable Tree afterRoundTrip, List<LostField> lostFields, bo
         if (isNested(item) && unpaired.size() > 0) {
           Tree counterpart = unpaired.take(item);
           int equalsBefore = paired.merge(counterpart, 1, Integer::sum) - 1;
-          if (loses(item, counterpart, append(path, new Step(null, equalsBefore, counterpart)), place)) {
+          if (loses(
+              item, counterpart, append(path, new Step(null, equalsBefore, counterpart)), place)) {
             return true;
           }
         } else if (!reencodedItems.contains(item)

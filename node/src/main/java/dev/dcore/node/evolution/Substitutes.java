@@ -210,9 +210,9 @@ final class Substitutes {
     }
   }
 
-  /// Returns whether `candidate` represents the same value as the stored literal, such as `1.0`
-  /// for `1`. A number that became a string or an object is assumed to be a lossless conversion,
-  /// such as from a timestamp to a date.
+  /// Returns whether `candidate` represents the same value as the stored literal, such as `1.0` for
+  /// `1`. A number that became a string or an object is assumed to be a lossless conversion, such
+  /// as from a timestamp to a date.
   private static boolean isEquivalent(Tree candidate, String literal) {
     try {
       return !(candidate instanceof Literal(String text))

@@ -1,8 +1,8 @@
 package dev.dcore.node.evolution;
 
 import dev.dcore.node.base.Gzip;
-import dev.dcore.node.evolution.StoredValue.Step;
 import dev.dcore.node.evolution.StoredValue.LostField;
+import dev.dcore.node.evolution.StoredValue.Step;
 import dev.dcore.node.evolution.Trees.Fields;
 import dev.dcore.node.evolution.Trees.Items;
 import dev.dcore.node.evolution.Trees.Tree;
@@ -44,6 +44,7 @@ public final class UnknownFields {
 
   /// The new value, wrapped so that its root can be treated as a field.
   private final Fields written;
+
   /// All objects and lists in the new value, indexed by content.
   private final Map<Tree, List<Tree>> writtenIndex;
 
@@ -100,7 +101,9 @@ public final class UnknownFields {
     UnknownFields fields = new UnknownFields(tree);
     for (int i = 0; i < read.size(); i++) {
       Tree afterRoundTrip = values.get(i).afterRoundTrip();
-      index(afterRoundTrip != null ? afterRoundTrip : Trees.parse(reencoding.attempt(read.get(i))), fields.readIndex);
+      index(
+          afterRoundTrip != null ? afterRoundTrip : Trees.parse(reencoding.attempt(read.get(i))),
+          fields.readIndex);
     }
     for (StoredValue value : values) {
       Map<Tree, List<Tree>> valueIndex = index(value.afterRoundTrip(), new HashMap<>());
@@ -169,13 +172,16 @@ public final class UnknownFields {
   /// Finds the object in the written value to which an unknown field belongs.
   ///
   /// @return null if the program has removed that object
-  private @Nullable Tree owner(LostField field, Map<Tree, List<Tree>> valueIndex) throws WouldBeLost {
+  private @Nullable Tree owner(LostField field, Map<Tree, List<Tree>> valueIndex)
+      throws WouldBeLost {
     Tree at = written;
     boolean ambiguous = false;
     for (Step step : field.path()) {
       Tree next = child(at, step);
       // If the object is no longer in its old place, look for it elsewhere by its content.
-      if (next == null && isUnique(step.afterRoundTrip(), valueIndex) && isUnique(step.afterRoundTrip(), writtenIndex)) {
+      if (next == null
+          && isUnique(step.afterRoundTrip(), valueIndex)
+          && isUnique(step.afterRoundTrip(), writtenIndex)) {
         next = writtenIndex.getOrDefault(step.afterRoundTrip(), List.of()).getFirst();
       }
       // If the element is gone and the list has a new one, the program may have either edited or
@@ -247,6 +253,8 @@ public final class UnknownFields {
     return new WouldBeLost(
         "%s the field \"%s\", which this program's class %s"
             .formatted(
-                messageStart, field.name(), field.substitute() == null ? "lacks" : "cannot read in full"));
+                messageStart,
+                field.name(),
+                field.substitute() == null ? "lacks" : "cannot read in full"));
   }
 }

@@ -195,7 +195,9 @@ public final class GossipStore implements KvStore {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
-    return firstCopy.isFinished() ? Optional.empty() : Optional.of(firstCopy.timeoutError().sentence());
+    return firstCopy.isFinished()
+        ? Optional.empty()
+        : Optional.of(firstCopy.timeoutError().sentence());
   }
 
   /// Called when the node has stopped.
@@ -379,7 +381,9 @@ public final class GossipStore implements KvStore {
     }
     return firstCopy
         .awaitAsync()
-        .thenCompose(finished -> finished ? open() : CompletableFuture.failedFuture(firstCopy.timeoutError()));
+        .thenCompose(
+            finished ->
+                finished ? open() : CompletableFuture.failedFuture(firstCopy.timeoutError()));
   }
 
   /// Starts the worker thread if necessary. The future completes once the view has loaded the map.
@@ -590,7 +594,9 @@ public final class GossipStore implements KvStore {
         staleHealthDeletions.addAll(commands.staleHealthDeletions(each.plan));
       } catch (InterruptedException e) {
         var error = new KvStoreFailed(ErrorCode.INDETERMINATE, "the node stopped during the write");
-        pending.subList(i, pending.size()).forEach(aborted -> aborted.queued.answer.completeExceptionally(error));
+        pending
+            .subList(i, pending.size())
+            .forEach(aborted -> aborted.queued.answer.completeExceptionally(error));
         throw e;
       }
     }

@@ -209,7 +209,8 @@ final class KeyView {
       CompletableFuture<List<WatchNotice>> pending = next;
       if (ended || closed) {
         waiting.remove(this);
-        var error = new IllegalStateException(ended ? "the watch has ended" : "the node is stopped");
+        var error =
+            new IllegalStateException(ended ? "the watch has ended" : "the node is stopped");
         callbacks.execute(() -> pending.completeExceptionally(error));
         return;
       }

@@ -143,14 +143,17 @@ final class Liveness {
   /// @param urgentOwners the owners to query in this round even if they are trusted
   Round begin(long nowNanos, MemberSets membership, Set<String> owners, Set<String> urgentOwners) {
     trusted.keySet().removeAll(membership.gone);
-    trusted.keySet().removeIf(name -> !owners.contains(name) && isExpiredOrDown(name, nowNanos, membership));
+    trusted
+        .keySet()
+        .removeIf(name -> !owners.contains(name) && isExpiredOrDown(name, nowNanos, membership));
     counted.addAll(membership.running);
     counted.removeAll(membership.gone);
     boolean due = nowNanos - lastQueryNanos >= periodNanos(owners.size());
     lastQueryNanos = due ? nowNanos : lastQueryNanos;
     boolean lostContact =
         !membership.running.containsAll(counted)
-            || trusted.keySet().stream().anyMatch(name -> isExpiredOrDown(name, nowNanos, membership));
+            || trusted.keySet().stream()
+                .anyMatch(name -> isExpiredOrDown(name, nowNanos, membership));
     if (!cutOff && nowNanos - lastRoundNanos >= PERIOD_NANOS_MIN) {
       // A long gap since the last round means that this process was paused. Drop the confirmations
       // that expired during the pause. They would otherwise be retained if this round finds that
@@ -195,7 +198,8 @@ final class Liveness {
     unresponsive.removeAll(answers.keySet());
     long reached = membership.alive.stream().filter(name -> !unresponsive.contains(name)).count();
     int size = Math.max(counted.size(), joined ? 0 : membership.sizeMin - membership.gone.size());
-    boolean cutOffTooLong = cutOff && round.rollCall && round.nanos - connectedNanos >= CUT_OFF_NANOS_MAX;
+    boolean cutOffTooLong =
+        cutOff && round.rollCall && round.nanos - connectedNanos >= CUT_OFF_NANOS_MAX;
     cutOff = 2 * reached < size && !cutOffTooLong;
     if (!cutOff) {
       joined = true;
@@ -230,7 +234,9 @@ final class Liveness {
 
   private boolean isExpiredOrDown(String name, long nowNanos, MemberSets membership) {
     Confirmation confirmation = trusted.get(name);
-    return confirmation == null || !membership.running.contains(name) || nowNanos - confirmation.untilNanos >= 0;
+    return confirmation == null
+        || !membership.running.contains(name)
+        || nowNanos - confirmation.untilNanos >= 0;
   }
 
   private static long periodNanos(int owners) {

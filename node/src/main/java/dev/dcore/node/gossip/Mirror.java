@@ -57,7 +57,9 @@ final class Mirror {
   ///   changes it.
   private record OwnerSummary(int rows, long digest) {
     @Nullable OwnerSummary plus(OwnerSummary more) {
-      return rows + more.rows == 0 ? null : new OwnerSummary(rows + more.rows, digest + more.digest);
+      return rows + more.rows == 0
+          ? null
+          : new OwnerSummary(rows + more.rows, digest + more.digest);
     }
   }
 
@@ -177,7 +179,9 @@ final class Mirror {
   /// lease's rows must stay hidden until the deletion reaches this member.
   synchronized void hideDormant(String owner, List<Long> reported) {
     Set<Long> ids = new TreeSet<>(reported);
-    KeyView.within(rows, DormantMarks.rangeOf(owner)).values().forEach(it -> ids.add(it.row.lease()));
+    KeyView.within(rows, DormantMarks.rangeOf(owner))
+        .values()
+        .forEach(it -> ids.add(it.row.lease()));
     Map<String, Set<Long>> dormant = new TreeMap<>(filter.dormant);
     dormant.compute(owner, (_, _) -> ids.isEmpty() ? null : ids);
     if (!dormant.equals(filter.dormant)) {
@@ -334,7 +338,8 @@ final class Mirror {
                   GossipStore.MAP, part, Consistency.ONE, 0, Questions.Update.ANYONE, ttlMillis),
               answer -> answer,
               cause ->
-                  Failures.ofWrite(cause, reason -> new KvStoreFailed(ErrorCode.INDETERMINATE, reason))));
+                  Failures.ofWrite(
+                      cause, reason -> new KvStoreFailed(ErrorCode.INDETERMINATE, reason))));
     }
     return new Write(parts);
   }
@@ -385,7 +390,10 @@ final class Mirror {
 
   private void updateOwnerSummary(@Nullable VersionedRow versioned, int sign) {
     if (versioned != null && versioned.row.needsOwner()) {
-      owners.merge(versioned.row.owner(), new OwnerSummary(sign, sign * versioned.timestamp), OwnerSummary::plus);
+      owners.merge(
+          versioned.row.owner(),
+          new OwnerSummary(sign, sign * versioned.timestamp),
+          OwnerSummary::plus);
     }
   }
 
@@ -401,7 +409,8 @@ final class Mirror {
   /// programs write arbitrary bytes to this map.
   private static @Nullable VersionedRow decode(Sibling winner, List<Dot> seen) {
     try {
-      return new VersionedRow(winner.dot(), Row.CODEC.decode(winner.value()), seen, winner.timestamp());
+      return new VersionedRow(
+          winner.dot(), Row.CODEC.decode(winner.value()), seen, winner.timestamp());
     } catch (MalformedFrame _) {
       return null;
     }

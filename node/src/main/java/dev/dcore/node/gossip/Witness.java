@@ -115,7 +115,8 @@ final class Witness {
     loaded = true;
     Set<String> owners = new TreeSet<>(mirror.digests().keySet());
     owners.remove(context.name());
-    boolean _ = scheduler.await(this, FIRST_CONFIRMATIONS_TIMEOUT.toNanos(), () -> hasResolved(owners));
+    boolean _ =
+        scheduler.await(this, FIRST_CONFIRMATIONS_TIMEOUT.toNanos(), () -> hasResolved(owners));
     if (leases.hasInherited()) {
       // Some leases predate this member's restart, and may have run out. Wait for another member's
       // request, which says how long this member was absent.

@@ -119,7 +119,8 @@ public abstract class CheckedFormat {
       copy = decode(bytes, type);
     } catch (IOException | RuntimeException | StackOverflowError e) {
       String reason = e instanceof IOException ? e.getMessage() : e.toString();
-      throw new IOException("it could not be read back as " + type.getSimpleName() + ": " + reason, e);
+      throw new IOException(
+          "it could not be read back as " + type.getSimpleName() + ": " + reason, e);
     }
     try {
       new Comparison(rules(), this).requireEqual(value, copy);

@@ -96,7 +96,8 @@ public final class Comparison {
   private record Pair(Object value, Object copy) {
     @Override
     @SuppressWarnings("ReferenceEquality") // Cycles are detected by object identity.
-    public boolean equals(Object other) { return other instanceof Pair pair && pair.value == value && pair.copy == copy;
+    public boolean equals(Object other) {
+      return other instanceof Pair pair && pair.value == value && pair.copy == copy;
     }
 
     @Override
@@ -180,7 +181,8 @@ public final class Comparison {
   private @Nullable String compareKinds(
       @Nullable Object value, @Nullable Object copy, Location where) {
     if (Proxies.isUnloaded(value)) {
-      return where.mismatch("without its contents", "load it first, or exclude it with @JsonIgnore");
+      return where.mismatch(
+          "without its contents", "load it first, or exclude it with @JsonIgnore");
     } else if (sameInstant(value, copy) || Untyped.hasSameJson(copy, value)) {
       return null;
     }
@@ -199,7 +201,8 @@ public final class Comparison {
       return where.mismatch(how, "use a list");
     } else if (!Untyped.isPlain(copy)) {
       return where.mismatch(
-          how, "declare it as its actual class, a sealed type, or a type with Jackson's @JsonTypeInfo");
+          how,
+          "declare it as its actual class, a sealed type, or a type with Jackson's @JsonTypeInfo");
     } else if (value instanceof Optional<?> optional) {
       return difference(optional.orElse(null), copy, where);
     } else if (value instanceof Object[] && copy instanceof List<?> list) {
@@ -338,7 +341,9 @@ public final class Comparison {
             ? null
             : difference(
                 entry.getKey(), copy.getKey(), new Location("a key of " + where.name, Set.of()));
-    return keyDifference != null ? keyDifference : difference(entry.getValue(), copy.getValue(), where.item());
+    return keyDifference != null
+        ? keyDifference
+        : difference(entry.getValue(), copy.getValue(), where.item());
   }
 
   private @Nullable String compareOrdered(Collection<?> items, Collection<?> copy, Location where) {
@@ -452,7 +457,8 @@ public final class Comparison {
         // The getter may replace null with a default.
         difference = difference(member.callGetter(value), decoded, location);
       }
-      if (difference != null && !isIgnorable(member, value, copy, original == null || decoded == null)) {
+      if (difference != null
+          && !isIgnorable(member, value, copy, original == null || decoded == null)) {
         return difference;
       }
     }
@@ -463,7 +469,8 @@ public final class Comparison {
   /// or a similar internal detail.
   ///
   /// @param unset whether the field is null in the value or in the copy
-  private boolean isIgnorable(Fields.InstanceField member, Object value, Object copy, boolean unset) {
+  private boolean isIgnorable(
+      Fields.InstanceField member, Object value, Object copy, boolean unset) {
     if (member.isLockOrReference()) {
       return true;
     } else if (member.isNamedAsCache()) {

@@ -220,7 +220,8 @@ public final class JsonRecords implements Dialect {
           case Enum<?> constant -> constant.name();
           case String _, Number _, Boolean _, Character _ -> String.valueOf(key);
           case Object other when isText(other.getClass()) -> textOf(other, "a key of " + where);
-          case null, default -> throw unsupportedType(key, "a key of " + where, "a string or a number");
+          case null, default ->
+              throw unsupportedType(key, "a key of " + where, "a string or a number");
         };
     try {
       if (Texts.utf8(text).length > LIMITS.getMaxNameLength()) {
@@ -239,10 +240,10 @@ public final class JsonRecords implements Dialect {
             .formatted(where, LIMITS.getMaxNumberLength(), LIMITS.getMaxNameLength()));
   }
 
-  private static IOException unsupportedType(@Nullable Object value, String where, String supported) {
+  private static IOException unsupportedType(
+      @Nullable Object value, String where, String supported) {
     String type = value == null ? "null" : "of type " + value.getClass().getName();
-    return new IOException(
-        where + " is " + type + "; use " + supported + ", or the Jackson codec");
+    return new IOException(where + " is " + type + "; use " + supported + ", or the Jackson codec");
   }
 
   // --------------------------------------------------------------------------------------- reading

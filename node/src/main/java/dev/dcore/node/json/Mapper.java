@@ -146,7 +146,8 @@ public final class Mapper {
     String item = itemOf(where);
     List<@Nullable Object> list = new ArrayList<>(length);
     for (int i = 0; i < length; i++) {
-      list.add(write(array instanceof Object[] objects ? objects[i] : Array.get(array, i), items, item));
+      list.add(
+          write(array instanceof Object[] objects ? objects[i] : Array.get(array, i), items, item));
     }
     return list;
   }
@@ -199,7 +200,9 @@ public final class Mapper {
       if (Iterable.class.isAssignableFrom(raw) && !type.isRecord() && isContainer(type, 1, json)) {
         Declared item = type.argument(0);
         List<@Nullable Object> result = readItems(items, item, where);
-        return raw.isInstance(result) ? result : Containers.collection(raw, item.raw, result, where);
+        return raw.isInstance(result)
+            ? result
+            : Containers.collection(raw, item.raw, result, where);
       }
     }
     return dialect.read(json, raw, where);
@@ -269,7 +272,8 @@ public final class Mapper {
       return dialect.absent(part, fields.containsKey(name));
     } else if (json instanceof String text && part.encoding != null) {
       Object encodingJson = fields.get(part.encoding);
-      Object encoding = encodingJson == null ? null : dialect.read(encodingJson, String.class, part.encoding);
+      Object encoding =
+          encodingJson == null ? null : dialect.read(encodingJson, String.class, part.encoding);
       return EncodedBytes.decode(part.name, text, (String) encoding);
     }
     return read(json, type, part.name);

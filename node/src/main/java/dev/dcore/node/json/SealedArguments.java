@@ -99,7 +99,9 @@ public final class SealedArguments {
                 valuesDeclaredAs(
                     variable,
                     member.field().getGenericType(),
-                    member.field().trySetAccessible() ? member.read(owner) : member.callGetter(owner)));
+                    member.field().trySetAccessible()
+                        ? member.read(owner)
+                        : member.callGetter(owner)));
   }
 
   private static Stream<?> valuesDeclaredAs(Type variable, Type type, @Nullable Object value) {

@@ -94,6 +94,7 @@ public final class Shape {
 
     /// Whether the component is a record whose fields are inlined into the parent's JSON object.
     public final boolean flat;
+
     public final boolean optional;
     public final @Nullable String since;
 

@@ -69,7 +69,8 @@ final class BrokenPaths {
             row.forEach(
                 (to, each) -> {
                   Map<String, PeerReport.Row> targetRows = rows.get(to);
-                  Broken found = broken(from, to, each, targetRows == null ? null : targetRows.get(from));
+                  Broken found =
+                      broken(from, to, each, targetRows == null ? null : targetRows.get(from));
                   boolean reverseReported =
                       found != null && broken.containsKey(found.to() + " " + found.from());
                   if (found != null && !(reverseReported && found.bothWays())) {
@@ -103,7 +104,8 @@ final class BrokenPaths {
     if (recoveredSince) {
       return null;
     }
-    boolean pingArrived = receivedSince(targetReport.heardAgoNanos(), senderReport.missedAgoNanos());
+    boolean pingArrived =
+        receivedSince(targetReport.heardAgoNanos(), senderReport.missedAgoNanos());
     if (pingArrived) {
       return new Broken(to, from, false, true);
     }

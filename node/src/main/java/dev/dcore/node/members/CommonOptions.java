@@ -38,12 +38,14 @@ public record CommonOptions(
               "the coordinator",
               CommonOptions::coordinator,
               true,
-              "they do not see each other's keys and services; start all members with the same" + " --coordinator"),
+              "they do not see each other's keys and services; start all members with the same"
+                  + " --coordinator"),
           new Rule(
               "--shared-keys",
               each -> each.sharedKeys ? "on" : "off",
               true,
-              "they do not see each other's keys; start either all members or none with" + " --coordinator gossip --shared-keys (NodeBuilder.sharedKeys)"),
+              "they do not see each other's keys; start either all members or none with"
+                  + " --coordinator gossip --shared-keys (NodeBuilder.sharedKeys)"),
           new Rule(
               "the probe period",
               each -> TypedSpan.text(each.probePeriodMillis),
@@ -53,7 +55,8 @@ public record CommonOptions(
               "the store's history",
               CommonOptions::history,
               false,
-              "the retained history depends on which member leads; start all members with the same" + " --history and --history-size"));
+              "the retained history depends on which member leads; start all members with the same"
+                  + " --history and --history-size"));
 
   public static CommonOptions of(
       @Nullable String coordinator,

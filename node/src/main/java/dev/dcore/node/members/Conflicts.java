@@ -61,7 +61,8 @@ final class Conflicts {
     addresses.forEach(
         (name, sameName) -> {
           if (sameName.size() > 1) {
-            messages.add("several members are named " + name + ": " + listOrCount(sameName, "addresses"));
+            messages.add(
+                "several members are named " + name + ": " + listOrCount(sameName, "addresses"));
           }
         });
   }

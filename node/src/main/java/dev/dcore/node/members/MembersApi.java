@@ -71,7 +71,9 @@ public final class MembersApi {
           .needs(Role.READ);
 
   public static final Endpoint<None, ViewInfo> STABLE_VIEW =
-      Endpoint.get("/v1/stable-view", "Returns the agent's stable view: the member list that the cluster has agreed on.")
+      Endpoint.get(
+              "/v1/stable-view",
+              "Returns the agent's stable view: the member list that the cluster has agreed on.")
           .returns(ViewInfo.class)
           .refuses(404, "The agent has no stable view yet.")
           .needs(Role.READ);
@@ -110,7 +112,9 @@ public final class MembersApi {
   public static final Endpoint<None, Leaving> LEAVE =
       Endpoint.post(
               "/v1/leave",
-              "Shuts the agent down gracefully. In-flight requests get up to 15 s to " + "finish, and new writes get 503. Long polls for jobs and messages return" + " early.")
+              "Shuts the agent down gracefully. In-flight requests get up to 15 s to "
+                  + "finish, and new writes get 503. Long polls for jobs and messages return"
+                  + " early.")
           .returns(Leaving.class)
           .accepted()
           .idempotent()
@@ -174,7 +178,9 @@ public final class MembersApi {
           @Nullable Double viewAgreement,
       @Field("The local health score: it rises when the agent itself seems slow. 0 is healthy.")
           @Nullable Integer localHealth,
-      @Field(value = "Under gossip, true if the agent reaches less than half of the cluster.", optional = true)
+      @Field(
+              value = "Under gossip, true if the agent reaches less than half of the cluster.",
+              optional = true)
           @Nullable Boolean cutOff,
       @Field(
               value = "Under gossip, true if the agent's disk has failed or stalled.",
@@ -328,7 +334,10 @@ public final class MembersApi {
       List<ViewMember> members = new ArrayList<>();
       for (StableMember each : view.members()) {
         Member member =
-            known.stream().filter(candidate -> candidate.id().equals(each.id())).findFirst().orElse(null);
+            known.stream()
+                .filter(candidate -> candidate.id().equals(each.id()))
+                .findFirst()
+                .orElse(null);
         members.add(
             new ViewMember(
                 member == null ? null : member.name(),

@@ -123,7 +123,8 @@ public final class NetworkApi {
       String state,
       @Field("The result of the last direct ping: `answered`, `missed` or `untried`.") String last,
       @Nullable Double roundTripMillis,
-      @Field("The time since `from` last heard from `to`. In all age fields, null means never.") @Nullable Double heardAgoMillis,
+      @Field("The time since `from` last heard from `to`. In all age fields, null means never.")
+          @Nullable Double heardAgoMillis,
       @Nullable Double answeredAgoMillis,
       @Nullable Double missedAgoMillis) {
     static PathInfo of(Reachability.Path path) {
@@ -144,14 +145,17 @@ public final class NetworkApi {
   public record Silent(String name, String reason) {}
 
   public record Between(
-      @Param("The first member's name or ID.") String from, @Param("The second member's name or ID.") String to) {}
+      @Param("The first member's name or ID.") String from,
+      @Param("The second member's name or ID.") String to) {}
 
   public record RoundTripInfo(
       String from,
       String to,
-      @Field("The round-trip time estimated from network coordinates.") @Nullable Double estimatedMillis,
+      @Field("The round-trip time estimated from network coordinates.")
+          @Nullable Double estimatedMillis,
       @Field("The relative error of the estimate.") @Nullable Double error,
-      @Field("The round-trip time measured by the last direct ping.") @Nullable Double measuredMillis,
+      @Field("The round-trip time measured by the last direct ping.")
+          @Nullable Double measuredMillis,
       @Field("Why a value is missing.") @Nullable String note) {
     static RoundTripInfo of(RoundTrip trip) {
       return new RoundTripInfo(

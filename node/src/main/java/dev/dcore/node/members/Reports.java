@@ -92,7 +92,8 @@ public final class Reports {
   public Subscription add(String name, Supplier<?> statement) {
     MemberName.require("the name of a statement", name);
     if (statements.size() >= STATEMENTS_MAX) {
-      throw new IllegalArgumentException("a node can report at most " + STATEMENTS_MAX + " statements");
+      throw new IllegalArgumentException(
+          "a node can report at most " + STATEMENTS_MAX + " statements");
     }
     if (statements.putIfAbsent(name, statement) != null) {
       throw new IllegalArgumentException("a statement named \"" + name + "\" already exists");

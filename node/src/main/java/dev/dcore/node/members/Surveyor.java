@@ -162,8 +162,14 @@ public final class Surveyor {
     Delivery.Surveyed.Reply second = byId.get(to.id());
     Coordinate fromCoordinate = first == null ? null : coordinate(first);
     Coordinate toCoordinate = second == null ? null : coordinate(second);
-    Double estimated = fromCoordinate == null || toCoordinate == null ? null : fromCoordinate.roundTripMillis(toCoordinate);
-    Double error = fromCoordinate == null || toCoordinate == null ? null : (fromCoordinate.error() + toCoordinate.error()) / 2;
+    Double estimated =
+        fromCoordinate == null || toCoordinate == null
+            ? null
+            : fromCoordinate.roundTripMillis(toCoordinate);
+    Double error =
+        fromCoordinate == null || toCoordinate == null
+            ? null
+            : (fromCoordinate.error() + toCoordinate.error()) / 2;
     return new RoundTrip(
         from.name(),
         to.name(),

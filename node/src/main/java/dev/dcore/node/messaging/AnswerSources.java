@@ -63,7 +63,9 @@ final class AnswerSources {
     Stream<byte[]> chunks =
         IntStream.iterate(0, offset -> offset < message.length, offset -> offset + CHUNK_BYTES)
             .mapToObj(
-                offset -> Arrays.copyOfRange(message, offset, Math.min(message.length, offset + CHUNK_BYTES)));
+                offset ->
+                    Arrays.copyOfRange(
+                        message, offset, Math.min(message.length, offset + CHUNK_BYTES)));
     AnswerSource source =
         new AnswerSource(bus.scheduler(), bus.payloads(), receiver, chunks, MESSAGE_IDLE);
     var _ = source.done().whenComplete((_, _) -> offeredBytes.addAndGet(-message.length));
@@ -103,7 +105,8 @@ final class AnswerSources {
         source.close(null);
         return new Outcome.Ok(new byte[0]);
       }
-      return new Outcome.Ok(AnswerBatch.CODEC.encode(source.next(next.batchNumber(), next.waitNanos())));
+      return new Outcome.Ok(
+          AnswerBatch.CODEC.encode(source.next(next.batchNumber(), next.waitNanos())));
     } catch (IOException e) {
       return new Outcome.Rejected(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
     } catch (InterruptedException _) {

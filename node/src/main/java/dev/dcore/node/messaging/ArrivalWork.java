@@ -169,7 +169,9 @@ final class ArrivalWork implements Runnable {
     List<Edit> edits = new ArrayList<>();
     unsavedWrites.forEach((key, value) -> edits.add(new Edit(Bytes.utf8(key), value)));
     String failure =
-        ask(new Courier.Handled(arrival.ticket(), lastHandledNumber, edits, ended, failedNumber, reason));
+        ask(
+            new Courier.Handled(
+                arrival.ticket(), lastHandledNumber, edits, ended, failedNumber, reason));
     if (!failure.isEmpty()) {
       throw new IllegalStateException(failure);
     }

@@ -37,7 +37,8 @@ public final class BusTopic<T> extends Topic<T> {
 
   /// Encodes the message for the topic's type, and passes the bytes to `post`, which sends them
   /// unchanged. Returns a failed future if the message cannot be encoded.
-  private <A> CompletableFuture<A> encodeAndSend(T message, Function<Object, CompletableFuture<A>> post) {
+  private <A> CompletableFuture<A> encodeAndSend(
+      T message, Function<Object, CompletableFuture<A>> post) {
     try {
       return post.apply(
           type == byte[].class
@@ -57,7 +58,8 @@ public final class BusTopic<T> extends Topic<T> {
     OrderlyStop stop = bus.context().orderlyStop();
     stop.requireRunning();
     var dispatcher = new TopicListener<T>(stop, name, bus.watch(name, type, backlog), listener);
-    return new HandlerRun(stop, dispatcher::close, dispatcher).start("dcore-subscriber", dispatcher);
+    return new HandlerRun(stop, dispatcher::close, dispatcher)
+        .start("dcore-subscriber", dispatcher);
   }
 
   @Override

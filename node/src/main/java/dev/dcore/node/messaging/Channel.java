@@ -21,6 +21,7 @@ public final class Channel {
   final class Registration<M> {
     final Class<M> type;
     final ReliableHandler<? super M> handler;
+
     /// Tracks the handler's calls in progress, so that closing it can wait for them.
     final HandlerRun run;
 

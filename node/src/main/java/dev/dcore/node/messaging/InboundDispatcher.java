@@ -185,7 +185,8 @@ public final class InboundDispatcher implements Messenger.Application {
       answer(
           answerTo,
           new Outcome.Rejected(
-              ErrorCode.OVERLOADED, "too many messages from this member are queued at the receiver"));
+              ErrorCode.OVERLOADED,
+              "too many messages from this member are queued at the receiver"));
     }
   }
 
@@ -275,14 +276,17 @@ public final class InboundDispatcher implements Messenger.Application {
     }
   }
 
-  private <M> Outcome handle(Registration<M> registration, Member from, Letter letter, Encoder encoder) {
+  private <M> Outcome handle(
+      Registration<M> registration, Member from, Letter letter, Encoder encoder) {
     M message;
     try {
       message = bus.payloads().decode(LargeMessage.body(bus, from, letter), registration.type());
     } catch (Throwable e) {
       return new Outcome.Rejected(
           ErrorCode.INVALID_ARGUMENT,
-          "the message is not a valid " + registration.type().getSimpleName() + Payloads.detailText(e));
+          "the message is not a valid "
+              + registration.type().getSimpleName()
+              + Payloads.detailText(e));
     }
     // The handler may have been unregistered while the message was fetched and decoded.
     String name = LargeMessage.name(letter);

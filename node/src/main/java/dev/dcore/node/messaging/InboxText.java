@@ -36,10 +36,12 @@ final class InboxText {
         return; // Checked first, because the confirming watcher may have closed since.
       }
       if (watchers.isEmpty()) {
-        throw new NotReady("the topic \"" + Messages.INBOX + "\" has no subscriber on the receiver");
+        throw new NotReady(
+            "the topic \"" + Messages.INBOX + "\" has no subscriber on the receiver");
       }
       if (droppedBy.containsAll(watchers)) {
-        throw new IllegalStateException("every subscriber dropped the message, because it expects another type or is full");
+        throw new IllegalStateException(
+            "every subscriber dropped the message, because it expects another type or is full");
       }
       if (context.orderlyStop().hasBegun() && watchers.stream().noneMatch(takenBy::contains)) {
         throw new NotReady(MessageBus.STOPPING);

@@ -52,7 +52,8 @@ final class LargeMessage {
       }
     } catch (CompletionException e) {
       chunks.close();
-      throw new IOException("the message's body cannot be fetched: " + Failures.causeOf(e).getMessage(), e);
+      throw new IOException(
+          "the message's body cannot be fetched: " + Failures.causeOf(e).getMessage(), e);
     }
     return assembled.toByteArray();
   }

@@ -64,14 +64,18 @@ public final class TopicBuffer<T> implements Watch<Published<T>> {
   private final long bytesMax;
 
   private long latestBytes;
+
   /// The number of messages dropped since the last read of `latest`.
   private long latestLost;
 
   private long bytes;
+
   /// The number of messages dropped from the head of `waiting` since the last read.
   private long lost;
+
   /// The number of arriving messages dropped since the last message was added to `waiting`.
   private long skipped;
+
   private boolean closed;
 
   TopicBuffer(

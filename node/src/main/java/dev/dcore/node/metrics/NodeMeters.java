@@ -112,7 +112,9 @@ public final class NodeMeters implements Meters, Tracer, RequestListener {
       }
     }
     Map<Metric, Number> capturedTotals = totals; // Capturing `this` would leak the node.
-    TOTALS.forEach(each -> registerPolledCounter(each, _ -> capturedTotals.getOrDefault(each, 0).doubleValue()));
+    TOTALS.forEach(
+        each ->
+            registerPolledCounter(each, _ -> capturedTotals.getOrDefault(each, 0).doubleValue()));
     this.probeFailures = track(counter(Metric.PROBE_FAILURES, registry));
     this.syncs = track(timer(Metric.DISK_SYNC, registry));
     traffic("sent", "datagram", Traffic::datagramsSent);
@@ -167,11 +169,17 @@ public final class NodeMeters implements Meters, Tracer, RequestListener {
   }
 
   private void traffic(String direction, String kind, Function<Traffic, Traffic.Volume> part) {
-    registerPolledCounter(Metric.NETWORK_MESSAGES, source -> part.apply(source.traffic()).messages(), direction, kind);
-    registerPolledCounter(Metric.NETWORK_BYTES, source -> part.apply(source.traffic()).bytes(), direction, kind);
+    registerPolledCounter(
+        Metric.NETWORK_MESSAGES,
+        source -> part.apply(source.traffic()).messages(),
+        direction,
+        kind);
+    registerPolledCounter(
+        Metric.NETWORK_BYTES, source -> part.apply(source.traffic()).bytes(), direction, kind);
   }
 
-  private void registerPolledCounter(Metric metric, ToDoubleFunction<Node> value, String... labels) {
+  private void registerPolledCounter(
+      Metric metric, ToDoubleFunction<Node> value, String... labels) {
     track(
         FunctionCounter.builder(metric.id(), node, value)
             .description(metric.meaning())
@@ -214,7 +222,8 @@ public final class NodeMeters implements Meters, Tracer, RequestListener {
     TOTALS.forEach(each -> readings.of(each).forEach(row -> totals.put(each, row.value())));
     for (String reason : node.refused().keySet()) {
       if (refusalReasons.add(reason)) {
-        registerPolledCounter(Metric.NETWORK_REFUSED,
+        registerPolledCounter(
+            Metric.NETWORK_REFUSED,
             source -> source.refused().getOrDefault(reason, 0L).doubleValue(),
             reason);
       }

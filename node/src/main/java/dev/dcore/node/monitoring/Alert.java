@@ -112,7 +112,8 @@ public enum Alert {
       300,
       of(Metric.BACKUP_AGE).above(26 * 3_600),
       "{agent} knows of no backup in the last 26 hours",
-      "run `dcore backup DIRECTORY --keep 7` at least daily, and check that the scheduled job" + " succeeds"),
+      "run `dcore backup DIRECTORY --keep 7` at least daily, and check that the scheduled job"
+          + " succeeds"),
   DISK_FILLS(
       WARNING,
       0,
@@ -136,19 +137,22 @@ public enum Alert {
       0,
       of(Metric.CERTIFICATE_REMAINING).per(Metric.CERTIFICATE_LIFETIME).below(0.2),
       "the certificate of {agent} has less than a fifth of its lifetime left",
-      "run `dcore certs renew` on the agent to see the cause; if you use your own CA, replace the" + " certificate files"),
+      "run `dcore certs renew` on the agent to see the cause; if you use your own CA, replace the"
+          + " certificate files"),
   CERTIFICATE_EXPIRES(
       CRITICAL,
       0,
       of(Metric.CERTIFICATE_REMAINING).per(Metric.CERTIFICATE_LIFETIME).below(0.04),
       "the certificate of {agent} is about to expire or has expired, which locks the agent out",
-      "run `dcore certs renew` on the agent to see the cause; if you use your own CA, replace the" + " certificate files"),
+      "run `dcore certs renew` on the agent to see the cause; if you use your own CA, replace the"
+          + " certificate files"),
   CERTIFICATE_LACKS_HOSTS(
       WARNING,
       300,
       of(Metric.CERTIFICATE_MISSING_HOSTS).above(0),
       "the certificate of {agent} lacks names or addresses that clients use ({value})",
-      "run `dcore certs renew` on the agent to see the cause, or issue a new certificate with" + " `dcore certs issue --host`"),
+      "run `dcore certs renew` on the agent to see the cause, or issue a new certificate with"
+          + " `dcore certs issue --host`"),
   AUTHORITY_EXPIRES(
       WARNING,
       0,
@@ -166,7 +170,8 @@ public enum Alert {
       300,
       of(Metric.AUTHORITY_STALE).above(0),
       "the authority directory of {agent} does not hold the cluster's CA",
-      "give the agent the up-to-date authority directory, or finish replacing the CA with" + " `dcore certs replace-authority --authority-dir DIR`"),
+      "give the agent the up-to-date authority directory, or finish replacing the CA with"
+          + " `dcore certs replace-authority --authority-dir DIR`"),
   CRDT_FILLS(
       WARNING,
       0,

@@ -143,8 +143,7 @@ public record Health(List<String> reasons) {
   private static Health caughtUp(Group group) {
     // Check this first. If the local replica has stopped, the leader would answer the read below,
     // which would hide the failure.
-    Health runningCheck =
-        replicaRunning(group);
+    Health runningCheck = replicaRunning(group);
     if (!runningCheck.ok()) {
       return runningCheck;
     }

@@ -128,7 +128,8 @@ public enum Metric {
       GAUGE,
       "dcore.backup.age",
       "seconds",
-      "Time since the last backup through any agent. If there has been no backup, time since the" + " metrics were first read."),
+      "Time since the last backup through any agent. If there has been no backup, time since the"
+          + " metrics were first read."),
   BACKUP_TIMESTAMP(
       GAUGE, "dcore.backup.timestamp", "seconds", "Unix time of the last backup, or 0 if none."),
   QUEUE_JOBS(
@@ -156,7 +157,10 @@ public enum Metric {
       "seconds",
       "Time until the agent's certificate expires."),
   CERTIFICATE_LIFETIME(
-      GAUGE, "dcore.certificate.lifetime", "seconds", "Total validity period of the agent's certificate."),
+      GAUGE,
+      "dcore.certificate.lifetime",
+      "seconds",
+      "Total validity period of the agent's certificate."),
   CERTIFICATE_MISSING_HOSTS(
       GAUGE,
       "dcore.certificate.missing.hosts",
@@ -187,7 +191,11 @@ public enum Metric {
       "Current limit of a category of client memory: its guaranteed share plus the spare memory.",
       "use"),
   CRDT_ENTRIES(GAUGE, "dcore.crdt.entries", "", "Entries of all replicated data types."),
-  CRDT_HELD(GAUGE, "dcore.crdt.held", "bytes", "Size of all entries of replicated data types, including overhead."),
+  CRDT_HELD(
+      GAUGE,
+      "dcore.crdt.held",
+      "bytes",
+      "Size of all entries of replicated data types, including overhead."),
   CRDT_LIMIT(GAUGE, "dcore.crdt.limit", "bytes", "Size above which new entries are refused."),
   CRDT_WRITERS(GAUGE, "dcore.crdt.writers", "", "Number of writers in the version vector."),
   CRDT_REPLICAS(
@@ -213,7 +221,8 @@ public enum Metric {
       COUNTER,
       "dcore.crdt.losses",
       "",
-      "Number of times that the replica discarded data, either because the cluster removed it" + " while it had unsent updates, or because a key had too many concurrent values."),
+      "Number of times that the replica discarded data, either because the cluster removed it"
+          + " while it had unsent updates, or because a key had too many concurrent values."),
   GOSSIP_CUT_OFF(
       GAUGE,
       "dcore.gossip.cut.off",
@@ -228,7 +237,11 @@ public enum Metric {
       "aggregate",
       "statistic"),
   AGGREGATE_MEMBERS(
-      GAUGE, "dcore.aggregate.members", "", "Number of members that an aggregate covers.", "aggregate"),
+      GAUGE,
+      "dcore.aggregate.members",
+      "",
+      "Number of members that an aggregate covers.",
+      "aggregate"),
   AGGREGATE_AGE(
       GAUGE, "dcore.aggregate.age", "seconds", "Age of an aggregate's oldest sample.", "aggregate");
 

@@ -39,7 +39,10 @@ public final class Processes {
         .filter(ProcessHandle::isAlive)
         .filter(_ -> !isZombie(pid))
         .filter(
-            handle -> proc ? hasOpenFileIn(home, handle, startedAt) : startTimeMatches(handle, startedAt));
+            handle ->
+                proc
+                    ? hasOpenFileIn(home, handle, startedAt)
+                    : startTimeMatches(handle, startedAt));
   }
 
   /// Whether procfs is available. On Windows, `/proc` could be an ordinary directory.

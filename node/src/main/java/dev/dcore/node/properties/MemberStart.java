@@ -146,15 +146,20 @@ public final class MemberStart {
 
   private InstanceSettings settingsFor(String bind) {
     String configured = properties.text("name");
-    if (configured == null && directory == null && properties.text("bind") == null && seeds.isEmpty()) {
+    if (configured == null
+        && directory == null
+        && properties.text("bind") == null
+        && seeds.isEmpty()) {
       LOG.warn("dcore.data-directory is not set, so the data is deleted at shutdown");
       String unique = UUID.randomUUID().toString().substring(0, 8);
       return new InstanceSettings(bind, "local-" + unique, temporary.path());
     }
     int port = check("dcore.bind", () -> NodeBuilder.listenAddress(bind)).getPort();
-    String name = configured != null ? configured : ThisMachine.hostName() + (port == 0 ? "" : "-" + port);
+    String name =
+        configured != null ? configured : ThisMachine.hostName() + (port == 0 ? "" : "-" + port);
     check("dcore.name", () -> MemberName.require("a name", name));
-    return new InstanceSettings(bind, name, directory == null ? DIRECTORIES.resolve(name) : directory);
+    return new InstanceSettings(
+        bind, name, directory == null ? DIRECTORIES.resolve(name) : directory);
   }
 
   private NodeBuilder builder(InstanceSettings settings) {
@@ -199,7 +204,9 @@ public final class MemberStart {
         .filter(each -> each.name().equalsIgnoreCase(name))
         .findFirst()
         .orElseThrow(
-            () -> new IllegalArgumentException("it must be one of " + List.of(TransportKind.values())));
+            () ->
+                new IllegalArgumentException(
+                    "it must be one of " + List.of(TransportKind.values())));
   }
 
   private static <T> void set(String property, @Nullable T value, Function<T, Object> setter) {
@@ -218,7 +225,8 @@ public final class MemberStart {
           failure);
     }
     if (causedBy(failure, BindException.class)) {
-      return cannotStart(failure, "give each instance its own dcore.bind and dcore.admin" + IN_TESTS);
+      return cannotStart(
+          failure, "give each instance its own dcore.bind and dcore.admin" + IN_TESTS);
     }
     InetSocketAddress bind = NodeBuilder.listenAddress(settings.bind());
     if (bind.isUnresolved()) {
@@ -233,7 +241,8 @@ public final class MemberStart {
     if (properties.text("join-token") == null
         && credentials != null
         && !Credentials.areIn(credentials)) {
-      return cannotStart(failure, "set dcore.credentials to the path of a directory with PEM files");
+      return cannotStart(
+          failure, "set dcore.credentials to the path of a directory with PEM files");
     }
     if (!bind.getAddress().isLoopbackAddress() && lacksCertificate(settings)) {
       return new Misconfigured(
@@ -241,7 +250,8 @@ public final class MemberStart {
           "set dcore.credentials or dcore.join-token, or dcore.insecure=true on a trusted network",
           failure);
     }
-    return cannotStart(failure, "check the dcore properties and the directory " + settings.directory());
+    return cannotStart(
+        failure, "check the dcore properties and the directory " + settings.directory());
   }
 
   private boolean lacksCertificate(InstanceSettings settings) {

@@ -39,8 +39,10 @@ public record AgentJobs(StoreAgents agents) implements JobPort {
     long startNanos = agents.scheduler().nanoTime();
     CompletableFuture<Void> cancellation = new CompletableFuture<>();
     while (true) {
-      long remainingMillis = roundedUp(wait.minusNanos(agents.scheduler().nanoTime() - startNanos)).toMillis();
-      Duration pollDuration = Duration.ofMillis(Math.clamp(remainingMillis, 0, QueueApi.WAIT_MILLIS_MAX));
+      long remainingMillis =
+          roundedUp(wait.minusNanos(agents.scheduler().nanoTime() - startNanos)).toMillis();
+      Duration pollDuration =
+          Duration.ofMillis(Math.clamp(remainingMillis, 0, QueueApi.WAIT_MILLIS_MAX));
       List<TakenJob> jobs =
           take(new QueueApi.Take(queue, max, roundedUp(visibility), pollDuration), cancellation);
       if (!jobs.isEmpty() || remainingMillis <= QueueApi.WAIT_MILLIS_MAX || cancellation.isDone()) {

@@ -40,7 +40,8 @@ public final class Attempts {
     open.computeIfPresent(receipt, (_, calls) -> calls + 1);
     try {
       return call.get()
-          .whenComplete((answer, failure) -> onCallCompleted(receipt, failure == null && ended.test(answer)))
+          .whenComplete(
+              (answer, failure) -> onCallCompleted(receipt, failure == null && ended.test(answer)))
           .copy(); // Return a copy, so that cancel() cannot skip the callback.
     } catch (RuntimeException e) {
       onCallCompleted(receipt, false);

@@ -52,7 +52,8 @@ final class HandlerWorker implements Worker.Runner<RuntimeException> {
   HandlerRun start() {
     Subscription shutdownHook = shutdown.add(OrderlyStop.Stage.WORK, this::finish);
     Subscription close = worker::close;
-    return new HandlerRun(shutdown, worker::close, close).start("dcore-worker", () -> work(shutdownHook));
+    return new HandlerRun(shutdown, worker::close, close)
+        .start("dcore-worker", () -> work(shutdownHook));
   }
 
   private void work(Subscription shutdownHook) {

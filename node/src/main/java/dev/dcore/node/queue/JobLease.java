@@ -45,13 +45,17 @@ final class JobLease implements AutoCloseable {
   // The send time of the latest request that successfully took or extended the job. This field and
   // the following ones are guarded by `this`.
   private long confirmedNanos;
+
   /// The send time of the latest request, successful or not.
   private long sentNanos;
+
   private int inFlight;
   private long replyCount;
   private boolean retryDue;
+
   /// Whether the store has replied that this worker no longer holds the job.
   private boolean lost;
+
   private boolean closed;
 
   /// @param extension a call that restarts the visibility timeout, and returns whether the worker

@@ -135,13 +135,18 @@ public final class QueueApi {
           @Nullable String failure) {}
 
   public record Released(
-      @Field(flat = true) Origin origin, String queue, @Field(RESULT_DESCRIPTION) boolean released) {}
+      @Field(flat = true) Origin origin,
+      String queue,
+      @Field(RESULT_DESCRIPTION) boolean released) {}
 
   public record Extend(
-      Attempt attempt, @Param(value = VISIBILITY_DESCRIPTION, min = 1, orElse = "30000") Duration time) {}
+      Attempt attempt,
+      @Param(value = VISIBILITY_DESCRIPTION, min = 1, orElse = "30000") Duration time) {}
 
   public record Extended(
-      @Field(flat = true) Origin origin, String queue, @Field(RESULT_DESCRIPTION) boolean extended) {}
+      @Field(flat = true) Origin origin,
+      String queue,
+      @Field(RESULT_DESCRIPTION) boolean extended) {}
 
   public record ListQueues(@Param("The last queue on the previous page.") @Nullable String after) {}
 
@@ -180,7 +185,10 @@ public final class QueueApi {
 
   public record Retry(
       String queue,
-      @Param(value = "If omitted, all dead jobs are retried.", min = 1, refusal = INVALID_JOB_MESSAGE)
+      @Param(
+              value = "If omitted, all dead jobs are retried.",
+              min = 1,
+              refusal = INVALID_JOB_MESSAGE)
           @Nullable Long job) {}
 
   public record Retried(

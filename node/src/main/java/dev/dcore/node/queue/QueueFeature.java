@@ -50,7 +50,8 @@ public final class QueueFeature implements Feature, Served {
                 draft.queues(
                     counts.queues().size(),
                     counts.queues().stream()
-                        .mapToLong(queue -> (long) queue.waiting() + queue.delayed() + queue.taken())
+                        .mapToLong(
+                            queue -> (long) queue.waiting() + queue.delayed() + queue.taken())
                         .sum()));
   }
 

@@ -78,9 +78,7 @@ public final class StoredQueue<T> extends JobQueue<T> {
   /// may find a page that links to itself.
   private void warnIfSameIdAsCurrentJob(JobOptions options) {
     HeldJob<?> currentJob = CURRENT_JOB.get();
-    if (currentJob != null
-        && currentJob.hasSameId(name, options.id())
-        && !warned.getAndSet(true)) {
+    if (currentJob != null && currentJob.hasSameId(name, options.id()) && !warned.getAndSet(true)) {
       LOG.warn(
           "{} enqueues a job with its own ID, which is skipped as a duplicate; use Job.continueIn"
               + " to enqueue a successor",

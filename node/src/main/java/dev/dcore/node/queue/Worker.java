@@ -126,9 +126,11 @@ public final class Worker<X extends Exception> {
     try (timer) {
       long idleSinceNanos = scheduler.nanoTime();
       while (!isClosed()) {
-        long remainingMillis = idle == null ? WAIT.toMillis() : idle.toMillis() - millisSince(idleSinceNanos);
+        long remainingMillis =
+            idle == null ? WAIT.toMillis() : idle.toMillis() - millisSince(idleSinceNanos);
         long requestNanos = scheduler.nanoTime();
-        List<TakenJob> taken = take(Duration.ofMillis(Math.clamp(remainingMillis, 1, WAIT.toMillis())));
+        List<TakenJob> taken =
+            take(Duration.ofMillis(Math.clamp(remainingMillis, 1, WAIT.toMillis())));
         // Exit only if a request that began after the idle limit found no job. The clock alone is
         // not enough, because jobs may have arrived while this process was paused.
         if (taken.isEmpty() && remainingMillis <= 0) {
@@ -259,7 +261,8 @@ public final class Worker<X extends Exception> {
     if (unreadable.shouldWaiveAttempt(job, scheduler.nanoTime())) {
       endAttempt(() -> port.giveBack(queue, job.receipt(), UnreadableBackoff.DELAY_MIN));
     } else {
-      endAttempt(() -> port.release(queue, job.receipt(), UnreadableBackoff.delayAfter(job), failure));
+      endAttempt(
+          () -> port.release(queue, job.receipt(), UnreadableBackoff.delayAfter(job), failure));
     }
   }
 

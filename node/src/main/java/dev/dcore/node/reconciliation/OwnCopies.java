@@ -70,7 +70,8 @@ final class OwnCopies {
     this.store = store;
     this.times = store.ownWrites().times();
     JsonRecords json = JsonRecords.MESSAGES;
-    messages.onUnordered(READ, (body, _) -> json.encode(read(json.decode(body, ReadRequest.class))));
+    messages.onUnordered(
+        READ, (body, _) -> json.encode(read(json.decode(body, ReadRequest.class))));
     for (String name : List.of(WRITE, DELETE)) {
       messages.onUnordered(name, (body, _) -> json.encode(write(json.decode(body, Edits.class))));
     }

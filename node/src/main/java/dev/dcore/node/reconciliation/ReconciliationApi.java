@@ -54,8 +54,12 @@ public final class ReconciliationApi {
   public record Comparison(
       @Field("The keys that differ.") List<Difference> keys,
       @Field("The number of keys that are the same on all agents.") long agreed,
-      @Field("The error for each agent that could not be queried, by agent name.") Map<String, String> silent,
-      @Field(value = "The cursor for the next page. It is empty on the last page.", encoding = "nextEncoding") byte[] next) {
+      @Field("The error for each agent that could not be queried, by agent name.")
+          Map<String, String> silent,
+      @Field(
+              value = "The cursor for the next page. It is empty on the last page.",
+              encoding = "nextEncoding")
+          byte[] next) {
     static Comparison of(Reconciled step) {
       return new Comparison(
           step.decisions().stream().map(each -> Difference.of(each, step.failures())).toList(),

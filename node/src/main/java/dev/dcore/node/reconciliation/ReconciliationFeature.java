@@ -105,7 +105,9 @@ public final class ReconciliationFeature implements Feature, Served {
         new OwnCopies.ReadRequest(
             prefix, after, Math.min(MESSAGE_BYTES_MAX, Reconciled.STEP_BYTES / idsByName.size()));
     Map<String, CompletableFuture<Copies>> repliesByMember = new TreeMap<>();
-    idsByName.forEach((name, id) -> repliesByMember.put(name, callMember(id, OwnCopies.READ, request, Copies.class)));
+    idsByName.forEach(
+        (name, id) ->
+            repliesByMember.put(name, callMember(id, OwnCopies.READ, request, Copies.class)));
     SortedMap<String, Copies> copies = new TreeMap<>();
     repliesByMember.forEach(
         (name, reply) -> {
@@ -131,7 +133,8 @@ public final class ReconciliationFeature implements Feature, Served {
   /// or may never have had it, so each member is asked about its missing keys.
   private List<Decision> withDeletions(List<Decision> decisions, Map<String, String> idsByName) {
     Map<String, CompletableFuture<Map<byte[], Deletion>>> repliesByMember = new TreeMap<>();
-    idsByName.forEach((name, id) -> repliesByMember.put(name, deletions(id, keysMissingOn(name, decisions))));
+    idsByName.forEach(
+        (name, id) -> repliesByMember.put(name, deletions(id, keysMissingOn(name, decisions))));
     return decisions.stream().map(decision -> withDeletions(decision, repliesByMember)).toList();
   }
 
@@ -244,7 +247,9 @@ public final class ReconciliationFeature implements Feature, Served {
       List<String> outcomes;
       try {
         outcomes =
-            callMember(id, request, new OwnCopies.Edits(batch), OwnCopies.EditResults.class).join().failures();
+            callMember(id, request, new OwnCopies.Edits(batch), OwnCopies.EditResults.class)
+                .join()
+                .failures();
       } catch (CompletionException e) {
         String reason = String.valueOf(Failures.causeOf(e).getMessage());
         outcomes = batch.stream().map(_ -> reason).toList();
@@ -263,7 +268,8 @@ public final class ReconciliationFeature implements Feature, Served {
     return OwnCopies.bytes(edit.key(), edit.value());
   }
 
-  private <T> CompletableFuture<T> callMember(String id, String name, Object request, Class<T> type) {
+  private <T> CompletableFuture<T> callMember(
+      String id, String name, Object request, Class<T> type) {
     try {
       return messages
           .request(id, name, JsonRecords.MESSAGES.encode(request), byte[].class, TIMEOUT)

@@ -55,7 +55,8 @@ final class CallAudit {
 
   /// Records a finished call if it was a write, or if it was a read that was denied.
   void onEnded(Call call, Reply reply) {
-    AuditEntry revocationEntry = pendingRevocations.isEmpty() ? null : pendingRevocations.remove(call);
+    AuditEntry revocationEntry =
+        pendingRevocations.isEmpty() ? null : pendingRevocations.remove(call);
     ErrorCode failure = reply.code();
     boolean writes = call.kind().writes();
     // Skip reads unless they were denied. Also skip a successful write if the log is configured to
@@ -137,7 +138,10 @@ final class CallAudit {
       case KvMutation.DeletePart part -> entry.operation("kv.delete").name(part.range());
       case KvMutation.Txn txn -> describeTransaction(entry, txn, answer, false);
       case KvMutation.GrantLease grant ->
-          describeLease(entry, "grant", answer instanceof KvAnswer.Granted granted ? granted.lease() : grant.lease());
+          describeLease(
+              entry,
+              "grant",
+              answer instanceof KvAnswer.Granted granted ? granted.lease() : grant.lease());
       case KvMutation.RevokeLease revoke -> describeLease(entry, "revoke", revoke.lease());
       case KvMutation.ExpireLease expire -> describeLease(entry, "revoke", expire.lease());
       case KvMutation.EndLeasePart part -> describeLease(entry, "revoke", part.lease());
@@ -190,7 +194,8 @@ final class CallAudit {
     }
   }
 
-  private static void describeCommand(AuditEntry entry, String machine, byte[] body, byte @Nullable [] answer)
+  private static void describeCommand(
+      AuditEntry entry, String machine, byte[] body, byte @Nullable [] answer)
       throws MalformedFrame {
     if (machine.equals(StorePort.KEYS)) {
       StoreTransaction storeTxn = KvMessages.TRANSACTIONS.decode(body);

@@ -205,7 +205,9 @@ final class CallPipeline implements AutoCloseable {
 
   /// The sending thread. It runs one connection after another, until no calls are queued.
   private void run() {
-    for (List<PendingCall> first = queuedCallsOrStop(); !first.isEmpty(); first = queuedCallsOrStop()) {
+    for (List<PendingCall> first = queuedCallsOrStop();
+        !first.isEmpty();
+        first = queuedCallsOrStop()) {
       try {
         open(first).run();
       } catch (GroupFailed | RuntimeException e) {
@@ -617,13 +619,14 @@ final class CallPipeline implements AutoCloseable {
       ErrorCode code =
           pending.call.kind().writes() ? ErrorCode.INDETERMINATE : ErrorCode.UNAVAILABLE;
       fail(
-          pending, new GroupFailed(code, "the agent " + agent.name() + " does not answer: " + reason));
+          pending,
+          new GroupFailed(code, "the agent " + agent.name() + " does not answer: " + reason));
     }
 
     /// Returns whether a call may be resent. Only reads are retried, once per agent.
     ///
-    /// @param extraAttempts the number of additional attempts to allow. It is 1 after a broken connection,
-    ///   because the same agent may have restarted and is worth trying again
+    /// @param extraAttempts the number of additional attempts to allow. It is 1 after a broken
+    ///   connection, because the same agent may have restarted and is worth trying again
     private boolean mayRetry(PendingCall pending, int extraAttempts) {
       boolean read = !pending.call.kind().writes();
       return read && !closed && pending.attempts < failover.agentCount() + extraAttempts;

@@ -71,7 +71,8 @@ final class CallSocket implements AutoCloseable {
   /// @throws Refused if the agent does not accept calls
   static CallSocket open(AdminClient agent, boolean buffered) throws IOException {
     long halfTimeoutMillis = Math.max(1, agent.timeout().toMillis() / 2);
-    CallSocket first = begin(agent, buffered ? 0 : Math.min(halfTimeoutMillis, BUFFERING_WAIT.toMillis()));
+    CallSocket first =
+        begin(agent, buffered ? 0 : Math.min(halfTimeoutMillis, BUFFERING_WAIT.toMillis()));
     if (!first.buffered || first.reusable) {
       return first;
     }

@@ -382,7 +382,8 @@ final class CallStream {
                   } else if (call.kind().writes()) {
                     onLargeWriteResult(id, call, answer, reservedBytes);
                   } else if (mayRerun) {
-                    rerunWithMoreMemory(id, call, reservedBytes, Math.min(answer.length, STREAM_QUOTA_BYTES));
+                    rerunWithMoreMemory(
+                        id, call, reservedBytes, Math.min(answer.length, STREAM_QUOTA_BYTES));
                   } else {
                     onEnded(call, new Reply(id, null, answer), reservedBytes);
                   }

@@ -314,7 +314,8 @@ public final class Failover implements AutoCloseable {
     boolean tokenRejected =
         !reached.isEmpty()
             && reached.stream()
-                .allMatch(each -> each instanceof Refused refused && refused.status() == UNAUTHORIZED);
+                .allMatch(
+                    each -> each instanceof Refused refused && refused.status() == UNAUTHORIZED);
     return tokenRejected ? reached.getLast() : failures.getLast();
   }
 

@@ -27,7 +27,8 @@ final class RefusedTokens {
   private record Refusal(String token, String message, long firstNanos, long lastNanos) {
     boolean isBackingOff(long nowNanos) {
       long rejectedForNanos = lastNanos - firstNanos;
-      return rejectedForNanos >= GRACE_NANOS && nowNanos - lastNanos < Math.min(rejectedForNanos, BACKOFF_NANOS_MAX);
+      return rejectedForNanos >= GRACE_NANOS
+          && nowNanos - lastNanos < Math.min(rejectedForNanos, BACKOFF_NANOS_MAX);
     }
   }
 

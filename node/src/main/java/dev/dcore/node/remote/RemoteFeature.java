@@ -169,7 +169,8 @@ public final class RemoteFeature implements Feature, Served {
 
   /// Opens a [CallStream]. The node's graceful shutdown waits until the stream has ended.
   private Answer stream(Server server, Request request) throws RequestRefused {
-    CallStream stream = new CallStream(context, calls, server, request, memoryBudget, overdraft, audit);
+    CallStream stream =
+        new CallStream(context, calls, server, request, memoryBudget, overdraft, audit);
     if (!freeStreams.tryAcquire()) {
       String message = STREAMS_MAX + " clients already use this agent's store; close one of them";
       throw new RequestRefused(UNAVAILABLE, ErrorCode.OVERLOADED, message);

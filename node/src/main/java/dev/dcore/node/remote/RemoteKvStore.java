@@ -313,7 +313,8 @@ public final class RemoteKvStore implements KvStore, InlineReplies {
 
   private static Notice readNotice(Events<Notice> events) throws IOException {
     try {
-      return Objects.requireNonNull(events.next(Long.MAX_VALUE), "a read without a deadline timed out");
+      return Objects.requireNonNull(
+          events.next(Long.MAX_VALUE), "a read without a deadline timed out");
     } catch (IOException e) {
       throw new IOException("the watch lost its connection to the agent: " + e.getMessage(), e);
     }

@@ -102,7 +102,8 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
         });
   }
 
-  private CompletableFuture<byte[]> dispatch(CallRights rights, Call call, RevocationListener listener)
+  private CompletableFuture<byte[]> dispatch(
+      CallRights rights, Call call, RevocationListener listener)
       throws MalformedFrame, DcoreException {
     byte[] body = call.body();
     return switch (call.kind()) {
@@ -198,7 +199,8 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
   CompletableFuture<KvAnswer> execute(KvMutation mutation) {
     if (mutation instanceof KvMutation.GrantLease(long lease, long ttlNanos) && lease == 0) {
       Rights rights = Pass.current().rights();
-      long leaseId = rights.allowsAll(Action.WRITE) ? 0 : rights.newLease(scheduler.random().nextInt());
+      long leaseId =
+          rights.allowsAll(Action.WRITE) ? 0 : rights.newLease(scheduler.random().nextInt());
       return keys().execute(new KvMutation.GrantLease(leaseId, ttlNanos));
     }
     return keys().execute(mutation);

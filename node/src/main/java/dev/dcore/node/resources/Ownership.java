@@ -152,7 +152,8 @@ public final class Ownership {
     if (!awaitWhileHeld(scheduler, handle, this, shutdown.timeoutNanos(), requests::isEmpty)) {
       requestsInterrupted = true;
       requests.forEach(Thread::interrupt);
-      if (!awaitWhileHeld(scheduler, handle, this, shutdown.interruptedNanos(), requests::isEmpty)) {
+      if (!awaitWhileHeld(
+          scheduler, handle, this, shutdown.interruptedNanos(), requests::isEmpty)) {
         LOG.warn("stopping the resource {} although an interrupted request is still running", name);
       }
     }

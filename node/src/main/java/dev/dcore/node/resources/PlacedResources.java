@@ -230,7 +230,8 @@ public final class PlacedResources extends Resources {
     return current != null && current.revision() < revision;
   }
 
-  private static ResourceView requireMovedTo(ResourceView current, String member) throws KvStoreFailed {
+  private static ResourceView requireMovedTo(ResourceView current, String member)
+      throws KvStoreFailed {
     if (current.target().equals(member)) {
       throw new KvStoreFailed(
           ErrorCode.INDETERMINATE,
@@ -239,7 +240,9 @@ public final class PlacedResources extends Resources {
     }
     if (!current.owner().equals(member)) {
       String place =
-          current.owner().isEmpty() ? "the resource has no owner" : "the resource is on " + current.owner();
+          current.owner().isEmpty()
+              ? "the resource has no owner"
+              : "the resource is on " + current.owner();
       throw new KvStoreFailed(ErrorCode.FAILED_PRECONDITION, place + ": " + current.reason());
     }
     return current;

@@ -108,7 +108,8 @@ public final class ResourceCalls {
                       deadlineNanos);
             }
             return ask(
-                new Call(resource, name, body), Duration.ofNanos(deadlineNanos - scheduler.nanoTime()));
+                new Call(resource, name, body),
+                Duration.ofNanos(deadlineNanos - scheduler.nanoTime()));
           } catch (KvStoreFailed e) {
             throw unreachable(name, e);
           }
@@ -169,7 +170,8 @@ public final class ResourceCalls {
         }
       }
       directory.awaitChange(name, stored, backoff.next());
-      if (ResourceDirectory.revisionOf(directory.get(name)) != ResourceDirectory.revisionOf(stored)) {
+      if (ResourceDirectory.revisionOf(directory.get(name))
+          != ResourceDirectory.revisionOf(stored)) {
         backoff.reset();
       }
     }

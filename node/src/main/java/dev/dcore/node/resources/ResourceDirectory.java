@@ -139,8 +139,7 @@ public final class ResourceDirectory {
   }
 
   /// Runs a query on the controller's thread, once all resources have been loaded.
-  public <T> T query(Function<ResourceDuty, T> query)
-      throws KvStoreFailed, InterruptedException {
+  public <T> T query(Function<ResourceDuty, T> query) throws KvStoreFailed, InterruptedException {
     CompletableFuture<T> answer = new CompletableFuture<>();
     var _ =
         initialLoad.thenAccept(

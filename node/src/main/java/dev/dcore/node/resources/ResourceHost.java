@@ -164,7 +164,9 @@ public final class ResourceHost {
     try {
       while (true) {
         Kept stored = directory.get(name);
-        if (stored == null || stored.fencingToken() != resource.fencingToken() || !resource.held()) {
+        if (stored == null
+            || stored.fencingToken() != resource.fencingToken()
+            || !resource.held()) {
           throw new KvStoreFailed(
               ErrorCode.FAILED_PRECONDITION, context.name() + " does not own " + name + " now");
         }
@@ -271,7 +273,8 @@ public final class ResourceHost {
     }
     if (waited && !directory.control().lasts()) {
       LOG.warn(
-          "{} lost its store session while stopping; resources will resume from their saved states", context.name());
+          "{} lost its store session while stopping; resources will resume from their saved states",
+          context.name());
     }
   }
 

@@ -169,7 +169,10 @@ final class ResourceRuns {
               + " Another node that takes the resource starts from its last saved state",
           name);
     } catch (KvStoreFailed | IOException e) {
-      LOG.error("The state of {} is lost: both the store and the local fallback failed: {}", name, e.toString());
+      LOG.error(
+          "The state of {} is lost: both the store and the local fallback failed: {}",
+          name,
+          e.toString());
     }
   }
 

@@ -35,12 +35,22 @@ public final class RoutedRequests extends Requests {
 
   @Override
   public <A> CompletableFuture<A> toKey(
-      String type, String key, String name, Object message, Class<A> responseType, Duration timeout) {
+      String type,
+      String key,
+      String name,
+      Object message,
+      Class<A> responseType,
+      Duration timeout) {
     return send(resources, Target.ofKey(type, key), name, message, responseType, timeout);
   }
 
   private <T, A> CompletableFuture<A> send(
-      RequestPort<T> port, T target, String name, Object message, Class<A> responseType, Duration timeout) {
+      RequestPort<T> port,
+      T target,
+      String name,
+      Object message,
+      Class<A> responseType,
+      Duration timeout) {
     try {
       return port.send(target, name, payloads.encode(message), timeout)
           .thenApply(bytes -> payloads.decodeAnswer(bytes, responseType));

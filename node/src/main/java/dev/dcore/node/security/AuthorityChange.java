@@ -299,7 +299,8 @@ public final class AuthorityChange {
       pendingCaPem = step.authority();
       Credentials.trustAlso(directory, step.authority());
     } else if (!step.authority().equals(pendingCaPem)) {
-      throw new NodeFailed("the member has restarted, or another agent is also replacing the authority");
+      throw new NodeFailed(
+          "the member has restarted, or another agent is also replacing the authority");
     } else if (step.action().equals(RENEW)) {
       issuance.renewInReplacement(issuer);
     } else if (step.action().equals(TRUST_NEW)) {

@@ -80,7 +80,8 @@ public final class Certificates {
       return revokeName(memberOrSerial);
     }
     String serial = serial(memberOrSerial);
-    List<Announced> targets = certificates.stream().filter(each -> each.serial().equals(serial)).toList();
+    List<Announced> targets =
+        certificates.stream().filter(each -> each.serial().equals(serial)).toList();
     if (targets.isEmpty()) {
       throw new NodeFailed(
           "no member \""
@@ -93,7 +94,8 @@ public final class Certificates {
   public List<String> revokeName(String name) throws NodeFailed {
     requireName(name);
     List<Announced> certificates = Announced.in(secrets.read());
-    List<Announced> targets = certificates.stream().filter(each -> each.member().equals(name)).toList();
+    List<Announced> targets =
+        certificates.stream().filter(each -> each.member().equals(name)).toList();
     String now = now();
     // The random stamp distinguishes this revocation from earlier revocations of the same name.
     String stamp = JoinToken.random(STAMP_BYTES);

@@ -105,7 +105,8 @@ public record CredentialsSetup(
     for (Address seed : seeds.get()) {
       try {
         hosts.certify(
-            credentialsDir(), hostNames -> Enrolment.enrol(seed, joinToken, peer, hostNames, credentialsDir()));
+            credentialsDir(),
+            hostNames -> Enrolment.enrol(seed, joinToken, peer, hostNames, credentialsDir()));
         return;
       } catch (IOException e) {
         // Report a member's refusal (which has no cause) in preference to a connection error.
@@ -153,7 +154,8 @@ public record CredentialsSetup(
   ///
   /// @param isNewerCa whether the directory's CA is newer than the one that signed the node's
   ///   certificate
-  private void keepOrSwitchCa(AuthorityDirectory caDirectory, boolean isNewerCa) throws IOException {
+  private void keepOrSwitchCa(AuthorityDirectory caDirectory, boolean isNewerCa)
+      throws IOException {
     SeedCertificates seedCheck =
         SeedCertificates.ask(isNewerCa ? seeds.get() : List.of(), caDirectory.path(), scheduler);
     if (seedCheck.confirmed()) {
@@ -163,7 +165,8 @@ public record CredentialsSetup(
     }
   }
 
-  private void switchToCa(AuthorityDirectory caDirectory, SeedCertificates seedCheck) throws IOException {
+  private void switchToCa(AuthorityDirectory caDirectory, SeedCertificates seedCheck)
+      throws IOException {
     requireSeedsUseCa(caDirectory.path(), seedCheck);
     requireUnchangedName();
     new IssuedNames(caDirectory.path()).requireFreeForAgent(member);
@@ -187,7 +190,8 @@ public record CredentialsSetup(
           "%s has the CA key, but not %s: copy that file from the credentials of any member"
               .formatted(credentialsDir(), Authority.CERTIFICATE));
     }
-    requireSeedsUseCa(credentialsDir(), SeedCertificates.ask(seeds.get(), credentialsDir(), scheduler));
+    requireSeedsUseCa(
+        credentialsDir(), SeedCertificates.ask(seeds.get(), credentialsDir(), scheduler));
     new IssuedNames(credentialsDir()).requireFreeForAgent(member);
     issue(credentialsDir());
   }
@@ -225,14 +229,17 @@ public record CredentialsSetup(
 
   private void issue(Path signer) throws IOException {
     Peer peer = peer();
-    hosts.certify(credentialsDir(), hostNames -> Credentials.issue(signer, peer, hostNames, credentialsDir()));
+    hosts.certify(
+        credentialsDir(),
+        hostNames -> Credentials.issue(signer, peer, hostNames, credentialsDir()));
   }
 
   private Peer peer() throws IOException {
     return new Peer(cluster, member, IdentityDirectory.settle(directory));
   }
 
-  private static void requireSeedsUseCa(Path signer, SeedCertificates seedCheck) throws IOException {
+  private static void requireSeedsUseCa(Path signer, SeedCertificates seedCheck)
+      throws IOException {
     if (seedCheck.mismatchedSeed() != null) {
       throw new IOException(
           "the member at %s uses a different CA from the one in %s: give this machine the cluster's current CA, or first move the cluster to this one with `dcore certs replace-authority --authority-dir DIR --data-dir MEMBER` at a running member"

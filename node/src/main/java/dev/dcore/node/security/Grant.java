@@ -66,7 +66,9 @@ record Grant(
     }
     if (hasScopes && role != null && (role != Role.READ || !read.isEmpty())) {
       throw new IllegalArgumentException(
-          "the role " + role + " applies to all names, so it cannot be combined with these prefixes");
+          "the role "
+              + role
+              + " applies to all names, so it cannot be combined with these prefixes");
     }
   }
 

@@ -107,7 +107,8 @@ final class Grants {
     if (parent != null && parent.source() != null) {
       throw new RequestRefused(403, "a dashboard's token cannot create another token");
     }
-    Secrets stored = read(); String name = requested.name();
+    Secrets stored = read();
+    String name = requested.name();
     Grant grant =
         parent == null
             ? requested
@@ -127,10 +128,14 @@ final class Grants {
   /// tombstone.
   private static Optional<String> reusedName(Grant parent, List<Grant> grants, Secrets stored) {
     List<String> derivedNames =
-        grants.stream().filter(each -> parent.hash().equals(each.source())).map(Grant::name).toList();
+        grants.stream()
+            .filter(each -> parent.hash().equals(each.source()))
+            .map(Grant::name)
+            .toList();
     return derivedNames.size() < DERIVED_MAX
         ? Optional.empty()
-        : derivedNames.stream().min(Comparator.comparingLong(name -> stored.version(Passes.ENTRY_PREFIX + name)));
+        : derivedNames.stream()
+            .min(Comparator.comparingLong(name -> stored.version(Passes.ENTRY_PREFIX + name)));
   }
 
   /// Revokes a name's grant. If recording the revocation in the store fails, the call can be
@@ -138,7 +143,8 @@ final class Grants {
   ///
   /// @return descriptions of any other access that the name still has
   List<String> remove(String name) throws RequestRefused {
-    Grant existing = list().stream().filter(each -> each.name().equals(name)).findFirst().orElse(null);
+    Grant existing =
+        list().stream().filter(each -> each.name().equals(name)).findFirst().orElse(null);
     String entry = Passes.ENTRY_PREFIX + name;
     Secrets before = read();
     boolean alreadyRestricted = before.get(entry + Passes.MARKER_SUFFIX) != null;
@@ -146,7 +152,8 @@ final class Grants {
     if (name.contains("/") || (before.version(entry) == 0 && !alreadyRestricted)) {
       throw new RequestRefused(
           404,
-          notFoundMessage + "; to withdraw a client certificate with that name, use dcore certs revoke");
+          notFoundMessage
+              + "; to withdraw a client certificate with that name, use dcore certs revoke");
     }
     replace(name, null, new TreeMap<>());
     // If the name had no grant, this call normally revoked nothing, so report the name as unknown.
@@ -156,7 +163,9 @@ final class Grants {
       throw new RequestRefused(404, notFoundMessage);
     }
     return new Leftovers(context, store)
-        .of(name, existing != null && existing.source() == null && existing.role() == Role.ADMINISTER);
+        .of(
+            name,
+            existing != null && existing.source() == null && existing.role() == Role.ADMINISTER);
   }
 
   /// Writes or deletes a name's grant. Also invalidates the join tokens created under that name,
@@ -262,8 +271,8 @@ final class Grants {
   /// Records a change in the store, and then waits until the secrets are saved locally. The store
   /// comes first so that it learns of a revocation even if this agent's disk is full.
   ///
-  /// @param restrictsCertificates whether client certificates with this name lose their default rights, and from
-  ///   now on have only the rights of the name's grant
+  /// @param restrictsCertificates whether client certificates with this name lose their default
+  ///   rights, and from now on have only the rights of the name's grant
   private void record(String entry, boolean restrictsCertificates) throws RequestRefused {
     try {
       try {
@@ -292,7 +301,8 @@ final class Grants {
         throw new RequestRefused(
             500,
             ErrorCode.INDETERMINATE,
-            ("agents reachable from %s now reject any old token, but the store has not" + " recorded the change (%s): repeat the command when the store has a majority")
+            ("agents reachable from %s now reject any old token, but the store has not"
+                    + " recorded the change (%s): repeat the command when the store has a majority")
                 .formatted(context.name(), e.sentence()));
       }
       return;

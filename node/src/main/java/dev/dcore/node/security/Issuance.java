@@ -148,7 +148,8 @@ public final class Issuance {
             KeyPair keys = Authority.newKeys();
             byte[] key = keys.getPublic().getEncoded();
             var request =
-                new Enrolment.Request("", cluster, context.name(), id, key, String.join(" ", hostNames));
+                new Enrolment.Request(
+                    "", cluster, context.name(), id, key, String.join(" ", hostNames));
             Enrolment.Reply reply =
                 Authority.isIn(directory)
                     ? issue(request, secretsSnapshot)

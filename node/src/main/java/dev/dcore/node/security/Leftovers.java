@@ -87,7 +87,9 @@ record Leftovers(NodeContext context, StoreFeature store) {
               }
               return List.of(
                   (failure == null ? String.join(", ", unconfirmed) : "some agents")
-                      + " did not confirm the revocation: an agent that has not received the" + " revocation still accepts the token, except for linearizable calls" + " to the Raft store");
+                      + " did not confirm the revocation: an agent that has not received the"
+                      + " revocation still accepts the token, except for linearizable calls"
+                      + " to the Raft store");
             });
   }
 }

@@ -58,7 +58,9 @@ public final class Passes {
   /// @param byHash the grants by the hash of their token
   /// @param markedNames the names that have the [#MARKER_SUFFIX] marker
   private record Snapshot(
-      SortedMap<String, ActiveGrant> byName, Map<String, ActiveGrant> byHash, Set<String> markedNames) {}
+      SortedMap<String, ActiveGrant> byName,
+      Map<String, ActiveGrant> byHash,
+      Set<String> markedNames) {}
 
   private final NodeContext context;
   private final boolean storeChecksVersions;
@@ -71,8 +73,8 @@ public final class Passes {
 
   /// Creates an instance that knows no grants yet.
   ///
-  /// @param storeChecksVersions whether the node's store can refuse calls that rely on an outdated version of a
-  ///   grant
+  /// @param storeChecksVersions whether the node's store can refuse calls that rely on an outdated
+  ///   version of a grant
   Passes(NodeContext context, boolean storeChecksVersions) {
     this.context = context;
     this.storeChecksVersions = storeChecksVersions;
@@ -158,7 +160,10 @@ public final class Passes {
 
   /// Finds the grant behind a pass; empty for the agent's own pass, and for a withdrawn one.
   Optional<Grant> grantOf(Pass pass) {
-    return activeGrants().filter(active -> active.pass.equals(pass)).map(ActiveGrant::grant).findFirst();
+    return activeGrants()
+        .filter(active -> active.pass.equals(pass))
+        .map(ActiveGrant::grant)
+        .findFirst();
   }
 
   /// Reads all stored grants, including the derived ones whose source is gone. Sources come first.
@@ -183,7 +188,8 @@ public final class Passes {
       ActiveGrant source = byHash.get(grant.source());
       if (grant.source() == null || source != null) {
         ActiveGrant active =
-            activate(grant, secrets.version(ENTRY_PREFIX + grant.name()), source, old.get(grant.name()));
+            activate(
+                grant, secrets.version(ENTRY_PREFIX + grant.name()), source, old.get(grant.name()));
         byName.put(grant.name(), active);
         byHash.put(grant.hash(), active);
       }
@@ -206,7 +212,8 @@ public final class Passes {
   }
 
   /// Creates the pass for a grant, or reuses the previous one if nothing has changed.
-  private ActiveGrant activate(Grant grant, long version, @Nullable ActiveGrant source, @Nullable ActiveGrant previous) {
+  private ActiveGrant activate(
+      Grant grant, long version, @Nullable ActiveGrant source, @Nullable ActiveGrant previous) {
     List<Premise> premises = new ArrayList<>(source == null ? List.of() : source.premises);
     premises.add(new Premise(ENTRY_PREFIX + grant.name(), version));
     if (previous != null && previous.premises.equals(premises) && previous.grant.equals(grant)) {
@@ -217,6 +224,10 @@ public final class Passes {
         grant,
         premises,
         new Pass(
-            holder, grant.role(), grant.rights(), storeChecksVersions ? premises : List.of(), grant.ends()));
+            holder,
+            grant.role(),
+            grant.rights(),
+            storeChecksVersions ? premises : List.of(),
+            grant.ends()));
   }
 }

@@ -46,7 +46,8 @@ public record Secured(
                     + " refuses the certificate of "
                     + context.name()
                     + ", which is revoked, has expired, or is from a replaced authority: `dcore"
-                    + " certs show` on another agent shows the cause. See" + " docs/reference/certificates.md for how to admit "
+                    + " certs show` on another agent shows the cause. See"
+                    + " docs/reference/certificates.md for how to admit "
                     + context.name()
                     + " again");
   }

@@ -51,17 +51,22 @@ public final class SecurityApi {
           .needs(Role.READ);
 
   public record DashboardAccess(
-      @Param("The token's role. It defaults to the caller's role, and cannot exceed it.") @Nullable Role role) {}
+      @Param("The token's role. It defaults to the caller's role, and cannot exceed it.")
+          @Nullable Role role) {}
 
   public record Holders(List<Holder> access) {}
 
   public record Holder(
       String name,
-      @Field("The holder's role, or null if access is limited to the listed prefixes.") @Nullable Role role,
+      @Field("The holder's role, or null if access is limited to the listed prefixes.")
+          @Nullable Role role,
       @Field("When the token expires, if ever.") @Nullable Instant ends,
       @Field(value = "The prefixes that the holder may read.", optional = true, since = "0.4")
           List<String> read,
-      @Field(value = "The prefixes that the holder may read and write.", optional = true, since = "0.4")
+      @Field(
+              value = "The prefixes that the holder may read and write.",
+              optional = true,
+              since = "0.4")
           List<String> write,
       @Field(
               value = "For a dashboard's token, the holder of its parent token.",

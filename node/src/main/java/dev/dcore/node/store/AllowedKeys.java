@@ -35,7 +35,8 @@ public record AllowedKeys(KvStore store, Rights rights) {
   private static final Refusal KEYS_NOT_WRITABLE =
       new Refusal(
           ErrorCode.PERMISSION_DENIED,
-          "the lease has keys that this token may not write, so the token cannot renew or revoke" + " it: let it expire and grant a new lease");
+          "the lease has keys that this token may not write, so the token cannot renew or revoke"
+              + " it: let it expire and grant a new lease");
 
   /// Scans only the parts of the range that the caller may read, so that neither the size of a page
   /// nor its `more` flag reveals other keys. If the store is linearizable, all parts are read at
@@ -57,7 +58,9 @@ public record AllowedKeys(KvStore store, Rights rights) {
     boolean linearizable = store.guarantees().reads() == Guarantees.Reads.LINEARIZABLE;
     // Revision 0 means the latest. Pin later parts to the revision of the first part.
     long at =
-        pageSoFar != null && fullScan.at() == 0 && linearizable ? pageSoFar.revision() : fullScan.at();
+        pageSoFar != null && fullScan.at() == 0 && linearizable
+            ? pageSoFar.revision()
+            : fullScan.at();
     int limit = fullScan.limit() - items.size();
     return store
         .ask(new KvQuery.Scan(parts.getFirst(), limit, fullScan.descending(), at), level)

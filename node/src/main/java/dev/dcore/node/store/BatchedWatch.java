@@ -70,9 +70,11 @@ public final class BatchedWatch extends UpdateWatch {
           return null;
         } else if (requestInFlight) {
           boolean _ =
-              scheduler.await(lock, remainingNanos, () -> !requestInFlight || closed || !buffered.isEmpty());
+              scheduler.await(
+                  lock, remainingNanos, () -> !requestInFlight || closed || !buffered.isEmpty());
         } else {
-          boolean _ = scheduler.await(lock, Math.min(remainingNanos, retryNanos - now), () -> closed);
+          boolean _ =
+              scheduler.await(lock, Math.min(remainingNanos, retryNanos - now), () -> closed);
         }
       }
     }

@@ -33,8 +33,8 @@ public final class ChangeFeed {
   ///
   /// @param serial a number that increases with each adjustment. The feed echoes it in its progress
   ///   notices
-  /// @param progressRevision a revision at which the feed reports progress even without changes,
-  ///   or 0 for none
+  /// @param progressRevision a revision at which the feed reports progress even without changes, or
+  ///   0 for none
   public CompletableFuture<GroupAnswer> adjust(
       long serial, List<Join> joins, List<Long> leaves, long progressRevision) {
     return send(new FeedMessages.Adjust(id, serial, joins, leaves, progressRevision));
@@ -44,8 +44,13 @@ public final class ChangeFeed {
   ///
   /// @param ignoringPuts the ids of the new watchers whose clients filter out puts
   public CompletableFuture<GroupAnswer> adjustEtcd(
-      long serial, List<Join> joins, List<Long> ignoringPuts, List<Long> leaves, long progressRevision) {
-    FeedMessages.Adjust adjust = new FeedMessages.Adjust(id, serial, joins, leaves, progressRevision);
+      long serial,
+      List<Join> joins,
+      List<Long> ignoringPuts,
+      List<Long> leaves,
+      long progressRevision) {
+    FeedMessages.Adjust adjust =
+        new FeedMessages.Adjust(id, serial, joins, leaves, progressRevision);
     return send(new FeedMessages.AdjustEtcd(adjust, ignoringPuts));
   }
 

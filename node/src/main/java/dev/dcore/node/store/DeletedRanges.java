@@ -23,10 +23,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// A durable record of the key ranges in which a standalone store has deleted keys. When
-/// `dcore reconcile` merges several stores, it uses this record to avoid bringing back a deleted
-/// key. The store's history is not enough for that: it is compacted, and it does not distinguish
-/// the deletion of a leased key from an expiry. Thread-safe.
+/// A durable record of the key ranges in which a standalone store has deleted keys. When `dcore
+/// reconcile` merges several stores, it uses this record to avoid bringing back a deleted key. The
+/// store's history is not enough for that: it is compacted, and it does not distinguish the
+/// deletion of a leased key from an expiry. Thread-safe.
 ///
 /// Each line has the time in milliseconds since 1970, followed by the range's start and end keys in
 /// hexadecimal. An end of `-` means that the range is unbounded. The second line below has an empty

@@ -105,7 +105,8 @@ public record GroupSetup(
 
   /// Returns the pending restore in the directory, with its voters filled in from these settings.
   /// Returns null if no restore is pending, or if this node has no replica.
-  private @Nullable StagedRestore pendingRestore(Path directory, List<NodeId> storedVoters, boolean hasSeeds) throws NodeFailed {
+  private @Nullable StagedRestore pendingRestore(
+      Path directory, List<NodeId> storedVoters, boolean hasSeeds) throws NodeFailed {
     try {
       StagedRestore staged = RestoreFiles.forStart(directory, !storedVoters.isEmpty()).orElse(null);
       if (staged == null || !replica) {
@@ -132,7 +133,8 @@ public record GroupSetup(
       // restored separately on several machines, Node.findVoters returns an empty list on each
       // machine, and each would start its own store. So a node with seeds marks its voter list as
       // unconfirmed, which makes it consult the other members before it starts the restored store.
-      StagedRestore asOnlyVoter = staged.startedWith(IdentityDirectory.find(directory).stream().toList());
+      StagedRestore asOnlyVoter =
+          staged.startedWith(IdentityDirectory.find(directory).stream().toList());
       return hasSeeds ? asOnlyVoter.unconfirmed() : asOnlyVoter;
     } catch (IOException e) {
       throw new NodeFailed(String.valueOf(e.getMessage()), e);

@@ -104,7 +104,8 @@ public final class GroupStore implements KvStore {
   private CompletableFuture<KvAnswer> ask(byte[] body, ReadLevel level) {
     return closed
         ? closedFailure()
-        : replica.ask(body, level, replica.timeout(), GroupStore::decodeAnswer, GroupStore::toStoreFailure);
+        : replica.ask(
+            body, level, replica.timeout(), GroupStore::decodeAnswer, GroupStore::toStoreFailure);
   }
 
   @Override
@@ -211,7 +212,8 @@ public final class GroupStore implements KvStore {
       CompletableFuture<List<KvUpdate>> next =
           openWatches.contains(this)
               ? mapFailure(
-                  updates.next(), cause -> openWatches.contains(this) ? toStoreFailure(cause) : watchEnded())
+                  updates.next(),
+                  cause -> openWatches.contains(this) ? toStoreFailure(cause) : watchEnded())
               : CompletableFuture.failedFuture(watchEnded());
       pendingNext = next;
       return next;

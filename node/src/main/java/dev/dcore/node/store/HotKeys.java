@@ -71,7 +71,9 @@ public final class HotKeys {
 
     /// Returns the time of the last commit in this queue or in any queue that it is blocked on.
     long lastProgressNanos() {
-      return blockedOn == null ? lastCommitNanos : Math.max(lastCommitNanos, blockedOn.lastProgressNanos());
+      return blockedOn == null
+          ? lastCommitNanos
+          : Math.max(lastCommitNanos, blockedOn.lastProgressNanos());
     }
   }
 
@@ -138,7 +140,8 @@ public final class HotKeys {
       while (true) {
         long remainingNanos;
         synchronized (HotKeys.this) {
-          remainingNanos = place.queue.lastProgressNanos() + stallTimeout.toNanos() - scheduler.nanoTime();
+          remainingNanos =
+              place.queue.lastProgressNanos() + stallTimeout.toNanos() - scheduler.nanoTime();
         }
         boolean granted = place.turn.await(remainingNanos, TimeUnit.NANOSECONDS);
         if (granted || remainingNanos <= 0) {

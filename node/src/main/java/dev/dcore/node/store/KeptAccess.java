@@ -46,8 +46,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// - A restore is identified by its *era*, the revision at which the restored store resumed. The
 ///   era is 0 if the store was never restored.
-/// - Each member's saved accounts have a *rank*, which is their priority. The highest rank
-///   wins.
+/// - Each member's saved accounts have a *rank*, which is their priority. The highest rank wins.
 /// - Progress is recorded in *floors*, which are named counters in the [AccessMachine] that can
 ///   only increase.
 ///
@@ -200,7 +199,8 @@ public final class KeptAccess implements Feature {
           || floorAtLeast(rankFloor, 2 * saved.rank() + 1)) {
         return;
       }
-      SortedSet<String> differingItems = AccountMerge.differences(saved.wanted(), current.accounts());
+      SortedSet<String> differingItems =
+          AccountMerge.differences(saved.wanted(), current.accounts());
       if (!unchangedSinceRestore && !floorAtLeast(rankFloor, 1)) {
         // The accounts changed after the restore, but the rank floor was never raised. So the
         // change came from an agent of release 0.4, which does not record the items that it
@@ -216,7 +216,8 @@ public final class KeptAccess implements Feature {
         }
       }
       differingItems.removeAll(changedByClients);
-      Accounts next = AccountMerge.withChanges(saved.wanted(), current.accounts(), changedByClients);
+      Accounts next =
+          AccountMerge.withChanges(saved.wanted(), current.accounts(), changedByClients);
       // The replacement is a compare-and-set. An empty answer means that it failed.
       if ((!unchangedSinceRestore && differingItems.isEmpty())
           || submit(AccessMachine.replace(current.version(), next)).length > 0) {
@@ -230,11 +231,13 @@ public final class KeptAccess implements Feature {
   private static void report(SortedSet<String> reinstated, SortedSet<String> discarded) {
     if (!reinstated.isEmpty()) {
       LOG.info(
-          "Reinstated etcd's accounts from before the restore: {}", ShownText.of(reinstated.toString()));
+          "Reinstated etcd's accounts from before the restore: {}",
+          ShownText.of(reinstated.toString()));
     }
     if (!discarded.isEmpty()) {
       LOG.warn(
-          "etcd's accounts were changed after the restore, so this node's saved copy of these" + " items is discarded: {}",
+          "etcd's accounts were changed after the restore, so this node's saved copy of these"
+              + " items is discarded: {}",
           ShownText.of(discarded.toString()));
     }
   }

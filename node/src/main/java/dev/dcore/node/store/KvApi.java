@@ -132,7 +132,8 @@ public final class KvApi {
         Kind.KEYS,
         (caller, request) -> {
           Long lease = expiry.apply(request).lease();
-          return caller.refusal(Action.WRITE, key.apply(request))
+          return caller
+              .refusal(Action.WRITE, key.apply(request))
               .or(lease == null ? Refusal.NONE : caller.leaseRefusal(lease));
         });
   }
@@ -252,7 +253,8 @@ public final class KvApi {
       @Field(flat = true) Origin origin,
       @Field(encoding = "keyEncoding") byte[] key,
       @Field(
-              "Whether the value was stored. If it was not and the key exists, the other fields" + " describe the key's current state.")
+              "Whether the value was stored. If it was not and the key exists, the other fields"
+                  + " describe the key's current state.")
           boolean swapped,
       @Field(alias = "position") long revision,
       @Field(optional = true) byte @Nullable [] value,
@@ -311,7 +313,8 @@ public final class KvApi {
 
   public record Notice(
       @Field(
-              "The first notice is `begin`. A `resync` means that changes were missed: list the " + "keys again, and resume after the revision of that list.")
+              "The first notice is `begin`. A `resync` means that changes were missed: list the "
+                  + "keys again, and resume after the revision of that list.")
           Type type,
       @Field(value = "For `begin`: the agent's name.", optional = true) String name,
       @Field(value = "For `begin`: whether other agents share the same keys.", optional = true)

@@ -46,8 +46,7 @@ record KvRoutes(StoreFeature store) {
     LargeAnswers limiter = new LargeAnswers();
     server.respond(
         KvApi.COMPARE_AND_SET,
-        (params, _) ->
-            limiter.inTurn(() -> KvApi.COMPARE_AND_SET.answer(compareAndSet(params))));
+        (params, _) -> limiter.inTurn(() -> KvApi.COMPARE_AND_SET.answer(compareAndSet(params))));
     server.serve(KvApi.LIST, this::list);
     server.serve(KvApi.DELETE_ALL, this::deleteAll);
     server.stream(KvApi.WATCH, this::watch, this::initialNotices, Notice::of);
@@ -123,7 +122,8 @@ record KvRoutes(StoreFeature store) {
     if (params.expectedBytes() != null) {
       if (expected != null) {
         throw new RequestRefused(
-            400, "pass the expected value either in the `expected` parameter or in the body, not both");
+            400,
+            "pass the expected value either in the `expected` parameter or in the body, not both");
       }
       expected = Arrays.copyOf(values, split);
     }
@@ -166,9 +166,16 @@ record KvRoutes(StoreFeature store) {
       case KvAnswer.Found found -> {
         Item current = Item.of(found.items().getFirst());
         yield new Compared(
-            origin, key, false, current.revision(), current.value(), current.version(), current.lifespan());
+            origin,
+            key,
+            false,
+            current.revision(),
+            current.value(),
+            current.version(),
+            current.lifespan());
       }
-      case KvAnswer.Deleted _ -> throw new IllegalStateException("unexpected deletion in a compare-and-set");
+      case KvAnswer.Deleted _ ->
+          throw new IllegalStateException("unexpected deletion in a compare-and-set");
     };
   }
 
@@ -177,7 +184,8 @@ record KvRoutes(StoreFeature store) {
     request.expectAnswer(KvApi.PAGE_BYTES);
     KeyRange range = KvApi.range(params.prefix());
     byte[] after = params.after();
-    var scan = new KvQuery.Scan(after == null ? range : range.after(after), params.limit(), false, 0);
+    var scan =
+        new KvQuery.Scan(after == null ? range : range.after(after), params.limit(), false, 0);
     KvAnswer.Found found =
         await(StoredKeyValues.read(allowed().scan(scan, params.read()), KvAnswer.Found.class));
     return new KvApi.Page(

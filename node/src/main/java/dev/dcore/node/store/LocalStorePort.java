@@ -123,7 +123,8 @@ public final class LocalStorePort implements StorePort {
           .thenCompose(
               id -> replica.request(new GroupRequest.TakeNotices(id), GroupAnswer.Noticed.class))
           .thenApply(GroupAnswer.Noticed::notices)
-          .whenComplete((_, failure) -> frozen = hasSharedReplica && meansNoReplica(ErrorCode.of(failure)));
+          .whenComplete(
+              (_, failure) -> frozen = hasSharedReplica && meansNoReplica(ErrorCode.of(failure)));
     }
 
     @Override

@@ -50,7 +50,8 @@ public record MachineCalls<C, Q, A>(
             return CompletableFuture.completedFuture(type.cast(answers.decode(answer)));
           } catch (MalformedFrame e) {
             String message = "the answer of the store cannot be read: " + e.reason();
-            return CompletableFuture.failedFuture(new GroupFailed(ErrorCode.INDETERMINATE, message));
+            return CompletableFuture.failedFuture(
+                new GroupFailed(ErrorCode.INDETERMINATE, message));
           }
         });
   }

@@ -111,7 +111,9 @@ public final class MachineSteps {
     if (answer.length == 0) {
       return failed(
           ErrorCode.CONFLICT,
-          "the transaction wrote nothing, because its job or message is already acknowledged, was" + " deleted or went to another handler. This also happens after the subscriber is" + " repositioned or the store is restored");
+          "the transaction wrote nothing, because its job or message is already acknowledged, was"
+              + " deleted or went to another handler. This also happens after the subscriber is"
+              + " repositioned or the store is restored");
     }
     try {
       KvAnswer decoded = KvMessages.ANSWERS.decode(answer);

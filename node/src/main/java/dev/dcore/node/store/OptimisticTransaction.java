@@ -121,7 +121,8 @@ public final class OptimisticTransaction extends TextTransaction {
   public static MachineSteps stepsOf(TextTransaction transaction) {
     if (!(transaction instanceof OptimisticTransaction optimistic)) {
       throw new IllegalArgumentException(
-          "expected the transaction that transact() passes to its callback, but got " + transaction);
+          "expected the transaction that transact() passes to its callback, but got "
+              + transaction);
     }
     optimistic.requireRunning();
     return optimistic.steps;

@@ -75,7 +75,9 @@ public final class OwnWrites {
             deletions.add(millis, ranges);
             done.complete(answer);
           } catch (IOException | RuntimeException e) {
-            String message = "the keys were deleted, but their tombstones could not be saved, so" + " reconcile may bring them back: ";
+            String message =
+                "the keys were deleted, but their tombstones could not be saved, so"
+                    + " reconcile may bring them back: ";
             done.completeExceptionally(
                 new KvStoreFailed(ErrorCode.INDETERMINATE, message + Failures.lineOf(e)));
           }

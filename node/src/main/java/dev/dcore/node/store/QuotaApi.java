@@ -12,7 +12,9 @@ import java.util.List;
 /// Declares the HTTP operations on quotas.
 public final class QuotaApi {
   public static final Endpoint<None, Quotas> LIST =
-      Endpoint.get("/v1/quota", "Lists the quotas and each user's space limit for leases, with their usage.")
+      Endpoint.get(
+              "/v1/quota",
+              "Lists the quotas and each user's space limit for leases, with their usage.")
           .returns(Quotas.class)
           .needs(Need.checkedByHandler(Role.READ, "own quotas"));
 
@@ -51,7 +53,9 @@ public final class QuotaApi {
 
   /// One user's space limit for leases that hold no data, and the space that they take up.
   public record Allowance(
-      @Field("The name of the token holder or etcd user. If the holder was revoked, this is" + " the common prefix of its lease IDs, in hex.")
+      @Field(
+              "The name of the token holder or etcd user. If the holder was revoked, this is"
+                  + " the common prefix of its lease IDs, in hex.")
           String holder,
       @Field("Whether the allowance is for etcd's API rather than the native API.") boolean etcd,
       long limitBytes,
@@ -60,7 +64,9 @@ public final class QuotaApi {
   public record Quotas(
       @Field(flat = true) Origin origin,
       List<QuotaUsage> quotas,
-      @Field(value = "The space that each user's empty leases take up, largest first.", since = "0.5")
+      @Field(
+              value = "The space that each user's empty leases take up, largest first.",
+              since = "0.5")
           List<Allowance> leases) {}
 
   public record Changed(

@@ -114,7 +114,8 @@ public record QuotaRoutes(StoreFeature store) {
     String prefix = request.prefix().isBlank() ? request.prefix() : parsePrefix(request.prefix());
     List<Quota> updated = submit(new QuotaMachine.SetLimit(prefix, request.bytes()));
     if (updated.isEmpty()) {
-      String message = "a store can have at most " + QuotaMachine.QUOTAS_MAX + " quotas: remove some";
+      String message =
+          "a store can have at most " + QuotaMachine.QUOTAS_MAX + " quotas: remove some";
       throw RequestRefused.of(new DcoreException(ErrorCode.LIMIT_EXCEEDED, message));
     }
     // Count the data that already exists under the prefix, one batch per command. The loop ends
@@ -155,7 +156,8 @@ public record QuotaRoutes(StoreFeature store) {
     if (!store.hasQuotas()) {
       throw new RequestRefused(
           409,
-          "quotas require the built-in store, but this node uses an external coordinator or a" + " custom state machine instead");
+          "quotas require the built-in store, but this node uses an external coordinator or a"
+              + " custom state machine instead");
     }
   }
 

@@ -207,7 +207,8 @@ public final class ReplicaClient {
         notifyingListeners(true, reader),
         cause ->
             mapFailure.apply(
-                Failures.ofWrite(cause, reason -> new GroupFailed(ErrorCode.INDETERMINATE, reason))));
+                Failures.ofWrite(
+                    cause, reason -> new GroupFailed(ErrorCode.INDETERMINATE, reason))));
   }
 
   public <T> CompletableFuture<T> ask(

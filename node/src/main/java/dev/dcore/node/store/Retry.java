@@ -30,7 +30,8 @@ public record Retry(Scheduler scheduler, Consumer<String> onFailure, @Nullable D
   public static Retry logged(Scheduler scheduler) {
     return new Retry(
         scheduler,
-        reason -> LoggerFactory.getLogger(Retry.class).warn("A worker or reader is retrying: {}", reason),
+        reason ->
+            LoggerFactory.getLogger(Retry.class).warn("A worker or reader is retrying: {}", reason),
         null);
   }
 

@@ -24,7 +24,8 @@ final class SharedNotices<T> {
   @SuppressWarnings("UndefinedEquals") // The arrays are meant to be compared by identity.
   private final Map<byte[], T> decoded = new WeakHashMap<>();
 
-  private final LastResult<Batch<T>> lastBatch = new LastResult<>(new Batch<>(List.of(), List.of()));
+  private final LastResult<Batch<T>> lastBatch =
+      new LastResult<>(new Batch<>(List.of(), List.of()));
 
   private record Batch<T>(List<byte[]> encoded, List<T> notices) {}
 
@@ -42,12 +43,15 @@ final class SharedNotices<T> {
     boolean differs = false;
     for (byte[] each : encoded) {
       int i = notices.size();
-      boolean reusable = i < previous.encoded.size() && Arrays.equals(each, previous.encoded.get(i));
+      boolean reusable =
+          i < previous.encoded.size() && Arrays.equals(each, previous.encoded.get(i));
       notices.add(reusable ? previous.notices.get(i) : decode(each));
       differs |= !reusable;
       bytes += each.length;
     }
-    return differs ? lastBatch.offer(new Batch<>(encoded, List.copyOf(notices)), bytes).notices : notices;
+    return differs
+        ? lastBatch.offer(new Batch<>(encoded, List.copyOf(notices)), bytes).notices
+        : notices;
   }
 
   T decode(byte[] encoded) throws MalformedFrame {

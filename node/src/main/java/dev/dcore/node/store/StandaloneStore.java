@@ -138,9 +138,11 @@ public final class StandaloneStore extends NodeStore {
                             : CompletableFuture.failedFuture(failure)));
   }
 
-  private static <T> CompletableFuture<T> withStoreFailures(Supplier<CompletableFuture<T>> operation) {
+  private static <T> CompletableFuture<T> withStoreFailures(
+      Supplier<CompletableFuture<T>> operation) {
     try {
-      return operation.get()
+      return operation
+          .get()
           .exceptionallyCompose(
               failure ->
                   CompletableFuture.failedFuture(

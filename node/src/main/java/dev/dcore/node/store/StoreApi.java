@@ -85,11 +85,14 @@ public final class StoreApi {
           ReadLevel read,
       @Param(
               value =
-                  "Format 1 holds only the store, and every release can read it. Format 2 adds" + " revocations, access grants and the replicated data types.",
+                  "Format 1 holds only the store, and every release can read it. Format 2 adds"
+                      + " revocations, access grants and the replicated data types.",
               min = BackupFormat.STORE_ONLY,
               max = BackupFormat.COMPLETE,
               orElse = "1")
           int format,
-      @Param("If true, this request does not reset the backup age metric. The caller" + " resets it with a `POST` after saving the backup.")
+      @Param(
+              "If true, this request does not reset the backup age metric. The caller"
+                  + " resets it with a `POST` after saving the backup.")
           boolean unrecorded) {}
 }

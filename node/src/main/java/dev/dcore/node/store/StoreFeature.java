@@ -372,7 +372,8 @@ public final class StoreFeature implements Feature, Served {
     }
     if (hasUserMachine) {
       throw new IllegalStateException(
-          messagePrefix + "but an unnamed state machine has replaced it: give that state machine a name");
+          messagePrefix
+              + "but an unnamed state machine has replaced it: give that state machine a name");
     }
     if (!hasReplica) {
       throw new IllegalStateException(
@@ -463,7 +464,8 @@ public final class StoreFeature implements Feature, Served {
     }
     return new Refusal(
         ErrorCode.FAILED_PRECONDITION,
-        ("%s does not store queues or topics, so only %s would see this job or message: let" + " workers and subscribers finish, then start all agents with empty directories"
+        ("%s does not store queues or topics, so only %s would see this job or message: let"
+                + " workers and subscribers finish, then start all agents with empty directories"
                 + " and both --expect and --coordinator (NodeBuilder.expect); for `dcore up`, delete"
                 + " the folders n1, n2, … after `dcore down`")
             .formatted(coordinator, context.name()));

@@ -55,7 +55,8 @@ public record StoreWaiter(
       Wait waiting = new Wait(notices, isDue);
       while (true) {
         Answer<A> answer = Failures.join(ask.get());
-        long remainingNanos = TimeUnit.NANOSECONDS.convert(wait) - (scheduler.nanoTime() - startNanos);
+        long remainingNanos =
+            TimeUnit.NANOSECONDS.convert(wait) - (scheduler.nanoTime() - startNanos);
         if (wasStopping && !answer.found() && remainingNanos > 0) {
           throw stop.refusal();
         }

@@ -87,7 +87,9 @@ public final class TextWatch implements Watch<KeyChange> {
     try {
       while (ready.isEmpty()) {
         long remainingNanos = Math.max(0, nanos - (scheduler.nanoTime() - startNanos));
-        if (!(lastSnapshot == null ? awaitListing(remainingNanos) : awaitUpdate(lastSnapshot, remainingNanos))) {
+        if (!(lastSnapshot == null
+            ? awaitListing(remainingNanos)
+            : awaitUpdate(lastSnapshot, remainingNanos))) {
           return null;
         }
       }

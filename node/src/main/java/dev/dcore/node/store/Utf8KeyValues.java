@@ -161,7 +161,8 @@ public final class Utf8KeyValues extends TextKeyValues {
   public Watch<KeyChange> watch(String prefix) throws GroupFailed, InterruptedException {
     byte[] prefixBytes = Texts.utf8(prefix);
     TextWatch watch =
-        new TextWatch(store, prefixBytes, await(TextWatch.subscribe(store, prefixBytes)), store.scheduler());
+        new TextWatch(
+            store, prefixBytes, await(TextWatch.subscribe(store, prefixBytes)), store.scheduler());
     try {
       await(watch.firstRead());
       return watch;

@@ -21,7 +21,8 @@ public final class TopicApi {
 
   static final long NUMBER_MAX = Long.MAX_VALUE - 1;
   static final String AFTER_RESTORE =
-      "Message numbers skip ahead when the store is restored from a backup. This is the first" + " number after such a gap, or 0 if there is none.";
+      "Message numbers skip ahead when the store is restored from a backup. This is the first"
+          + " number after such a gap, or 0 if there is none.";
 
   static final String FROM = "The time to start reading from; 0 for the oldest message.";
 
@@ -114,7 +115,8 @@ public final class TopicApi {
       Reader reader,
       @Param(
               value =
-                  "The reader's lease. If it does not read again within this time, " + "another reader may take over the subscriber.",
+                  "The reader's lease. If it does not read again within this time, "
+                      + "another reader may take over the subscriber.",
               min = 1,
               orElse = "30000")
           Duration time,
@@ -133,7 +135,8 @@ public final class TopicApi {
       @Field("A reader's first response may be empty, even if it asked to wait.")
           List<Message> messages,
       @Field(
-              "The reader's ID, to pass to the next `read`. It is 0 if another reader holds the " + "subscriber, or if this reader must start over, as after a move or a restore.")
+              "The reader's ID, to pass to the next `read`. It is 0 if another reader holds the "
+                  + "subscriber, or if this reader must start over, as after a move or a restore.")
           long reader,
       @Field(value = AFTER_RESTORE, since = "0.3") long afterRestore) {}
 
@@ -141,8 +144,7 @@ public final class TopicApi {
       long number,
       Instant time,
       byte[] body,
-      @Field("How many messages before this one were discarded without being read.")
-          long lost) {
+      @Field("How many messages before this one were discarded without being read.") long lost) {
     public static Message of(KeptMessage message) {
       return new Message(message.number(), message.time(), message.bytes(), message.lost());
     }
@@ -189,7 +191,8 @@ public final class TopicApi {
       List<Message> messages,
       @Field(
               value =
-                  "Identifies the topic's incarnation. It changes when the topic is deleted and " + "recreated, which restarts the message numbers at 1.",
+                  "Identifies the topic's incarnation. It changes when the topic is deleted and "
+                      + "recreated, which restarts the message numbers at 1.",
               since = "0.3")
           long born,
       @Field(value = AFTER_RESTORE, since = "0.3") long afterRestore) {}

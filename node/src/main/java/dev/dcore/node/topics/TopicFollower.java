@@ -223,7 +223,8 @@ public final class TopicFollower {
   // -------------------------------------------------------------------------------------- messages
 
   /// Returns the next page, or null if the follower should end.
-  private @Nullable Page read(@Nullable Duration idleTimeout) throws DcoreException, InterruptedException {
+  private @Nullable Page read(@Nullable Duration idleTimeout)
+      throws DcoreException, InterruptedException {
     if (!begin(Activity.READING)) {
       return null;
     }
@@ -241,7 +242,8 @@ public final class TopicFollower {
           retry.run(
               () ->
                   hasSubscriber()
-                      ? port.follow(progress, reading.lease(), isPastDeadline() ? Duration.ZERO : wait)
+                      ? port.follow(
+                          progress, reading.lease(), isPastDeadline() ? Duration.ZERO : wait)
                       : port.scan(cursor, wait));
     } finally {
       end();

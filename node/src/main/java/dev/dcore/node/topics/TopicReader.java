@@ -154,7 +154,8 @@ final class TopicReader {
     return save()
         .thenCompose(
             saved -> {
-              boolean noLease = saved.reader() == 0; boolean leaseChanged = acquiring ? !noLease : noLease;
+              boolean noLease = saved.reader() == 0;
+              boolean leaseChanged = acquiring ? !noLease : noLease;
               CompletableFuture<Page> found =
                   noLease ? CompletableFuture.completedFuture(page(List.of(), 0)) : messages();
               return found.thenApply(

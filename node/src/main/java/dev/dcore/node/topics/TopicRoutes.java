@@ -95,7 +95,8 @@ record TopicRoutes(TopicsFeature feature, Topics topics, StoreFeature store) {
           }
         });
     // The wait ends early if the caller's access is revoked.
-    Page page = Server.awaitUnlessWithdrawn(pendingPage, topics.scheduler()); try {
+    Page page = Server.awaitUnlessWithdrawn(pendingPage, topics.scheduler());
+    try {
       return new ReadPage(
           store.origin(),
           progress.topic(),
@@ -182,6 +183,9 @@ record TopicRoutes(TopicsFeature feature, Topics topics, StoreFeature store) {
   private static Subscriber subscriber(TopicRecord topic, TopicSubscriber subscriber) {
     long firstUnread = Math.max(topic.first(), subscriber.next());
     return new Subscriber(
-        subscriber.name(), subscriber.next(), topic.next() - firstUnread, firstUnread - subscriber.next());
+        subscriber.name(),
+        subscriber.next(),
+        topic.next() - firstUnread,
+        firstUnread - subscriber.next());
   }
 }

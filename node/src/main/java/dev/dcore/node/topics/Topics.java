@@ -158,7 +158,8 @@ public final class Topics {
           try (stopHook) {
             follower.run(null);
           } catch (DcoreException e) {
-            LOG.error("A reader of \"{}\" stopped after an error: {}", reading.topic(), e.getMessage());
+            LOG.error(
+                "A reader of \"{}\" stopped after an error: {}", reading.topic(), e.getMessage());
           }
         };
     return new HandlerRun(stop, follower::close, close).start("dcore-subscriber", loop);
@@ -185,7 +186,10 @@ public final class Topics {
   /// can end the wait by completing or cancelling the future.
   public <P> CompletableFuture<P> scan(Cursor cursor, Duration wait, Function<Page, P> wrap) {
     return read(
-        remaining -> port.scan(cursor, remaining), new Progress(cursor.topic(), "", 0, 0), wait, wrap);
+        remaining -> port.scan(cursor, remaining),
+        new Progress(cursor.topic(), "", 0, 0),
+        wait,
+        wrap);
   }
 
   /// Saves a reader's progress and releases its lease, by calling [TopicPort#release] on another

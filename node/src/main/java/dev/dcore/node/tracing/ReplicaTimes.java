@@ -62,7 +62,8 @@ final class ReplicaTimes {
     /// contradicts this one, as after a restart of the replica.
     ClockOffset better(ClockOffset later) {
       long uncertainty = roundTrip + (later.atNanos - atNanos) / DRIFT_DIVISOR;
-      boolean consistent = Math.abs(later.aheadNanos - aheadNanos) <= (later.roundTrip + uncertainty) / 2;
+      boolean consistent =
+          Math.abs(later.aheadNanos - aheadNanos) <= (later.roundTrip + uncertainty) / 2;
       return consistent && uncertainty < later.roundTrip ? this : later;
     }
   }
@@ -148,8 +149,11 @@ final class ReplicaTimes {
                 throw new IllegalStateException(replica + " sent a response of the wrong length");
               }
               ByteBuffer answer = ByteBuffer.wrap(body);
-              ClockOffset estimate = new ClockOffset(answer.getLong(0) - sentNanos - roundTrip / 2, sentNanos, roundTrip);
-              return new Reply(replica, answer, clocks.merge(replica, estimate, ClockOffset::better).aheadNanos);
+              ClockOffset estimate =
+                  new ClockOffset(
+                      answer.getLong(0) - sentNanos - roundTrip / 2, sentNanos, roundTrip);
+              return new Reply(
+                  replica, answer, clocks.merge(replica, estimate, ClockOffset::better).aheadNanos);
             });
   }
 
@@ -178,9 +182,15 @@ final class ReplicaTimes {
     int offset = Long.BYTES + index * ENTRY_BYTES;
     for (Reply reply : replies) {
       if (reply.answer.getLong(offset + 1) != 0) {
-        parts.add(part(reply, offset, "log", reply.answer.getLong(offset + 1 + Long.BYTES), startNanos));
         parts.add(
-            part(reply, offset, "apply", reply.answer.getLong(offset + 1 + 2 * Long.BYTES), startNanos));
+            part(reply, offset, "log", reply.answer.getLong(offset + 1 + Long.BYTES), startNanos));
+        parts.add(
+            part(
+                reply,
+                offset,
+                "apply",
+                reply.answer.getLong(offset + 1 + 2 * Long.BYTES),
+                startNanos));
       }
     }
     parts.sort(Comparator.comparing(Part::from).thenComparing(Part::node));

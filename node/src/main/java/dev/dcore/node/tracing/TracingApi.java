@@ -52,7 +52,10 @@ public final class TracingApi {
   public record TracePart(
       String node,
       boolean leads,
-      @Field("The step that the span measures: `log` ends when the log entry is durable, and" + " `apply` ends when it has been applied.") String work,
+      @Field(
+              "The step that the span measures: `log` ends when the log entry is durable, and"
+                  + " `apply` ends when it has been applied.")
+          String work,
       @Field("False if the step was still in progress when the trace was taken.") boolean ended,
       double fromMillis,
       double tookMillis) {

@@ -49,7 +49,9 @@ class MachineChecksTest {
     assertEquals(
         List.of(Finding.Level.OK, Finding.Level.NOTE, Finding.Level.WRONG),
         List.of(1L, 50L, 400L).stream()
-            .map(millis -> MachineChecks.schedulingDelay(Duration.ofMillis(millis).toNanos()).level())
+            .map(
+                millis ->
+                    MachineChecks.schedulingDelay(Duration.ofMillis(millis).toNanos()).level())
             .toList());
   }
 

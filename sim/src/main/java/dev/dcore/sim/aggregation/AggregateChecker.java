@@ -38,7 +38,8 @@ final class AggregateChecker {
 
   /// The statistics that must match exactly. The values are small integers, so buckets and sums
   /// have no rounding error.
-  private record Statistics(int members, double sum, double min, double max, Map<Double, Long> buckets) {
+  private record Statistics(
+      int members, double sum, double min, double max, Map<Double, Long> buckets) {
     static Statistics of(Summary summary) {
       return new Statistics(
           summary.members(), summary.sum(), summary.min(), summary.max(), summary.buckets());
@@ -163,7 +164,8 @@ final class AggregateChecker {
       }
       if (!result.equals(expected)) {
         return Optional.of(
-            "%s reports the series %s as %s, expected %s".formatted(node.name(), name, result, expected));
+            "%s reports the series %s as %s, expected %s"
+                .formatted(node.name(), name, result, expected));
       }
     }
     return Optional.empty();

@@ -94,7 +94,8 @@ public final class AggregateSpread {
     double sum = running.stream().mapToDouble(node -> values[node.index()]).sum();
     while (!running.stream().allMatch(node -> isNear(node, sum))) {
       Invariant.check(
-          simulation.queue().nowNanos() - startNanos < LIMIT_NANOS, "the sum did not converge in time");
+          simulation.queue().nowNanos() - startNanos < LIMIT_NANOS,
+          "the sum did not converge in time");
       simulation.runFor(POLL_NANOS);
     }
     return (simulation.queue().nowNanos() - startNanos) / 1e9;

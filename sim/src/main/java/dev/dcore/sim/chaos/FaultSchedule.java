@@ -48,9 +48,9 @@ public final class FaultSchedule {
   /// been seen to lose a few percent.
   private static final int DRIFT_PERMILLE_MAX = 50;
 
-  /// The fractions of nodes that a partition may cut off. Clusters of [#LARGE_CLUSTER] or more nodes
-  /// use smaller fractions, because an even split causes about n squared suspicions and deaths,
-  /// which would drown out all other faults.
+  /// The fractions of nodes that a partition may cut off. Clusters of [#LARGE_CLUSTER] or more
+  /// nodes use smaller fractions, because an even split causes about n squared suspicions and
+  /// deaths, which would drown out all other faults.
   private static final double[] PARTITION_FRACTIONS = {0.02, 0.1, 0.5};
 
   private static final double[] LARGE_PARTITION_FRACTIONS = {0.002, 0.01, 0.03};
@@ -376,7 +376,10 @@ public final class FaultSchedule {
 
   private void partition(long duration, Choices choices) {
     Choice side = choices.choice("side");
-    double[] shares = simulation.processes().size() < LARGE_CLUSTER ? PARTITION_FRACTIONS : LARGE_PARTITION_FRACTIONS;
+    double[] shares =
+        simulation.processes().size() < LARGE_CLUSTER
+            ? PARTITION_FRACTIONS
+            : LARGE_PARTITION_FRACTIONS;
     double share = shares[choices.choice("share").below(shares.length)];
     BitSet isolated = new BitSet();
     for (SimProcess process : simulation.processes()) {

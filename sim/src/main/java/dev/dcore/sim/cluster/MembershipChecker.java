@@ -122,7 +122,8 @@ public final class MembershipChecker implements Observer {
   public void traced(SimProcess process, TraceEvent event) {
     // A late claim is an announcement that this node ignored, because the member is already gone.
     if (event instanceof SwimTrace.LateClaim(String id, long incarnation, String _)) {
-      Integer number = numbers.get(Invariant.present(NodeId.parse(id), "a traced node id is malformed"));
+      Integer number =
+          numbers.get(Invariant.present(NodeId.parse(id), "a traced node id is malformed"));
       if (number != null) {
         verdicts.sawIncarnation(process, number, incarnation);
       }

@@ -72,7 +72,13 @@ public final class MembershipScenario {
     /// faults occur.
     public static Settings swarm(long seed, int nodes) {
       Settings defaults = of(seed, nodes);
-      return new Settings(defaults.seed, defaults.nodes, defaults.settleNanos, defaults.faultNanos, defaults.runNanos, true);
+      return new Settings(
+          defaults.seed,
+          defaults.nodes,
+          defaults.settleNanos,
+          defaults.faultNanos,
+          defaults.runNanos,
+          true);
     }
   }
 

@@ -151,7 +151,10 @@ public final class StableChecker implements Observer {
       onNewView(process, view);
     } else if (!first.equals(view)) {
       reportViolation(
-          process, "holds " + view + " members, which differ from those on the first node that installed it");
+          process,
+          "holds "
+              + view
+              + " members, which differ from those on the first node that installed it");
     }
   }
 
@@ -229,7 +232,8 @@ public final class StableChecker implements Observer {
   /// Checks [#isAgreed], if agreement is required.
   public void checkAgreement() {
     if (mustAgree()) {
-      disagreement().ifPresent(difference -> add("the stable views do not agree at the end: " + difference));
+      disagreement()
+          .ifPresent(difference -> add("the stable views do not agree at the end: " + difference));
     }
   }
 

@@ -110,7 +110,8 @@ final class VerdictChecker {
   void check(
       SimProcess observer, int number, MemberEvent event, @Nullable MemberState previousState) {
     Suspicions suspicions =
-        Invariant.present(byProcess.get(observer), "an event came from a node that has not started");
+        Invariant.present(
+            byProcess.get(observer), "an event came from a node that has not started");
     Member member = event.member();
     suspicions.reserve(number);
     boolean wasLive = previousState != null && previousState.participates();

@@ -97,6 +97,7 @@ final class DataLossNemesis implements Nemesis {
 
   /// Whether the victim has detected that the end of its log may be missing.
   private boolean victimIncomplete;
+
   /// Whether the victim has restarted and opened its store since it was damaged.
   private boolean victimReopened;
 
@@ -240,7 +241,8 @@ final class DataLossNemesis implements Nemesis {
     Damage damage = erasesBallot ? loseBallot(follower.disk()) : loseEntries(follower.disk());
     if (damage != null) {
       faults.count(Faults.label(damage), 1);
-      faults.report(follower.name(), KIND, "loses " + (erasesBallot ? "its vote" : "a part of its log"), 0);
+      faults.report(
+          follower.name(), KIND, "loses " + (erasesBallot ? "its vote" : "a part of its log"), 0);
       victim = follower;
       victimIncomplete = false;
       victimReopened = false;

@@ -98,7 +98,8 @@ final class HardStateChecker implements NetworkTap, Observer {
           process,
           changed.term(),
           voter ->
-              voter == leader || votes.getOrDefault(new NodeTerm(voter, changed.term()), -1) == leader);
+              voter == leader
+                  || votes.getOrDefault(new NodeTerm(voter, changed.term()), -1) == leader);
     }
   }
 
@@ -193,7 +194,8 @@ final class HardStateChecker implements NetworkTap, Observer {
   /// order.
   private void onTerm(int node, long boot, long term) {
     SentTerm last = sentTerms.getOrDefault(node, new SentTerm(boot, 0, 0));
-    long beforeRestart = boot == last.boot() ? last.beforeRestart() : Math.max(last.beforeRestart(), last.term());
+    long beforeRestart =
+        boot == last.boot() ? last.beforeRestart() : Math.max(last.beforeRestart(), last.term());
     if (term < beforeRestart) {
       onViolation.accept(
           name(node)

@@ -18,7 +18,18 @@ final class LogEnd {
   private static final int TRUNCATE_PREFIX = 2;
 
   // The offsets of fields within their headers.
-  private static final int SEGMENT_ORDINAL_AT = 32; private static final int SEGMENT_DURABLE_THROUGH_AT = 56; private static final int SEGMENT_REWRITTEN_THROUGH_AT = 64; private static final int BATCH_BODY_BYTES_AT = 12; private static final int BATCH_SEGMENT_ORDINAL_AT = 24; private static final int BATCH_OFFSET_AT = 32; private static final int BATCH_RECORDS_AT = 36; private static final int BATCH_FIRST_SEQUENCE_AT = 40; private static final int BATCH_DURABLE_THROUGH_AT = 48; private static final int RECORD_TYPE_AT = 6; private LogEnd() {}
+  private static final int SEGMENT_ORDINAL_AT = 32;
+  private static final int SEGMENT_DURABLE_THROUGH_AT = 56;
+  private static final int SEGMENT_REWRITTEN_THROUGH_AT = 64;
+  private static final int BATCH_BODY_BYTES_AT = 12;
+  private static final int BATCH_SEGMENT_ORDINAL_AT = 24;
+  private static final int BATCH_OFFSET_AT = 32;
+  private static final int BATCH_RECORDS_AT = 36;
+  private static final int BATCH_FIRST_SEQUENCE_AT = 40;
+  private static final int BATCH_DURABLE_THROUGH_AT = 48;
+  private static final int RECORD_TYPE_AT = 6;
+
+  private LogEnd() {}
 
   /// Flips a bit in the last batch that has records, unless it is marked as synced.
   ///
@@ -52,7 +63,9 @@ final class LogEnd {
   /// Returns the offset of the last batch that has records. Returns 0 if there is none, or if
   /// recovery could tell that the batch was synced.
   private static int lastUnsyncedBatch(ByteBuffer bytes, long ordinal) {
-    long syncedThrough = Math.max(bytes.getLong(SEGMENT_DURABLE_THROUGH_AT), bytes.getLong(SEGMENT_REWRITTEN_THROUGH_AT));
+    long syncedThrough =
+        Math.max(
+            bytes.getLong(SEGMENT_DURABLE_THROUGH_AT), bytes.getLong(SEGMENT_REWRITTEN_THROUGH_AT));
     long firstSequence = 0;
     int lastBatchOffset = 0;
     int at = SEGMENT_HEADER_BYTES;

@@ -128,7 +128,8 @@ final class RaftChecker implements Observer {
   void violate(String message) {
     if (violations.size() < VIOLATIONS_MAX) {
       double seconds = simulation.queue().nowNanos() / 1e9;
-      String violation = String.format(Locale.ROOT, "%.6f s: %s", seconds, simulation.named(message));
+      String violation =
+          String.format(Locale.ROOT, "%.6f s: %s", seconds, simulation.named(message));
       violations.add(violation);
       simulation.observer().violated(violation);
     }

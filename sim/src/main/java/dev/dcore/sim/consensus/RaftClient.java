@@ -274,7 +274,9 @@ final class RaftClient {
       workload.violate(
           "client "
               + number
-              + " got an unexpected result for command " + currentCall.sequence + ": "
+              + " got an unexpected result for command "
+              + currentCall.sequence
+              + ": "
               + applied);
       finish();
       return;

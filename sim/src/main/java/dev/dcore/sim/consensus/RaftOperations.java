@@ -26,6 +26,7 @@ final class RaftOperations implements Nemesis, Observer {
   /// Every 900 ms, the operator acts with a probability of 0.4. The strings name random streams.
   private static final Operator.Pace PACE =
       new Operator.Pace(Duration.ofMillis(900), 0.4, "slot-", "action");
+
   private static final long RESTART_MIN_NANOS = Duration.ofMillis(200).toNanos();
   private static final long RESTART_MAX_NANOS = Duration.ofSeconds(2).toNanos();
 
@@ -60,7 +61,8 @@ final class RaftOperations implements Nemesis, Observer {
     switch (action) {
       case LEADER_TRANSFER -> {
         int to = choices.choice("to").below(nodes.size());
-        faults.report(leader.name(), Operator.KIND, "is asked to let " + nodes.get(to) + " lead", 0);
+        faults.report(
+            leader.name(), Operator.KIND, "is asked to let " + nodes.get(to) + " lead", 0);
         ask(faults, action, leader, new GroupRequest.TransferLeadership(RaftScenario.id(to)));
       }
       case VOTER_CHANGE -> {

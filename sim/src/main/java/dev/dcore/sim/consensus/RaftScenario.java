@@ -83,7 +83,13 @@ public final class RaftScenario {
     /// Returns settings for swarm testing, in which the seed determines which kinds of fault occur.
     public static Settings swarm(long seed, int nodes) {
       Settings defaults = of(seed, nodes);
-      return new Settings(defaults.seed, defaults.nodes, defaults.settleNanos, defaults.faultNanos, defaults.runNanos, true);
+      return new Settings(
+          defaults.seed,
+          defaults.nodes,
+          defaults.settleNanos,
+          defaults.faultNanos,
+          defaults.runNanos,
+          true);
     }
   }
 
@@ -162,7 +168,14 @@ public final class RaftScenario {
         IntStream.range(0, count).mapToObj(RaftScenario::id).toList(),
         true,
         new KvMachine(StoreLimits.DEFAULT, WatchLimits.DEFAULT, HISTORY),
-        new RaftConfig(500_000_000, 100_000_000, messageBytesMax, inFlightMax, 256 << 10, 64 << 10, retainedBytesMax)
+        new RaftConfig(
+                500_000_000,
+                100_000_000,
+                messageBytesMax,
+                inFlightMax,
+                256 << 10,
+                64 << 10,
+                retainedBytesMax)
             // In larger clusters, also test the fast failover after a leader's process exits.
             .withNotice(settings.nodes > 3 ? 500_000 : 0),
         new LogConfig(LOG_DIRECTORY, 32 << 10, 4 << 10, 8 << 10, SyncPolicy.EVERY_APPEND),

@@ -209,7 +209,8 @@ final class RaftWorkload implements Observer {
     }
   }
 
-  void recordResult(int client,
+  void recordResult(
+      int client,
       KeyValueModel.@Nullable Input input,
       KeyValueModel.Output output,
       long invokedNanos) {
@@ -241,7 +242,8 @@ final class RaftWorkload implements Observer {
       violate(
           "a write is acknowledged at "
               + position
-              + " with result " + reported
+              + " with result "
+              + reported
               + ", but was applied as "
               + committed.applied(position));
     }
@@ -293,7 +295,9 @@ final class RaftWorkload implements Observer {
           process.name()
               + " reads at "
               + position
-              + ", but only " + committed.last() + " entries are committed");
+              + ", but only "
+              + committed.last()
+              + " entries are committed");
       return;
     }
     byte[] value = committed.valueAt(KvCalls.bytes(key), position);
@@ -303,7 +307,8 @@ final class RaftWorkload implements Observer {
           process.name()
               + " reads "
               + found.value()
-              + " from key " + key
+              + " from key "
+              + key
               + " at "
               + position
               + ", but the value was "

@@ -101,7 +101,8 @@ final class CatalogueUsers {
       for (Instance each : instances) {
         // registered() identifies a registration, and is higher for a later one.
         boolean wasListed =
-            previousInstances.stream().anyMatch(previous -> previous.registered() == each.registered());
+            previousInstances.stream()
+                .anyMatch(previous -> previous.registered() == each.registered());
         Long last = newest.put(key(each), each.registered());
         if (last != null && last >= each.registered() && !wasListed) {
           throw new AssertionError(key(each) + " has reappeared on " + client);

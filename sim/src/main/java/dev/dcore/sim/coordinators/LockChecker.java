@@ -33,8 +33,10 @@ import java.util.TreeSet;
 /// Only fencing tokens protect against such a holder.
 final class LockChecker {
   private static final KeyRange KEYS = KeyRange.ofPrefix(Bytes.utf8("dcore/"));
+
   /// The prefix of guard keys. They are not waiter keys, so the checker ignores them.
   private static final String GUARDS = "dcore/guard/";
+
   private static final String READERS = "/r/";
 
   private record Holder(Client client, Grant grant, boolean isReader) {

@@ -83,7 +83,11 @@ final class LockUsers {
         () ->
             starving.isEmpty()
                 ? Optional.empty()
-                : Optional.of(starving.size() + " of " + contenderCount + " contenders never acquired the lock"));
+                : Optional.of(
+                    starving.size()
+                        + " of "
+                        + contenderCount
+                        + " contenders never acquired the lock"));
     figures.put("grants", checker.grants());
     figures.put(
         ContentionScenario.REQUESTS, site.server.requests() / Math.max(1, checker.grants()));

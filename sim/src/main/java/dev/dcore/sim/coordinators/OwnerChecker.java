@@ -72,7 +72,10 @@ final class OwnerChecker {
   /// Returns the fencing token with which a member runs a resource, or 0 if the member is not
   /// running it.
   long token(Client client, String name) {
-    return running.stream().filter(each -> each.matches(client, name)).mapToLong(Tenure::token).sum();
+    return running.stream()
+        .filter(each -> each.matches(client, name))
+        .mapToLong(Tenure::token)
+        .sum();
   }
 
   void started(Client client, OwnedResource resource) {

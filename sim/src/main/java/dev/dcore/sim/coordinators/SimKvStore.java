@@ -124,7 +124,8 @@ final class SimKvStore implements KvStore {
 
     OpenWatch(KvWatch requested, long position) {
       this.position = position;
-      KvWatch watch = requested.from() == 0 ? new KvWatch(requested.range(), position + 1) : requested;
+      KvWatch watch =
+          requested.from() == 0 ? new KvWatch(requested.range(), position + 1) : requested;
       if (resumes) {
         ResumedWatch resumed = new ResumedWatch(queue, connection, watch, this::onNotices);
         resumed.begin();

@@ -79,7 +79,8 @@ final class Heading {
     this.roundTrip = !halved && (lower.contains("rtt") || key.contains("roundtrip"));
     for (MatchResult unit : UNIT.matcher(spaced).results().toList()) {
       WordKind kind =
-          classifyWord(spaced.substring(0, unit.start()), unit.group(), spaced.substring(unit.end()));
+          classifyWord(
+              spaced.substring(0, unit.start()), unit.group(), spaced.substring(unit.end()));
       if (kind == WordKind.UNIT) {
         units.add(exponent(unit.group()));
       } else if (kind == WordKind.AMBIGUOUS) {
@@ -168,7 +169,9 @@ final class Heading {
   /// Returns whether the column holds latencies, rather than counts, jitter or packet loss.
   boolean isTime() {
     boolean isCount =
-        hasWord(COUNTS) || text.contains("#") || (units.isEmpty() && hasWord("pings") && !hasWord(MEANS));
+        hasWord(COUNTS)
+            || text.contains("#")
+            || (units.isEmpty() && hasWord("pings") && !hasWord(MEANS));
     return (beginsWithMeasure() || hasWord(TIMES))
         && !isCount
         && !isJitter()

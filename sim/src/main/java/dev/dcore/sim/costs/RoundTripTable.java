@@ -107,14 +107,16 @@ final class RoundTripTable {
     unitColumn = column(header, UNIT);
     List<Row> data = body.stream().filter(row -> row.nonEmptyCells() > 1).toList();
     Column time =
-        chooseColumn(header, data, "rtt", Heading::isTime, (row, it) -> link(row, it.cell(row), it));
+        chooseColumn(
+            header, data, "rtt", Heading::isTime, (row, it) -> link(row, it.cell(row), it));
     if (time.index < 0) {
       throw error(header, "there is no column rtt: give that name to the column of round trips");
     }
     int from = column(header, FROM);
     int to = column(header, TO);
     Column jitter =
-        chooseColumn(header, data, "jitter", Heading::isJitter, (row, it) -> jitterNanos(row, it, time));
+        chooseColumn(
+            header, data, "jitter", Heading::isJitter, (row, it) -> jitterNanos(row, it, time));
     Column loss = chooseColumn(header, data, "loss", Heading::isLoss, this::lossFraction);
     for (Row row : data) {
       for (int column = header.cells().size(); column < row.cells().size(); column++) {
@@ -123,11 +125,14 @@ final class RoundTripTable {
         }
       }
       long nanos = link(row, time.cell(row), time).roundTripNanos();
-      Link link = validatedLink(row, nanos, jitterNanos(row, jitter, time), lossFraction(row, loss));
+      Link link =
+          validatedLink(row, nanos, jitterNanos(row, jitter, time), lossFraction(row, loss));
       add(row, registerRegion(row, row.cell(from)), registerRegion(row, row.cell(to)), link);
     }
     checkNotes(
-        time, sheet.rows().stream().filter(row -> row.line() < header.line() || row.nonEmptyCells() == 1));
+        time,
+        sheet.rows().stream()
+            .filter(row -> row.line() < header.line() || row.nonEmptyCells() == 1));
   }
 
   /// Returns the column whose heading best matches `name`, according to [Heading#rank]. Throws if

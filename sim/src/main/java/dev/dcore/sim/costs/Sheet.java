@@ -18,7 +18,8 @@ final class Sheet {
 
   /// Replaces [#AMBIGUOUS] for units smaller than a millisecond. More numbers are ambiguous in such
   /// units: 92,000 µs could plausibly mean either 92 µs or 92 ms.
-  private static final Pattern AMBIGUOUS_SUB_MILLISECOND = Pattern.compile("[1-9]\\d{0,2}[.,]\\d{3}");
+  private static final Pattern AMBIGUOUS_SUB_MILLISECOND =
+      Pattern.compile("[1-9]\\d{0,2}[.,]\\d{3}");
 
   private static final Pattern NUMBER = Pattern.compile("\\d*[.,]\\d+");
 

@@ -29,7 +29,8 @@ final class WorkQueue {
     boolean extendsLastPeriod = !periods.isEmpty() && lastStartNanos == freeNanos;
     freeNanos = lastStartNanos + nanos;
     periods.add(
-        new Period(extendsLastPeriod ? periods.removeLast().startNanos : lastStartNanos, freeNanos));
+        new Period(
+            extendsLastPeriod ? periods.removeLast().startNanos : lastStartNanos, freeNanos));
     return freeNanos;
   }
 

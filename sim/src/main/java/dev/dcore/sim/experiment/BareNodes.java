@@ -48,7 +48,8 @@ final class BareNodes {
   }
 
   /// Wraps a running simulation as the system to be measured.
-  static Subject.RunningSystem asRunningSystem(Simulation simulation, Subject.Dispatcher dispatcher) {
+  static Subject.RunningSystem asRunningSystem(
+      Simulation simulation, Subject.Dispatcher dispatcher) {
     return new Subject.RunningSystem(
         simulation,
         simulation.processes(),

@@ -72,8 +72,7 @@ public final class Experiment {
     try {
       return rawValue == null ? defaultValue : Long.parseLong(rawValue);
     } catch (NumberFormatException e) {
-      throw new IllegalArgumentException(
-          name + " must be an integer, not \"" + rawValue + "\"", e);
+      throw new IllegalArgumentException(name + " must be an integer, not \"" + rawValue + "\"", e);
     }
   }
 

@@ -40,7 +40,9 @@ public record Load(
   /// @param rate requests per second, from all regions together
   public record Open(double rate) implements Arrivals {
     public Open {
-      require(rate >= 1 && rate <= RATE_MAX, "load must be between 1 and 10,000,000 requests per second");
+      require(
+          rate >= 1 && rate <= RATE_MAX,
+          "load must be between 1 and 10,000,000 requests per second");
     }
   }
 
@@ -61,7 +63,9 @@ public record Load(
     require(reads >= 0 && reads <= 1, "reads must be between 0 and 1 (0% and 100%)");
     require(keys >= 1 && keys <= KEYS_MAX, "keys must be between 1 and 1,000,000");
     require(skew >= 0 && skew <= SKEW_MAX, "skew must be between 0 and 10");
-    require(operations >= 1 && operations <= OPERATIONS_MAX / 2, "operations must be between 1 and 1,000,000");
+    require(
+        operations >= 1 && operations <= OPERATIONS_MAX / 2,
+        "operations must be between 1 and 1,000,000");
     require(window.compareTo(WINDOW_MAX) <= 0, "a measurement must not last more than an hour");
     for (TimedFault fault : faults) {
       require(

@@ -123,7 +123,8 @@ final class LoadRun {
     long minNanos = Math.max(idleNanos, (long) (load.operations() / rate * 1e9));
     sendOpenLoop(Math.round(1e9 / rate));
     runFor(Math.max(WARM_UP_ROUNDS * idleNanos, minNanos / 10), () -> false);
-    long maxNanos = Math.max(EXTENSION_FACTOR_MAX * minNanos, Window.LATENCIES_PER_WINDOW_MIN * idleNanos);
+    long maxNanos =
+        Math.max(EXTENSION_FACTOR_MAX * minNanos, Window.LATENCIES_PER_WINDOW_MIN * idleNanos);
     measure(idleNanos, minNanos, maxNanos, () -> window.isBalanced(queue.nowNanos(), idleNanos));
   }
 
@@ -147,7 +148,10 @@ final class LoadRun {
     runFor(CLOSED_NANOS_MAX, () -> window.ended() >= WARM_UP_ROUNDS * totalClients);
     long minOperations = Math.max(load.operations(), ROUNDS * totalClients);
     measure(
-        idleNanos, WARM_UP_ROUNDS * idleNanos, CLOSED_NANOS_MAX, () -> window.ended() >= minOperations);
+        idleNanos,
+        WARM_UP_ROUNDS * idleNanos,
+        CLOSED_NANOS_MAX,
+        () -> window.ended() >= minOperations);
   }
 
   private void sendClosedLoop(int region) {
@@ -171,7 +175,8 @@ final class LoadRun {
     long lastFaultNanos = 0;
     for (TimedFault fault : load.faults()) {
       fault.schedule(simulation);
-      lastFaultNanos = Math.max(lastFaultNanos, Math.max(fault.from().toNanos(), fault.until().toNanos()));
+      lastFaultNanos =
+          Math.max(lastFaultNanos, Math.max(fault.from().toNanos(), fault.until().toNanos()));
     }
     if (!load.window().isZero()) {
       runFor(load.window().toNanos(), () -> false);

@@ -20,7 +20,8 @@ record ProcessSubject(Simulated.Program start, Experiment.Client client) impleme
       new FaultChoice(List.of(), FaultChoice.Strength.NONE);
 
   @Override
-  public void run(long seed, int nodes, Consumer<Simulation> prepare, Consumer<RunningSystem> body) {
+  public void run(
+      long seed, int nodes, Consumer<Simulation> prepare, Consumer<RunningSystem> body) {
     Trial trial = new Trial(seed, nodes, NO_FAULTS, prepare);
     String failure = Simulated.attempt(trial, new Main(this, nodes, body)).why();
     if (!failure.isEmpty()) {
@@ -50,7 +51,8 @@ record ProcessSubject(Simulated.Program start, Experiment.Client client) impleme
       Dispatcher dispatcher =
           (node, request, reply) ->
               world.machine(node.name()).spawn("client", () -> subject.call(node, request, reply));
-      body.accept(new RunningSystem(world.simulation(), nodes, dispatcher, ProcessSubject::sleepUntil));
+      body.accept(
+          new RunningSystem(world.simulation(), nodes, dispatcher, ProcessSubject::sleepUntil));
     }
 
     @Override

@@ -12,7 +12,8 @@ record ServiceSubject(
     Service.Factory service, Function<Request, ? extends Question<Long>> questions)
     implements Subject {
   @Override
-  public void run(long seed, int nodes, Consumer<Simulation> prepare, Consumer<RunningSystem> body) {
+  public void run(
+      long seed, int nodes, Consumer<Simulation> prepare, Consumer<RunningSystem> body) {
     Simulation simulation =
         BareNodes.start(seed, nodes, prepare, node -> node.services(List.of(service)));
     body.accept(

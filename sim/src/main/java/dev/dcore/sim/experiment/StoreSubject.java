@@ -45,7 +45,8 @@ record StoreSubject(int voters, RaftConfig raft) implements Subject {
     long voters = experiment.parameter("voters", Math.min(experiment.nodes(), DEFAULT_VOTERS_MAX));
     int maxVoters = Math.min(experiment.nodes(), Configuration.VOTERS_MAX);
     if (voters < 1 || voters > maxVoters) {
-      throw new IllegalArgumentException("voters must be between 1 and " + maxVoters + ", not " + voters);
+      throw new IllegalArgumentException(
+          "voters must be between 1 and " + maxVoters + ", not " + voters);
     }
     Duration election =
         experiment.parameter(
@@ -59,7 +60,8 @@ record StoreSubject(int voters, RaftConfig raft) implements Subject {
   }
 
   @Override
-  public void run(long seed, int nodes, Consumer<Simulation> prepare, Consumer<RunningSystem> body) {
+  public void run(
+      long seed, int nodes, Consumer<Simulation> prepare, Consumer<RunningSystem> body) {
     GroupConfig group =
         GroupConfig.of(IntStream.range(0, voters).mapToObj(BareNodes::id).toList()).withRaft(raft);
     Simulation simulation =
@@ -84,7 +86,8 @@ record StoreSubject(int voters, RaftConfig raft) implements Subject {
         other.ask(requestId -> new Command.UseGroup(requestId, transfer), _ -> {});
       }
       simulation.runFor(raft.electionNanos());
-      processes.getFirst()
+      processes
+          .getFirst()
           .ask(
               requestId -> new Command.UseGroup(requestId, new GroupRequest.AskStatus()),
               answer ->

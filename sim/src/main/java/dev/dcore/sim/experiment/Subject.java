@@ -33,7 +33,8 @@ interface Subject {
 
   /// The running system: its simulation, its nodes in order starting with n1, and the functions
   /// that send requests and advance time.
-  record RunningSystem(Simulation simulation, List<SimProcess> nodes, Dispatcher dispatcher, Time time) {}
+  record RunningSystem(
+      Simulation simulation, List<SimProcess> nodes, Dispatcher dispatcher, Time time) {}
 
   /// Creates a simulation, starts the nodes, and calls `body` with them.
   ///

@@ -125,7 +125,8 @@ final class Window {
   boolean isBalanced(long nowNanos, long idleNanos) {
     double meanNanos = latencyNanosSum / (double) Math.max(1, succeeded);
     return Math.abs(sent - ended()) <= BACKLOG_TOLERANCE * sent
-        && (meanNanos <= QUEUEING_FACTOR * idleNanos || nowNanos - startNanos >= LATENCIES_PER_WINDOW_MIN * meanNanos);
+        && (meanNanos <= QUEUEING_FACTOR * idleNanos
+            || nowNanos - startNanos >= LATENCIES_PER_WINDOW_MIN * meanNanos);
   }
 
   /// Ends the window and computes its results.

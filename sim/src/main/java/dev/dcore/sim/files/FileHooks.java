@@ -442,7 +442,9 @@ public final class FileHooks {
     int bits = access * (ownerOnly ? 0100 : 0111);
     SimAttributeView view = files.view(file.toPath(), "posix");
     return succeeds(
-        () -> view.change(metadata -> metadata.mode = grants ? metadata.mode | bits : metadata.mode & ~bits));
+        () ->
+            view.change(
+                metadata -> metadata.mode = grants ? metadata.mode | bits : metadata.mode & ~bits));
   }
 
   @Patch(value = IO + "setReadOnly(" + FILE + ")", callsIn = CALLER)

@@ -18,6 +18,7 @@ public final class Keys {
   static final boolean ON_WINDOWS = File.separatorChar != '/';
   private static final Path ROOT = Path.of("/");
   private static final Path WORKING_ROOT = ROOT.toAbsolutePath();
+
   /// Matches the start of a key on another Windows drive or on a network share.
   private static final Pattern OTHER_ROOT = Pattern.compile("[A-Z]:|/");
 

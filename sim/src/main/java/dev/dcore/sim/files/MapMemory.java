@@ -94,7 +94,8 @@ final class MapMemory {
         call("jdk.internal.foreign.SegmentFactories", "mapSegment", null, arguments);
   }
 
-  private static Object call(String type, String name, @Nullable Object receiver, Object... values) {
+  private static Object call(
+      String type, String name, @Nullable Object receiver, Object... values) {
     return Carrier.outside(
         () ->
             Objects.requireNonNull(

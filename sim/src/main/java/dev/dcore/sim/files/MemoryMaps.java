@@ -133,7 +133,8 @@ final class MemoryMaps {
   /// Whether the file has a shared, writable mapping.
   boolean isWritable(Metadata file) {
     return !live.isEmpty()
-        && live.stream().anyMatch(mapping -> mapping.file.metadata.equals(file) && mapping.changesFile());
+        && live.stream()
+            .anyMatch(mapping -> mapping.file.metadata.equals(file) && mapping.changesFile());
   }
 
   /// Writes to the file whatever the program has stored into mapped memory in this range.

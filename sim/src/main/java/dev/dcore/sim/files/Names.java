@@ -29,6 +29,7 @@ final class Names {
   private final FileTree tree;
   private final DiskCalls calls;
   private long lastInodeNumber;
+
   /// Counts creations and deletions, so that an open directory stream can detect that it is stale.
   private long entryChanges;
 

@@ -73,8 +73,10 @@ public final class Overlay implements FileTree {
   private final EventQueue queue;
   private final DirectFiles disk;
   final Choices choices;
+
   /// The entries that processes currently see.
   private final NavigableMap<String, Entry> visible = new TreeMap<>();
+
   /// The entries that are certain to survive a power loss.
   private final NavigableMap<String, Entry> durable = new TreeMap<>();
 
@@ -399,7 +401,8 @@ public final class Overlay implements FileTree {
     }
     changes.forEach(
         (key, entry) -> {
-          if (durable.put(key, entry) instanceof Inode replaced && --replaced.durableLinkCount == 0) {
+          if (durable.put(key, entry) instanceof Inode replaced
+              && --replaced.durableLinkCount == 0) {
             free(replaced);
           }
         });

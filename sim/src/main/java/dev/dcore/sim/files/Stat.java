@@ -28,7 +28,16 @@ record Stat(
   private static final List<PosixFilePermission> BITS = List.of(PosixFilePermission.values());
 
   Stat(Metadata file, long size) {
-    this(file, size, file.mode, file.created, file.modified, file.accessed, file.owner, file.group, List.copyOf(file.dosFlags));
+    this(
+        file,
+        size,
+        file.mode,
+        file.created,
+        file.modified,
+        file.accessed,
+        file.owner,
+        file.group,
+        List.copyOf(file.dosFlags));
   }
 
   static int modeOf(Set<?> permissions) {

@@ -48,6 +48,7 @@ final class Archive {
     final Variant variant;
     // When fault injection ended in this run, or when the run ended if it had no faults.
     final long horizonNanos;
+
     /// The number of times this run has been forked.
     int children;
 

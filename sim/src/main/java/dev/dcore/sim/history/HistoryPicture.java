@@ -72,10 +72,13 @@ public final class HistoryPicture {
     List<Operation<I, O>> operations = (List<Operation<I, O>>) violation.operations();
     List<Integer> linearized = violation.placed();
     StringBuilder text = new StringBuilder(256);
-    text.append("no order explains the history of ").append(operations.size()).append(" operations");
+    text.append("no order explains the history of ")
+        .append(operations.size())
+        .append(" operations");
     text.append(violation.part().equals("") ? "" : " on " + violation.part());
     text.append("; the longest valid order has ").append(linearized.size()).append(", ending with");
-    for (int i : linearized.subList(Math.max(0, linearized.size() - SHOWN_IN_TEXT), linearized.size())) {
+    for (int i :
+        linearized.subList(Math.max(0, linearized.size() - SHOWN_IN_TEXT), linearized.size())) {
       text.append("\n    ").append(line(model, operations.get(i)));
     }
     return text.append("\n  and this operation cannot follow:\n    ")
@@ -120,7 +123,9 @@ public final class HistoryPicture {
       Operation<I, O> operation = operations.get(i);
       int x = LEFT + instants.indexOf(operation.invokedNanos()) * COLUMN;
       int end =
-          operation.returned() ? LEFT + instants.indexOf(operation.returnedNanos()) * COLUMN : width - 4;
+          operation.returned()
+              ? LEFT + instants.indexOf(operation.returnedNanos()) * COLUMN
+              : width - 4;
       int y = TOP + clients.indexOf(operation.client()) * ROW;
       String kind = i == violation.stuck() ? "stuck" : numbers[i] > 0 ? "placed" : "later";
       String label = model.describe(operation.input(), operation.output());

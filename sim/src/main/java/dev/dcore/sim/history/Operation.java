@@ -25,7 +25,8 @@ public record Operation<I, O>(
       throw new IllegalArgumentException("returnedNanos must not be before invokedNanos");
     }
     if ((output == null) != (returnedNanos == NEVER)) {
-      throw new IllegalArgumentException("output must be null if and only if returnedNanos is NEVER");
+      throw new IllegalArgumentException(
+          "output must be null if and only if returnedNanos is NEVER");
     }
   }
 

@@ -41,7 +41,8 @@ final class PlacedSet {
 
   /// Returns an immutable snapshot of the set.
   Key key() {
-    return new Key(hash, fullWords, Arrays.copyOfRange(words, fullWords, Math.max(fullWords, usedWords)));
+    return new Key(
+        hash, fullWords, Arrays.copyOfRange(words, fullWords, Math.max(fullWords, usedWords)));
   }
 
   private void flip(int element) {

@@ -52,8 +52,10 @@ final class CrdtCluster implements Observer {
 
   final Cluster machines;
   private final List<Replica> replicas = new ArrayList<>();
+
   /// The number of initial members.
   private final int founders;
+
   private final List<String> violations = new ArrayList<>();
   private final Map<String, Integer> eventCounts = new LinkedHashMap<>();
   private final List<Replica> lineageFounders = new ArrayList<>();

@@ -191,7 +191,9 @@ final class CrdtNemesis implements Nemesis {
       after(random.between(SHIFT_NANOS, QUICK_NANOS), () -> stopGracefully(victim, awayNanos));
     }
     for (Replica reader : members) {
-      after(random.between(0, HAND_OVER_NANOS), () -> workload.readOrDeleteAtMajority(reader, key, false));
+      after(
+          random.between(0, HAND_OVER_NANOS),
+          () -> workload.readOrDeleteAtMajority(reader, key, false));
     }
   }
 
@@ -276,7 +278,11 @@ final class CrdtNemesis implements Nemesis {
         nanos,
         () -> {
           String age = String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
-          report(Action.ROLLED_BACK_DISK, victim, "restarts with a disk image from " + age + " ago", 0);
+          report(
+              Action.ROLLED_BACK_DISK,
+              victim,
+              "restarts with a disk image from " + age + " ago",
+              0);
           powerOff(victim);
           victim.process.disk().load(backup);
           cluster.onDiskLost(victim, mark);
@@ -312,7 +318,9 @@ final class CrdtNemesis implements Nemesis {
     }
   }
 
-  private void forget(Replica removed, Replica via) { if (via.process.running()) { via.ask(new Questions.Forget(removed.name()), _ -> {});
+  private void forget(Replica removed, Replica via) {
+    if (via.process.running()) {
+      via.ask(new Questions.Forget(removed.name()), _ -> {});
     }
   }
 

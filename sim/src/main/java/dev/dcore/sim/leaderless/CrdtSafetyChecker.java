@@ -66,10 +66,13 @@ final class CrdtSafetyChecker {
 
   private Session<Row, Long> majorities;
   private Session<Row, Long> writeAll;
+
   /// Whether the majority session is active.
   private boolean majoritiesOverlap;
+
   /// Whether both sessions are active, so that quorums of all consistency levels intersect.
   private boolean quorumsOverlap;
+
   private int answerCount;
   private int acknowledged;
   private int acknowledgedInQuorum;

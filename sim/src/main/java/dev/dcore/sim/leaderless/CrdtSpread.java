@@ -46,6 +46,7 @@ public final class CrdtSpread {
 
   /// The replicas that have received each update.
   private final List<BitSet> holders = new ArrayList<>();
+
   private final List<Double> seconds = new ArrayList<>();
 
   /// Starts a cluster, and waits until all its members are replicas.

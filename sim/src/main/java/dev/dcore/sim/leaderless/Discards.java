@@ -101,7 +101,8 @@ final class Discards {
   void onRemovalReported(Replica member) {
     for (Write each : writes) {
       boolean held =
-          each.author == member || (each.authorLostDisk && member.hasObserved(each.row, each.value));
+          each.author == member
+              || (each.authorLostDisk && member.hasObserved(each.row, each.value));
       each.reported |= held && each.atRisk;
     }
   }

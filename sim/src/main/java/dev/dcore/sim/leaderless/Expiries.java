@@ -94,7 +94,8 @@ final class Expiries {
             .orElse(life.ttlNanos);
     Copy copy =
         new Copy(
-            steadyNanos, steadyNanos + (wallClockJumped ? life.ttlNanos : Math.max(0, remainingNanos)));
+            steadyNanos,
+            steadyNanos + (wallClockJumped ? life.ttlNanos : Math.max(0, remainingNanos)));
     life.copies.add(copy);
     life.byReplica.put(replica, copy);
   }

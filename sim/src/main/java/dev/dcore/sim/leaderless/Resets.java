@@ -54,7 +54,8 @@ final class Resets {
   }
 
   void onAdding(Replica member, long addition) {
-    additions.put(addition, new Addition(member, member.process.starts(), member.removedValues(Data.QUOTA)));
+    additions.put(
+        addition, new Addition(member, member.process.starts(), member.removedValues(Data.QUOTA)));
   }
 
   void onDeleting(Replica member, List<Long> seen, Update<Long> update) {

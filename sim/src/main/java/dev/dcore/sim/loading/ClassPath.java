@@ -191,7 +191,8 @@ public final class ClassPath {
           .sorted()
           .toList();
     } catch (IOException e) {
-      throw new IllegalArgumentException("cannot list the class path entry " + directory + "/*: " + e, e);
+      throw new IllegalArgumentException(
+          "cannot list the class path entry " + directory + "/*: " + e, e);
     }
   }
 

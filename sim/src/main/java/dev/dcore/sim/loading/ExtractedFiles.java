@@ -62,8 +62,7 @@ final class ExtractedFiles {
     var found = Files.readAttributes(root, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     // Identify the current user by creating a file and reading its owner. A lookup by name could
     // fail, because a user in a container may have no name.
-    Path ownerProbe =
-        Files.createTempFile(root, "owner", null);
+    Path ownerProbe = Files.createTempFile(root, "owner", null);
     try {
       if (!found.permissions().equals(mode) || !found.owner().equals(Files.getOwner(ownerProbe))) {
         throw new IOException("other users have access");

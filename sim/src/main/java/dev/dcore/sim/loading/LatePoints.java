@@ -77,7 +77,8 @@ public final class LatePoints {
 
   /// Caches the decision for each field and method of `owner`. The value is the lowest preemption
   /// level at which an access is a point, or `NONE` if it never is.
-  private final Map<String, Preemption> minLevels = Collections.synchronizedMap(new LinkedHashMap<>());
+  private final Map<String, Preemption> minLevels =
+      Collections.synchronizedMap(new LinkedHashMap<>());
 
   private LatePoints(Class<?> owner) {
     this.owner = owner;

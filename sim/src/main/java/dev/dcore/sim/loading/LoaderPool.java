@@ -74,7 +74,8 @@ public final class LoaderPool {
           loader.discard();
         }
       }
-      List<PooledLoader> reusable = lease.taken.stream().filter(each -> each.loader.isReusable()).toList();
+      List<PooledLoader> reusable =
+          lease.taken.stream().filter(each -> each.loader.isReusable()).toList();
       Reuse.releaseWhenUnused(() -> returnToPool(reusable));
     }
   }
@@ -86,8 +87,10 @@ public final class LoaderPool {
   /// @param factory creates a new loader if no idle loader can be used
   public static <L extends ReusableLoader> L take(
       Class<L> kind, Object key, Predicate<L> isSuitable, Supplier<L> factory) {
-    Carrier carrier = Objects.requireNonNull(Carrier.current(), "must be called from a simulated run");
-    Predicate<PooledLoader> wanted = each -> each.key.equals(key) && isSuitable.test(kind.cast(each.loader));
+    Carrier carrier =
+        Objects.requireNonNull(Carrier.current(), "must be called from a simulated run");
+    Predicate<PooledLoader> wanted =
+        each -> each.key.equals(key) && isSuitable.test(kind.cast(each.loader));
     // Execute this outside the simulation, with real files, clocks and properties.
     return carrier.really(
         () -> {

@@ -116,7 +116,8 @@ public final class Preemptible implements CodeTransform {
     try {
       byte[] probed = Coverage.withProbes(file);
       if (probed != null) {
-        return Resettable.withAllChecks(change(probed, points, false, Integer.MAX_VALUE), preemptible);
+        return Resettable.withAllChecks(
+            change(probed, points, false, Integer.MAX_VALUE), preemptible);
       }
     } catch (IllegalArgumentException _) {
       // A method is too long to hold both coverage probes and preemption points. Drop the probes

@@ -97,7 +97,8 @@ public abstract class ReusableLoader extends SecureClassLoader implements Rewrit
     if (preemptionMode == null || defining.contains(file)) {
       return null;
     } else if (hidden) {
-      return defineInJvm.apply(Carrier.outside(() -> DefinedCode.of(file, preemptionMode, true)).bytes());
+      return defineInJvm.apply(
+          Carrier.outside(() -> DefinedCode.of(file, preemptionMode, true)).bytes());
     }
     Function<byte[], Class<?>> rewriteAndDefine =
         classBytes -> {

@@ -45,7 +45,8 @@ public final class Reuse {
   private static boolean propertyIs(String expected) {
     String value = System.getProperty(PROPERTY);
     if (value != null && !value.matches("(?i)true|false")) {
-      throw new IllegalArgumentException(PROPERTY + " must be true or false, not \"" + value + "\"");
+      throw new IllegalArgumentException(
+          PROPERTY + " must be true or false, not \"" + value + "\"");
     }
     return expected.equalsIgnoreCase(value);
   }

@@ -66,14 +66,16 @@ public final class ReuseGuard {
 
   private record Seed<T>(long number, Supplier<T> work, Function<T, Verdict> verdictOf) {
     Run<T> run(boolean fresh) {
-      Reuse.Observation<T> observation = Reuse.watch(fresh ? () -> Reuse.onFreshClasses(work) : work);
+      Reuse.Observation<T> observation =
+          Reuse.watch(fresh ? () -> Reuse.onFreshClasses(work) : work);
       return new Run<>(observation, verdictOf.apply(observation.result()));
     }
   }
 
   private record Run<T>(Reuse.Observation<T> observation, Verdict verdict) {
     boolean agreesWith(Run<T> other) {
-      return verdict.equals(other.verdict) && observation.traces().equals(other.observation.traces());
+      return verdict.equals(other.verdict)
+          && observation.traces().equals(other.observation.traces());
     }
   }
 

@@ -63,7 +63,9 @@ final class BlockedThreadNemesis {
     // Usually end the fault soon after a lease would expire. The node then comes back before the
     // other nodes have finished redoing its work.
     Duration maxDuration =
-        choices.choice("long").chance(0.3) ? DURATION_MAX : DURATION_MIN.multipliedBy(3).dividedBy(2);
+        choices.choice("long").chance(0.3)
+            ? DURATION_MAX
+            : DURATION_MIN.multipliedBy(3).dividedBy(2);
     long nanos = choices.choice("duration").between(DURATION_MIN.toNanos(), maxDuration.toNanos());
     schedule.strike(kind, machine, nanos, choices);
     return true;

@@ -49,7 +49,8 @@ public final class ChosenFaults {
       throw new IllegalArgumentException(first.process + " cannot be partitioned from itself");
     }
     var partition = new Partition(first.process.index(), second.process.index(), endOf(duration));
-    report(Fault.NETWORK, "partition", first.process + " is cut off from " + second.process, duration);
+    report(
+        Fault.NETWORK, "partition", first.process + " is cut off from " + second.process, duration);
     partitions.add(partition);
     cut(partition);
     simulation.queue().at(partition.endNanos, () -> rejoin(partition));

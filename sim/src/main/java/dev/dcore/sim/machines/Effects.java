@@ -61,7 +61,8 @@ final class Effects {
   private @Nullable LongSupplier counter(FaultKind kind, Fault fault) {
     SimNetwork.Counters nodeTraffic = simulation.network().counters();
     return switch (kind) {
-      case PARTITION, ONE_WAY_CUT, DEAF_OR_MUTE -> () -> nodeTraffic.cut() + packets.count(Fate.CUT);
+      case PARTITION, ONE_WAY_CUT, DEAF_OR_MUTE ->
+          () -> nodeTraffic.cut() + packets.count(Fate.CUT);
       case LOSS -> () -> nodeTraffic.lost() + packets.count(Fate.LOST);
       case DUPLICATION -> () -> nodeTraffic.duplicated() + packets.count(Fate.DUPLICATED);
       case REORDERING -> () -> nodeTraffic.reordered() + packets.count(Fate.REORDERED);

@@ -93,7 +93,10 @@ final class Incarnation implements Home, SimTcp.Owner, DiskUser {
     this.world = world;
     this.machine = machine;
     this.clock = clock;
-    this.files = machine instanceof ProcessMachine processMachine ? processMachine.files() : world.files().provider();
+    this.files =
+        machine instanceof ProcessMachine processMachine
+            ? processMachine.files()
+            : world.files().provider();
     this.originNanos = clock.nowNanos();
     this.random = world.simulation().choices(name).choice("random");
     this.timers = new Timers(world.simulation().queue(), clock, this::isPaused, this::failed);

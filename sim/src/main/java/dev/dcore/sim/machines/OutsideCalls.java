@@ -10,6 +10,7 @@ import java.util.TreeSet;
 /// hosts. By default such a call fails the run.
 public final class OutsideCalls {
   private final Set<String> tracedCallSites = new TreeSet<>();
+
   /// Whether an outside call throws an exception instead of failing the whole run.
   private boolean failCallsOnly;
 

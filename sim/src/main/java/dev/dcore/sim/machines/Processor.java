@@ -25,8 +25,10 @@ final class Processor extends Event {
   private static final long YIELD_NANOS = 100_000;
 
   private final World world;
+
   /// Executes all simulated threads, one at a time, on a single real thread.
   private final Carrier carrier;
+
   private final EventQueue queue;
   private final Choice order;
   private final BooleanSupplier paused;
@@ -41,6 +43,7 @@ final class Processor extends Event {
   private @Nullable SimThread exclusiveThread;
 
   private long lastTurnNanos;
+
   /// The number of the last turn in which a thread was interrupted, or -1 if there was none.
   private long interruptStep = -1;
 

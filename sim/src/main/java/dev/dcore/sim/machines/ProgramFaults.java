@@ -72,8 +72,10 @@ public final class ProgramFaults implements Observer {
   private @Nullable FileOperationNemesis fileNemesis;
   private @Nullable SocketNemesis socketNemesis;
   private boolean hasProcesses;
+
   /// Whether fault injection has ever been started or ended in this run.
   private boolean begun;
+
   private int slotsUsed;
   private long endNanos;
   private long lastFaultEndNanos;
@@ -160,7 +162,8 @@ public final class ProgramFaults implements Observer {
   private void begin(Pace pace, int firstSlot) {
     long slot = pace.slot.toNanos();
     long firstNanos = simulation.queue().nowNanos() + slot / 2;
-    open(firstNanos, slot, firstNanos + pace.slots * slot, 2 * FAULT_NANOS).arm(firstSlot, pace.slots);
+    open(firstNanos, slot, firstNanos + pace.slots * slot, 2 * FAULT_NANOS)
+        .arm(firstSlot, pace.slots);
   }
 
   private void armThreadNemesis(Pace pace, List<FaultKind> kinds, Choices choices) {
@@ -168,9 +171,15 @@ public final class ProgramFaults implements Observer {
     long firstNanos =
         simulation.queue().nowNanos() + choices.choice("after").between(0, pace.slots * slot);
     FaultSchedule schedule =
-        open(firstNanos, slot, firstNanos + THREAD_NEMESIS_NANOS, BlockedThreadNemesis.DURATION_MAX.toNanos());
+        open(
+            firstNanos,
+            slot,
+            firstNanos + THREAD_NEMESIS_NANOS,
+            BlockedThreadNemesis.DURATION_MAX.toNanos());
     runAtIfActive(
-        schedule, firstNanos, () -> threadNemesis = new BlockedThreadNemesis(schedule, kinds, choices));
+        schedule,
+        firstNanos,
+        () -> threadNemesis = new BlockedThreadNemesis(schedule, kinds, choices));
   }
 
   /// Creates and activates a schedule whose faults begin between `firstNanos` and `lastNanos`. The
@@ -179,7 +188,8 @@ public final class ProgramFaults implements Observer {
     endSchedule();
     endNanos = lastNanos + durationMaxNanos;
     List<FaultKind> kinds = FaultPlan.OF_CONSENSUS;
-    FaultPlan defaultPlan = new FaultPlan(firstNanos, endNanos, slot, FAULT_NANOS, 0.5, 0, kinds, kinds);
+    FaultPlan defaultPlan =
+        new FaultPlan(firstNanos, endNanos, slot, FAULT_NANOS, 0.5, 0, kinds, kinds);
     FaultPlan plan = faults.plan(defaultPlan, List.of(), swarmChoices());
     FaultSchedule schedule = new FaultSchedule(simulation, plan);
     fileNemesis =

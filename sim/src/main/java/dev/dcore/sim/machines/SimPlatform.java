@@ -239,7 +239,8 @@ final class SimPlatform extends Platform {
   public void applicationFailed(String description, Throwable cause) {
     if (incarnation.isAlive() && !(cause instanceof RunOver)) {
       String thrown = cause.toString().lines().findFirst().orElse("");
-      String message = description + ": " + thrown + " (" + Stacks.line(cause.getStackTrace()) + ")";
+      String message =
+          description + ": " + thrown + " (" + Stacks.line(cause.getStackTrace()) + ")";
       world.simulation().observer().traced(machine().process, new ApplicationFailure(message));
     }
   }

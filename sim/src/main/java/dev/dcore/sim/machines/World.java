@@ -128,7 +128,8 @@ public final class World {
   public World(Simulation simulation, FaultChoice faults, Diary diary) {
     this.simulation = simulation;
     this.queue = simulation.queue();
-    this.carrier = Invariant.present(Carrier.current(), "a World must be created on a carrier thread");
+    this.carrier =
+        Invariant.present(Carrier.current(), "a World must be created on a carrier thread");
     this.shares = new Shares();
     this.diary = diary;
     this.files =
@@ -423,8 +424,8 @@ public final class World {
   /// Reports a line of output.
   ///
   /// @param process the process that printed the line, or null for `main`
-  /// @param includeInHash whether to include the line in the trace hash. Log lines are excluded, because
-  ///   they contain thread names that vary between runs
+  /// @param includeInHash whether to include the line in the trace hash. Log lines are excluded,
+  ///   because they contain thread names that vary between runs
   void onLine(@Nullable SimProcess process, String line, boolean includeInHash) {
     if (includeInHash) {
       String normalized = maskIdentities(line);

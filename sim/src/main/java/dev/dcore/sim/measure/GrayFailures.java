@@ -122,7 +122,9 @@ public final class GrayFailures {
 
   private void forEachInboundLink(BitSet faulty, LinkAction action) {
     for (SimProcess from : cluster.simulation().processes()) {
-      faulty.stream().filter(to -> to != from.index()).forEach(to -> action.change(from.index(), to));
+      faulty.stream()
+          .filter(to -> to != from.index())
+          .forEach(to -> action.change(from.index(), to));
     }
   }
 

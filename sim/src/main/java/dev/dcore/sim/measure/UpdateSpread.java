@@ -106,7 +106,8 @@ public final class UpdateSpread {
       this.value = value;
       this.claim =
           new CarriedClaim(
-              Invariant.present(cluster.watch().id(owner.index()), "the node has not started"), value);
+              Invariant.present(cluster.watch().id(owner.index()), "the node has not started"),
+              value);
       this.subject = owner.index();
     }
 

@@ -16,7 +16,10 @@ import java.util.stream.Stream;
 /// @param neverStaleTypes the message types that must not be discarded as stale, because a node may
 ///   ignore such a message at first but act on it later; see [StaleMessages]
 record Assumptions(
-    boolean timed, boolean globalsChange, List<List<Integer>> asymmetricPairs, List<Integer> neverStaleTypes) {
+    boolean timed,
+    boolean globalsChange,
+    List<List<Integer>> asymmetricPairs,
+    List<Integer> neverStaleTypes) {
   Assumptions withTime() {
     return new Assumptions(true, globalsChange, asymmetricPairs, neverStaleTypes);
   }
@@ -34,6 +37,9 @@ record Assumptions(
 
   Assumptions withNeverStaleTypes(Collection<Integer> types) {
     return new Assumptions(
-        timed, globalsChange, asymmetricPairs, Stream.concat(neverStaleTypes.stream(), types.stream()).toList());
+        timed,
+        globalsChange,
+        asymmetricPairs,
+        Stream.concat(neverStaleTypes.stream(), types.stream()).toList());
   }
 }

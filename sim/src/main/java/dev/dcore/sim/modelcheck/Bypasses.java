@@ -139,7 +139,9 @@ final class Bypasses {
     if (element instanceof InvokeInstruction call && seen.add(key(call.method()))) {
       MethodModel callee = methods.get(key(call.method()));
       if (callee != null) {
-        return code(callee).flatMap(each -> findTransitively(each, methods, seen).stream()).findFirst();
+        return code(callee)
+            .flatMap(each -> findTransitively(each, methods, seen).stream())
+            .findFirst();
       }
     }
     return findBypass(element);

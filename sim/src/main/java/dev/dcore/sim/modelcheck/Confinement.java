@@ -155,7 +155,9 @@ public final class Confinement implements ClassFileTransformer {
   /// Instead, the check fails when the protocol reads a field that was initialized from a bypass.
   private static boolean isInitializing() {
     return StackWalker.getInstance()
-        .walk(frames -> frames.anyMatch(it -> it.getMethodName().equals(ConstantDescs.CLASS_INIT_NAME)));
+        .walk(
+            frames ->
+                frames.anyMatch(it -> it.getMethodName().equals(ConstantDescs.CLASS_INIT_NAME)));
   }
 
   @Override

@@ -51,7 +51,8 @@ final class Counterexample {
     // If a run can end in this state, check the `eventually` properties (the goals). `finalSteps`
     // delivers the remaining messages, and is null if a run cannot end here.
     List<Edge> finalSteps = rules.finalSteps(last);
-    Failure unmetGoal = finalSteps == null ? null : rules.symmetry.judgeGoals(rules.layout.view(last));
+    Failure unmetGoal =
+        finalSteps == null ? null : rules.symmetry.judgeGoals(rules.layout.view(last));
     if (finalSteps != null && unmetGoal != null) {
       run.addAll(finalSteps);
       return of(rules, run, unmetGoal);
@@ -124,7 +125,14 @@ final class Counterexample {
     long clockNanos = nodes.clocks.nanos(time) - Clocks.START_NANOS;
     // A `Step` numbers nodes from 1, so a peer of -1 (none) becomes 0.
     return new Step(
-        edge.kind(), edge.node() + 1, peer + 1, readable(detail), senderStep, sent, notes, clockNanos);
+        edge.kind(),
+        edge.node() + 1,
+        peer + 1,
+        readable(detail),
+        senderStep,
+        sent,
+        notes,
+        clockNanos);
   }
 
   private static String readable(String text) {

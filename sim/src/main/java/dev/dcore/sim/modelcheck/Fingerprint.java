@@ -42,7 +42,8 @@ final class Fingerprint {
   /// @param isNodeState whether the graph is a node's state. If true, an object whose state cannot
   ///   be read, such as an executor, is an error. If false, such an object is treated as a
   ///   constant, unless it holds data
-  Fingerprint(Lookup<Object, Integer> constants, Lookup<Object, Integer> shared, boolean isNodeState) {
+  Fingerprint(
+      Lookup<Object, Integer> constants, Lookup<Object, Integer> shared, boolean isNodeState) {
     this.constants = constants;
     this.shared = shared;
     this.isNodeState = isNodeState;

@@ -20,8 +20,10 @@ import java.util.stream.Stream;
 final class Globals {
   private final Lookup<Object, Integer> constants = Lookup.identity();
   private final Lookup<Object, Integer> globalObjectIds = Lookup.identity();
+
   /// The latest saved copy of each object. Snapshots reuse it while the object is unchanged.
   private final Lookup<Object, Snapshot.Part> parts = Lookup.identity();
+
   private final List<Object> objects;
   private final Fingerprint initial;
   private final List<Snapshot.Static> statics = new ArrayList<>();

@@ -123,7 +123,8 @@ final class Histories {
       } else if (value instanceof Outcome.Rejected) {
         byNumber.remove(number);
       } else if (!(value instanceof Outcome.Indeterminate)) {
-        byNumber.put(number, new Operation<>(number, invoked.input(), value, invoked.invokedNanos(), time));
+        byNumber.put(
+            number, new Operation<>(number, invoked.input(), value, invoked.invokedNanos(), time));
       }
     }
     return List.copyOf(byNumber.values());

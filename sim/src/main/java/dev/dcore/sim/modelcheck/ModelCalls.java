@@ -39,7 +39,8 @@ final class ModelCalls {
 
   ModelCalls(ModelHost host, ModelTimers timers) {
     this.host = host;
-    this.timeouts = timers.group(it -> complete(it, new Outcome.Indeterminate("no answer in time")));
+    this.timeouts =
+        timers.group(it -> complete(it, new Outcome.Indeterminate("no answer in time")));
   }
 
   void serve(String subject, Handler handler) {

@@ -61,7 +61,8 @@ final class ModelHost implements Host {
   /// Wraps a channel's codecs, so that they do not count as part of the node's state.
   private record Codecs<M>(MessageTable<M> table) implements Shape.Stateless {}
 
-  private record ModelChannel<M>(ModelHost host, Codecs<M> codecs, boolean stream, Receiver<M> receiver)
+  private record ModelChannel<M>(
+      ModelHost host, Codecs<M> codecs, boolean stream, Receiver<M> receiver)
       implements Channel<M> {
     @Override
     public void send(NodeId to, M message) {
@@ -94,7 +95,8 @@ final class ModelHost implements Host {
     final List<ModelChannel<?>> channels = new ArrayList<>();
     final ModelTimers timers = new ModelTimers(ModelHost.this);
     final ModelCalls calls = new ModelCalls(ModelHost.this, timers);
-    final Map<Class<?>, BiConsumer<Object, Consumer<Object>>> questionHandlers = new LinkedHashMap<>();
+    final Map<Class<?>, BiConsumer<Object, Consumer<Object>>> questionHandlers =
+        new LinkedHashMap<>();
     final Set<String> opened = new TreeSet<>();
     final Deque<Runnable> callbacks = new ArrayDeque<>();
     boolean started;
@@ -104,6 +106,7 @@ final class ModelHost implements Host {
 
     /// The bit set of the members that this node has declared dead.
     int dead;
+
     int uniqueNameCount;
   }
 
@@ -333,10 +336,12 @@ final class ModelHost implements Host {
   @Override
   public <M> Channel<M> channel(MessageTable<M> messages, Carrier carrier, Receiver<M> receiver) {
     for (int code : IntStream.range(0, MessageTable.CODES).filter(messages::knows).toArray()) {
-      boolean free = boot().channels.stream().noneMatch(channel -> channel.codecs.table.knows(code));
+      boolean free =
+          boot().channels.stream().noneMatch(channel -> channel.codecs.table.knows(code));
       require(free && code >= Channel.CODE_MIN, "the message code " + code + " is already in use");
     }
-    ModelChannel<M> channel = new ModelChannel<>(this, new Codecs<>(messages), carrier == Carrier.STREAM, receiver);
+    ModelChannel<M> channel =
+        new ModelChannel<>(this, new Codecs<>(messages), carrier == Carrier.STREAM, receiver);
     boot().channels.add(channel);
     return channel;
   }

@@ -39,7 +39,8 @@ public final class OwnClasses {
     return follow(
         outermost,
         name -> isInPackageTreeOf(name, outermost) || !name.startsWith("java."),
-        referenced -> sharesPackageTreeAndOrigin(referenced, outermost) || isUserCodeOutsideJar(referenced));
+        referenced ->
+            sharesPackageTreeAndOrigin(referenced, outermost) || isUserCodeOutsideJar(referenced));
   }
 
   private static boolean isInPackageTreeOf(String name, Class<?> outermost) {

@@ -58,7 +58,9 @@ final class Rules {
     this.layout = new Layout(bounds.nodes());
     this.symmetry =
         new Symmetry(
-            nodes, layout, (a, b) -> !effort.symmetry() || assumptions.asymmetricPairs().contains(List.of(a, b)));
+            nodes,
+            layout,
+            (a, b) -> !effort.symmetry() || assumptions.asymmetricPairs().contains(List.of(a, b)));
     this.judge = new Judge(symmetry, layout, effort.memoryBytes());
     this.stale = new StaleMessages(nodes, symmetry, assumptions.neverStaleTypes());
     this.histories = new Histories(subject, nodes);
@@ -91,7 +93,8 @@ final class Rules {
     new Successors(state, NO_GROUP, starts)
         .step(Step.Kind.START, run.size(), Input.START.of(0), -1, 0);
     for (Edge start : starts) {
-      startRemainingNodes(start.next(), Stream.concat(run.stream(), Stream.of(start)).toList(), sequences);
+      startRemainingNodes(
+          start.next(), Stream.concat(run.stream(), Stream.of(start)).toList(), sequences);
     }
   }
 
@@ -158,7 +161,8 @@ final class Rules {
       Move idle =
           Stream.of(symmetry.moves(cause)).filter(it -> it.isIdle(cause)).findFirst().orElse(null);
       if (idle != null) {
-        finalSteps.add(new Edge(Step.Kind.DELIVERY, to, messageId, cause, idle, state, false, null));
+        finalSteps.add(
+            new Edge(Step.Kind.DELIVERY, to, messageId, cause, idle, state, false, null));
       } else if (++losses <= bounds.losses()) {
         finalSteps.add(new Edge(Step.Kind.LOSS, to, messageId, null, null, state, false, null));
       } else {
@@ -227,7 +231,8 @@ final class Rules {
                 && due.deadlineNanos() > firstDeadlineNanos())) {
           continue;
         }
-        boolean advances = assumptions.timed() && due.deadlineNanos() > nodes.clocks.nanos(time(node));
+        boolean advances =
+            assumptions.timed() && due.deadlineNanos() > nodes.clocks.nanos(time(node));
         int time = advances ? nodes.clocks.time(due.deadlineNanos()) : time(node);
         step(Step.Kind.TIMER, node, Input.FIRE.of(index), -1, time);
       }
@@ -339,7 +344,8 @@ final class Rules {
           || (kind == Step.Kind.TIMER && privateTime);
     }
 
-    private int[] nextState(Step.Kind kind, int node, Move.Cause cause, Move move, int messageIndex) {
+    private int[] nextState(
+        Step.Kind kind, int node, Move.Cause cause, Move move, int messageIndex) {
       int[] sent = move.sent();
       int[] next = copy(kind == Step.Kind.DELIVERY ? messageIndex : -1, sent.length);
       next[node] = move.local();
@@ -420,8 +426,8 @@ final class Rules {
       edges.add(new Edge(kind, node, message, cause, move, next, commutes, failure));
     }
 
-    /// Copies the state, removes the entry at `messageIndex` unless that is -1, and appends `extraEntries`
-    /// empty entries.
+    /// Copies the state, removes the entry at `messageIndex` unless that is -1, and appends
+    /// `extraEntries` empty entries.
     private int[] copy(int messageIndex, int extraEntries) {
       if (messageIndex < 0) {
         return Arrays.copyOf(state, state.length + extraEntries);

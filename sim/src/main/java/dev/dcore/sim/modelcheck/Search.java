@@ -129,7 +129,8 @@ public final class Search {
     List<String> reached = new ArrayList<>();
     List<String> unreached = new ArrayList<>();
     for (int i = 0; i < subject.situations.size(); i++) {
-      (rules.judge.hasReached(i) ? reached : unreached).add(subject.situations.get(i).description());
+      (rules.judge.hasReached(i) ? reached : unreached)
+          .add(subject.situations.get(i).description());
     }
     return new CheckResult(
         verdict,

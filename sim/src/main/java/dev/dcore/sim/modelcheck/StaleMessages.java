@@ -49,13 +49,14 @@ final class StaleMessages {
 
   /// Maps the id of a node state to the states that can follow it.
   private final Table<Set<Integer>> successors = new Table<>();
+
   private int changesRead;
   private final AtomicLong entries = new AtomicLong();
 
   /// Creates the reduction for one search.
   ///
-  /// @param neverStaleTypes the message types that must never be dropped, because the assumption has
-  ///   already proved wrong for them
+  /// @param neverStaleTypes the message types that must never be dropped, because the assumption
+  ///   has already proved wrong for them
   StaleMessages(Nodes nodes, Symmetry symmetry, List<Integer> neverStaleTypes) {
     this.nodes = nodes;
     this.symmetry = symmetry;

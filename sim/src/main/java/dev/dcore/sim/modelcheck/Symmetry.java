@@ -187,7 +187,8 @@ final class Symmetry {
     recordImages(globalImages, orbit(g -> images.apply(g).globals()));
     for (int i = 0; i < move.sent().length; i++) {
       int index = i;
-      recordImages(messageImages, orbit(g -> counterpart(move.sent(), index, images.apply(g).sent(), g)));
+      recordImages(
+          messageImages, orbit(g -> counterpart(move.sent(), index, images.apply(g).sent(), g)));
     }
   }
 
@@ -325,7 +326,10 @@ final class Symmetry {
     if (!symmetric) {
       int[] permutation = permutations[g];
       int node =
-          IntStream.range(0, permutation.length).filter(i -> permutation[i] != i).findFirst().orElseThrow();
+          IntStream.range(0, permutation.length)
+              .filter(i -> permutation[i] != i)
+              .findFirst()
+              .orElseThrow();
       throw new Refuted(assumed -> assumed.withAsymmetricPair(node, permutation[node]));
     }
   }

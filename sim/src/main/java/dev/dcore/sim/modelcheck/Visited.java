@@ -88,7 +88,8 @@ final class Visited {
       buffer.add(number);
     }
     if (buffer.length() > STATE_BYTES_MAX) {
-      throw new NotCheckable("the number of messages in flight keeps growing: limit the search depth");
+      throw new NotCheckable(
+          "the number of messages in flight keeps growing: limit the search depth");
     }
     long hash = buffer.hash();
     long header = (long) buffer.length() << 48 | parent << 8 | (group & 0xFF);

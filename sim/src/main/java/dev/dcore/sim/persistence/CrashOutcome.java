@@ -51,7 +51,8 @@ final class CrashOutcome {
 
   /// Applies the surviving parts of one write, sector by sector.
   ///
-  /// @param lostSectors the sectors that have lost an earlier write. Later writes to them are lost too
+  /// @param lostSectors the sectors that have lost an earlier write. Later writes to them are lost
+  ///   too
   private void write(
       String name, SimBytes durable, Change.Written written, SortedSet<Long> lostSectors) {
     byte[] bytes = written.bytes();

@@ -146,7 +146,11 @@ public final class DirectFiles {
     /// Writes, subject to fault injection. A failed write may be partly applied.
     public void writeOrFail(long offset, byte[] bytes) throws IOException {
       boolean fails = fails(DiskFault.WRITE_FAILED);
-      write(offset, fails ? Arrays.copyOf(bytes, disk.injector().partialWriteBytes("", bytes.length)) : bytes);
+      write(
+          offset,
+          fails
+              ? Arrays.copyOf(bytes, disk.injector().partialWriteBytes("", bytes.length))
+              : bytes);
       if (fails) {
         throw new IOException("Input/output error");
       }

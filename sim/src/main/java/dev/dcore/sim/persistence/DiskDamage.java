@@ -96,7 +96,8 @@ public final class DiskDamage {
   public Done cut(String name, long length) {
     SimFile file = file(name);
     int lost = Math.toIntExact(file.length() - length);
-    Invariant.check(length >= 0 && lost > 0, "the new length must be at least 0 and below the current length");
+    Invariant.check(
+        length >= 0 && lost > 0, "the new length must be at least 0 and below the current length");
     file.corrupt(bytes -> bytes.resize(length));
     return recordDamage(DiskFault.LENGTH_LOST, name, length, lost);
   }

@@ -220,7 +220,8 @@ public final class Recording implements Observer, NetworkTap {
             && last.fromNanos() == newDowntime.fromNanos();
     // If a fault has just stopped the node, show the fault and the downtime as one entry.
     openDowntimes.put(
-        process.index(), stoppedByFault ? newDowntime.withText(rare.removeLast().text()) : newDowntime);
+        process.index(),
+        stoppedByFault ? newDowntime.withText(rare.removeLast().text()) : newDowntime);
     endLeadership(process);
   }
 
@@ -263,7 +264,8 @@ public final class Recording implements Observer, NetworkTap {
   public void preempted(@Nullable SimProcess process, String description) {
     showMainRow |= process == null;
     int node = process == null ? MAIN : process.index();
-    preemptions.add(new Moment(Kind.NOTABLE, node, Moment.NO_NODE, now(), now(), OUTPUT, description));
+    preemptions.add(
+        new Moment(Kind.NOTABLE, node, Moment.NO_NODE, now(), now(), OUTPUT, description));
     if (preemptions.size() > PREEMPTIONS_NOTABLE) {
       Moment old = preemptions.remove();
       add(Kind.DETAIL, old.node(), old.peer(), old.fromNanos(), old.toNanos(), OUTPUT, old.text());

@@ -141,9 +141,15 @@ public final class RunPage {
             .mapToLong(Moment::fromNanos)
             .min()
             .orElse(Long.MAX_VALUE);
-    Comparator<Moment> byDistanceFromFocus = Comparator.comparingLong(each -> Math.abs(focus - each.fromNanos()));
+    Comparator<Moment> byDistanceFromFocus =
+        Comparator.comparingLong(each -> Math.abs(focus - each.fromNanos()));
     long farthestNanos =
-        frequent.stream().sorted(byDistanceFromFocus).skip(FREQUENT_MAX - 1L).findFirst().orElseThrow().fromNanos();
+        frequent.stream()
+            .sorted(byDistanceFromFocus)
+            .skip(FREQUENT_MAX - 1L)
+            .findFirst()
+            .orElseThrow()
+            .fromNanos();
     long distance = Math.abs(focus - farthestNanos);
     return all.stream()
         .filter(each -> !each.kind().isFrequent() || Math.abs(focus - each.fromNanos()) <= distance)
@@ -159,7 +165,8 @@ public final class RunPage {
   private static String resource(String name) {
     try (InputStream file = RunPage.class.getResourceAsStream(name)) {
       return new String(
-          Invariant.present(file, name + " must be present in the jar").readAllBytes(), StandardCharsets.UTF_8);
+          Invariant.present(file, name + " must be present in the jar").readAllBytes(),
+          StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read " + name, e);
     }

@@ -37,7 +37,10 @@ final class StepMoments {
   static List<Moment> of(List<Step> run, String violation) {
     StepMoments converter = new StepMoments();
     run.forEach(converter::add);
-    converter.down.values().forEach(each -> converter.moments.add(each.until(converter.now + STEP_NANOS)));
+    converter
+        .down
+        .values()
+        .forEach(each -> converter.moments.add(each.until(converter.now + STEP_NANOS)));
     converter.moments.add(converter.moment(Kind.BROKEN, Moment.NO_NODE, "", violation));
     converter.moments.sort(Comparator.comparingLong(Moment::fromNanos));
     return converter.moments;

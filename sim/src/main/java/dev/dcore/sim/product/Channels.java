@@ -76,14 +76,18 @@ final class Channels implements FeatureWorkload {
       throws DcoreException, InterruptedException {
     var members = load.node().members();
     if (members.isEmpty()) {
-      check(load.node().phase() != Phase.UP, "%s is up but has an empty member list", load.incarnation);
+      check(
+          load.node().phase() != Phase.UP,
+          "%s is up but has an empty member list",
+          load.incarnation);
       return false;
     }
     String to = load.oneOf(members).name();
     int index = sent.size();
     Write write = new Write("letter " + index + " from " + load.incarnation + " to " + to);
     SentLetter letter =
-        new SentLetter(write, load.incarnation.name, to, runState.fileLosses(load.incarnation.name));
+        new SentLetter(
+            write, load.incarnation.name, to, runState.fileLosses(load.incarnation.name));
     sent.add(letter);
     long number = write.perform(() -> Dcore.await(channel.send(to, new Letter(index))));
     letter.number = number;

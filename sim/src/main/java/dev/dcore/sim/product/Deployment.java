@@ -74,7 +74,8 @@ final class Deployment {
   ///
   /// @param expectedNodes how many nodes the store waits for before it bootstraps
   ///   ([NodeBuilder#expect]), or 0 to configure the voters by id instead
-  Deployment(RunState runState, int expectedNodes, BiConsumer<Incarnation, NodeBuilder> applications)
+  Deployment(
+      RunState runState, int expectedNodes, BiConsumer<Incarnation, NodeBuilder> applications)
       throws IOException {
     this.runState = runState;
     this.expectedNodes = expectedNodes;

@@ -142,7 +142,9 @@ final class EtcdClients implements FeatureWorkload {
     Compare unchanged =
         Compare.equal(utf8(key), Compare.Target.MOD, lastSeenModRevisions.getOrDefault(key, 0L));
     return new EtcdRequest.Txn(
-        load.random.chance(0.3) ? List.of(unchanged) : List.of(), steps, List.of(prefixRange(KEYS, 0)));
+        load.random.chance(0.3) ? List.of(unchanged) : List.of(),
+        steps,
+        List.of(prefixRange(KEYS, 0)));
   }
 
   private void write(Load load, EtcdService etcd, EtcdRequest.Txn request)
@@ -150,7 +152,9 @@ final class EtcdClients implements FeatureWorkload {
     Op receipt = put(RECEIPTS + writes.size(), 0);
     EtcdRequest.Txn txn =
         new EtcdRequest.Txn(
-            request.compares(), append(request.success(), receipt), append(request.failure(), receipt));
+            request.compares(),
+            append(request.success(), receipt),
+            append(request.failure(), receipt));
     RecordedWrite write =
         new RecordedWrite(
             "write " + writes.size() + " of " + load.incarnation, txn, highestResponseRevision);
@@ -165,8 +169,10 @@ final class EtcdClients implements FeatureWorkload {
 
   private void read(Load load, EtcdService etcd) throws EtcdFailed, InterruptedException {
     long revisionBeforeCall = highestResponseRevision;
-    long requestedRevision = load.sometimes(0.3) ? Math.max(0, revisionBeforeCall - load.random.below(50)) : 0;
-    EtcdResponse.Range found = awaitAndRecordRevision(etcd.range(prefixRange(KEYS, requestedRevision)));
+    long requestedRevision =
+        load.sometimes(0.3) ? Math.max(0, revisionBeforeCall - load.random.below(50)) : 0;
+    EtcdResponse.Range found =
+        awaitAndRecordRevision(etcd.range(prefixRange(KEYS, requestedRevision)));
     check(
         found.revision() >= revisionBeforeCall,
         "%s read at revision %d, but an earlier response had revision %d",
@@ -235,7 +241,8 @@ final class EtcdClients implements FeatureWorkload {
   /// Verifies all recorded calls after the faults have ended. If that is not possible yet, returns
   /// the reason, and the caller tries again.
   @Override
-  public Optional<String> checkFinalState(List<Incarnation> incarnations) throws InterruptedException {
+  public Optional<String> checkFinalState(List<Incarnation> incarnations)
+      throws InterruptedException {
     EtcdService etcd = services.get(incarnations.getFirst().number);
     if (etcd == null) {
       return Optional.of(incarnations.getFirst() + " does not serve etcd's API");
@@ -248,7 +255,11 @@ final class EtcdClients implements FeatureWorkload {
       return Optional.of("the receipts cannot be read: " + e.text());
     }
     long last = receipts.revision();
-    check(last >= revisionBeforeCall, "the store is at revision %d, but an earlier response had revision %d", last, revisionBeforeCall);
+    check(
+        last >= revisionBeforeCall,
+        "the store is at revision %d, but an earlier response had revision %d",
+        last,
+        revisionBeforeCall);
     EtcdHistory history = replay(receipts);
     for (Read read : reads) {
       String expectedContents = history.read(utf8(KEYS), utf8(KEYS + "~"), read.revision);
@@ -323,11 +334,23 @@ final class EtcdClients implements FeatureWorkload {
 
   private static void replay(EtcdHistory history, RecordedWrite write, long revision) {
     if (write.definiteFailure != null) {
-      check(false, "%s took effect, though it failed with %s", write.description, write.definiteFailure.text());
+      check(
+          false,
+          "%s took effect, though it failed with %s",
+          write.description,
+          write.definiteFailure.text());
     }
-    check(revision > write.revisionBeforeCall, "%s took effect before it was called", write.description);
+    check(
+        revision > write.revisionBeforeCall,
+        "%s took effect before it was called",
+        write.description);
     String expected = history.apply(revision, write.txn);
     String actual = write.response == null ? expected : EtcdHistory.format(write.response);
-    check(actual.equals(expected), "%s returned %s, expected %s", write.description, actual, expected);
+    check(
+        actual.equals(expected),
+        "%s returned %s, expected %s",
+        write.description,
+        actual,
+        expected);
   }
 }

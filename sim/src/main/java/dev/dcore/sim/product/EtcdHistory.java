@@ -47,7 +47,8 @@ final class EtcdHistory {
       case EtcdRequest.Put put -> put(revision, put);
       case EtcdRequest.DeleteRange delete ->
           delete(revision, within(keys, delete.key(), delete.rangeEnd()));
-      case EtcdRequest.Txn _ -> throw new IllegalArgumentException("unsupported nested transaction");
+      case EtcdRequest.Txn _ ->
+          throw new IllegalArgumentException("unsupported nested transaction");
     };
   }
 

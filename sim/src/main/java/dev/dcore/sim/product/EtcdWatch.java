@@ -35,7 +35,8 @@ final class EtcdWatch {
   EtcdWatch(Incarnation incarnation, Create request, long minRevision, WatchResponse created) {
     this.incarnation = incarnation;
     this.request = request;
-    deliveredRevision = request.startRevision() == 0 ? created.revision() : request.startRevision() - 1;
+    deliveredRevision =
+        request.startRevision() == 0 ? created.revision() : request.startRevision() - 1;
     check(
         created.revision() >= minRevision,
         "%s was created at revision %d, but its node had already returned revision %d",
@@ -66,7 +67,12 @@ final class EtcdWatch {
     }
     long revision = response.revision();
     check(!ended, "%s received a response after it was canceled", this);
-    check(revision >= deliveredRevision, "%s received revision %d after revision %d", this, revision, deliveredRevision);
+    check(
+        revision >= deliveredRevision,
+        "%s received revision %d after revision %d",
+        this,
+        revision,
+        deliveredRevision);
     spans.add(new Span(deliveredRevision, revision, response.events()));
     deliveredRevision = revision;
   }

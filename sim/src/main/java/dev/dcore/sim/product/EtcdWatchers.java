@@ -156,6 +156,7 @@ final class EtcdWatchers {
 
     // The unanswered create requests, each with the node's revision at the time it was sent.
     private final Deque<Map.Entry<Create, Long>> pendingCreates = new ArrayDeque<>();
+
     /// The node's revision at the time that each unanswered progress request was sent.
     private final Deque<Long> pendingProgress = new ArrayDeque<>();
 
@@ -244,7 +245,9 @@ final class EtcdWatchers {
 
     private void onCreated(WatchResponse response) {
       check(
-          !pendingCreates.isEmpty(), "a stream of %s creates a watch without a request", load.incarnation);
+          !pendingCreates.isEmpty(),
+          "a stream of %s creates a watch without a request",
+          load.incarnation);
       check(
           !response.canceled(),
           "%s refuses a watch: %s",
@@ -255,7 +258,8 @@ final class EtcdWatchers {
           new EtcdWatch(
               load.incarnation, pendingCreate.getKey(), pendingCreate.getValue(), response);
       allWatches.add(watch);
-      check(watches.put(response.watchId(), watch) == null, "%s reuses a watch id", load.incarnation);
+      check(
+          watches.put(response.watchId(), watch) == null, "%s reuses a watch id", load.incarnation);
     }
 
     private void onProgress(WatchResponse response) {
@@ -270,7 +274,9 @@ final class EtcdWatchers {
           load.incarnation,
           response.revision(),
           minRevision);
-      watches.values().stream().filter(each -> !each.hasEnded()).forEach(each -> each.onResponse(response));
+      watches.values().stream()
+          .filter(each -> !each.hasEnded())
+          .forEach(each -> each.onResponse(response));
     }
 
     /// Checks each watch that was canceled because of compaction. The last revision that it reached
@@ -283,9 +289,15 @@ final class EtcdWatchers {
             EtcdRequest.Range.of(utf8("e"), new byte[0], 0, watch.deliveredRevision());
         try {
           var _ = EtcdClients.await(etcd.range(historicalRead));
-          check(watch.deliveredRevision() == 0, "%s is canceled, although its history is available", watch);
+          check(
+              watch.deliveredRevision() == 0,
+              "%s is canceled, although its history is available",
+              watch);
         } catch (EtcdFailed e) {
-          check(e.error() != EtcdError.FUTURE_REVISION, "%s was canceled as compacted, but its revision is in the future", watch);
+          check(
+              e.error() != EtcdError.FUTURE_REVISION,
+              "%s was canceled as compacted, but its revision is in the future",
+              watch);
         }
       }
     }

@@ -76,11 +76,18 @@ final class Limits implements FeatureWorkload {
     // validator only while its node has a session. An invalid value is therefore tolerated if a
     // recent fault could have ended the session.
     long since = write.calledNanos - LinearizableStore.LEASE.toNanos();
-    check(value > 0 || runState.isDisturbedSince(since), "%s is invalid, but passed the node's validator", write);
+    check(
+        value > 0 || runState.isDisturbedSince(since),
+        "%s is invalid, but passed the node's validator",
+        write);
     int used = setting.get();
     boolean isStale = used == 0 || changeNumbersByValue.getOrDefault(used, number) < number;
     boolean restored = era != runState.era() || runState.isSplitBrain();
-    check(!isStale || value < 0 || restored, "after %s, the node still uses the old value %d", write, used);
+    check(
+        !isStale || value < 0 || restored,
+        "after %s, the node still uses the old value %d",
+        write,
+        used);
     return true;
   }
 

@@ -63,7 +63,9 @@ final class Locks implements FeatureWorkload {
       throws InterruptedException {
     try (grant) {
       boolean held = grant.held();
-      exclusion.begin(load.incarnation, grant.fencingToken()).work(randomHoldTime(load), grant::held);
+      exclusion
+          .begin(load.incarnation, grant.fencingToken())
+          .work(randomHoldTime(load), grant::held);
       return held;
     }
   }

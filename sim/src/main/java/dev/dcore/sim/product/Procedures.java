@@ -103,7 +103,8 @@ final class Procedures {
     }
   }
 
-  private void perform(Procedure procedure, Choice random) throws IOException, InterruptedException {
+  private void perform(Procedure procedure, Choice random)
+      throws IOException, InterruptedException {
     String anyNode =
         deployment.incarnations().get(random.below(deployment.incarnations().size())).name;
     String replica = deployment.replicas().get(random.below(deployment.replicas().size()));
@@ -114,7 +115,8 @@ final class Procedures {
       case RESTART_IN_TURN -> {
         for (String each : deployment.replicas()) {
           restart(each, Duration.ZERO);
-          Eventually.await(each + " does not rejoin after its restart", deployment::findDisagreement);
+          Eventually.await(
+              each + " does not rejoin after its restart", deployment::findDisagreement);
         }
       }
       case REPLACE_DISK -> {
@@ -206,7 +208,8 @@ final class Procedures {
     // ones that bootstrapped the store. Any other agents would not start the restored store until
     // the old majority was gone.
     boolean splitBrainPossible = !newDisks && (!separately || deployment.hasFounders());
-    boolean splitBrain = !deployment.embedded().isEmpty() && splitBrainPossible && random.chance(0.5);
+    boolean splitBrain =
+        !deployment.embedded().isEmpty() && splitBrainPossible && random.chance(0.5);
     if (splitBrain) {
       giveEmbeddedMembersMajority(first);
     }
@@ -355,7 +358,9 @@ final class Procedures {
   private void outage(String anyNode, Choice random) throws InterruptedException {
     Duration time = OUTAGES.get(random.below(OUTAGES.size()));
     boolean targetsSlowNode = runState.slowWorkFraction() > 0 && random.chance(0.7);
-    for (int i = 0; targetsSlowNode && i < OUTAGE_DELAY_TICKS_MAX && runState.slowNode().isEmpty(); i++) {
+    for (int i = 0;
+        targetsSlowNode && i < OUTAGE_DELAY_TICKS_MAX && runState.slowNode().isEmpty();
+        i++) {
       Thread.sleep(TICK);
     }
     cutOff(targetsSlowNode ? runState.slowNode().orElse(anyNode) : anyNode, time);

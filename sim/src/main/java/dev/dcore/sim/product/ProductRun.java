@@ -62,7 +62,8 @@ final class ProductRun {
   private final Simulation simulation = World.current().simulation();
   private final Choice random = simulation.choices("product").choice("setup");
   private final RunState runState =
-      new RunState(simulation.queue(), SLOW_WORK_FRACTIONS.get(random.below(SLOW_WORK_FRACTIONS.size())));
+      new RunState(
+          simulation.queue(), SLOW_WORK_FRACTIONS.get(random.below(SLOW_WORK_FRACTIONS.size())));
   private final Map<String, FeatureWorkload> workloads = new LinkedHashMap<>();
   private @Nullable Faults faults;
   private List<Procedure> allowedProcedures = List.of(Procedure.values());

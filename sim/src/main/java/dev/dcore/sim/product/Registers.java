@@ -106,7 +106,8 @@ final class Registers implements FeatureWorkload {
               + violation.operations().get(violation.stuck()));
     }
     FeatureWorkload.check(
-        verdict instanceof Verdict.Linearizable, "the linearizability check exceeded its search limit");
+        verdict instanceof Verdict.Linearizable,
+        "the linearizability check exceeded its search limit");
     return Optional.empty();
   }
 }

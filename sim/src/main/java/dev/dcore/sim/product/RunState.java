@@ -51,6 +51,7 @@ final class RunState implements Observer {
   // Each node's latest pause, by node name. A paused process is frozen, but its clock keeps
   // running.
   private final Map<String, Freeze> paused = new TreeMap<>();
+
   /// Each node's latest suspension, by node name. A suspension freezes both the process and its
   /// clock.
   private final Map<String, Freeze> suspended = new TreeMap<>();

@@ -59,7 +59,8 @@ final class Services implements FeatureWorkload {
       Entry entry = new Entry(load.incarnation, FIRST_PORT + entries.size());
       entries.add(entry);
       var _ =
-          entry.registration.perform(() -> catalogue.register(SERVICE, entry.port, () -> entry.healthCheckPasses));
+          entry.registration.perform(
+              () -> catalogue.register(SERVICE, entry.port, () -> entry.healthCheckPasses));
       return true;
     }
     Entry entry = load.oneOf(localEntries);
@@ -97,7 +98,8 @@ final class Services implements FeatureWorkload {
       Entry entry, @Nullable Instance listed, List<Incarnation> incarnations) {
     Write removal = entry.removal;
     boolean mustBeListed =
-        entry.registration.isDurable(runState) && (removal == null || removal.hasDefinitelyFailed());
+        entry.registration.isDurable(runState)
+            && (removal == null || removal.hasDefinitelyFailed());
     if (listed == null) {
       return mustBeListed ? Optional.of("missing") : Optional.empty();
     }

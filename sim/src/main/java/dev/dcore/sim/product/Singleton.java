@@ -55,7 +55,8 @@ final class Singleton implements FeatureWorkload {
         !activeIncarnations.contains(load.incarnation.number),
         "%s starts a run while its previous run is active",
         load.incarnation);
-    ExclusionChecker.Tenure tenure = exclusion.beginOrResume(load.incarnation, context.fencingToken());
+    ExclusionChecker.Tenure tenure =
+        exclusion.beginOrResume(load.incarnation, context.fencingToken());
     if (context.held() && !exclusion.isExcused(load.incarnation)) {
       checkState(load.incarnation, context.state());
     }
@@ -98,7 +99,8 @@ final class Singleton implements FeatureWorkload {
     saves.add(write);
     try {
       var _ =
-          write.perform(() -> {
+          write.perform(
+              () -> {
                 load.context.save(state);
                 return state;
               });

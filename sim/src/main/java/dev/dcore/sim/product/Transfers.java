@@ -70,7 +70,8 @@ final class Transfers implements FeatureWorkload {
     String to = load.oneOf(ACCOUNTS);
     long amount = load.random.between(1, 100);
     long sum =
-        write.perform(() ->
+        write.perform(
+            () ->
                 load.node()
                     .keyValues()
                     .transact(
@@ -156,7 +157,12 @@ final class Transfers implements FeatureWorkload {
     check(sum == 0, "the balances in %s add up to %d", source, sum);
     SortedMap<String, String> receipts = keys.tailMap(RECEIPT);
     long count = longValue(keys, COUNT);
-    check(count == receipts.size(), "%s has a transfer count of %d, but %d receipts", source, count, receipts.size());
+    check(
+        count == receipts.size(),
+        "%s has a transfer count of %d, but %d receipts",
+        source,
+        count,
+        receipts.size());
     for (String receipt : receipts.keySet()) {
       transfers.get(Integer.parseInt(receipt.substring(RECEIPT.length()))).markObserved();
     }

@@ -45,7 +45,8 @@ final class ProgramRun {
     this(trial, main, _ -> World.Diary.NONE);
   }
 
-  ProgramRun(Trial trial, Simulated.Program main, Function<Simulation, World.Diary> recorderFactory) {
+  ProgramRun(
+      Trial trial, Simulated.Program main, Function<Simulation, World.Diary> recorderFactory) {
     this.trial = trial;
     this.main = main;
     this.recorderFactory = recorderFactory;
@@ -157,10 +158,12 @@ final class ProgramRun {
     failureDetails = stacks.isEmpty() ? null : stacks;
     World world = startedWorld;
     if (world == null) {
-      return new Simulated.Outcome(failureMessage(), stacks, "", 0, 0, Collections.emptyMap(), List.of());
+      return new Simulated.Outcome(
+          failureMessage(), stacks, "", 0, 0, Collections.emptyMap(), List.of());
     }
     var queue = world.simulation().queue();
-    return new Simulated.Outcome(failureMessage(),
+    return new Simulated.Outcome(
+        failureMessage(),
         stacks,
         "",
         queue.nowNanos(),

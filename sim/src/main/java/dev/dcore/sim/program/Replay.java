@@ -43,7 +43,10 @@ final class Replay implements World.Diary, Observer {
   private int next;
 
   private Replay(
-      Simulation simulation, List<Entry> firstRunEvents, boolean isSecondRun, StringBuilder difference) {
+      Simulation simulation,
+      List<Entry> firstRunEvents,
+      boolean isSecondRun,
+      StringBuilder difference) {
     this.simulation = simulation;
     this.firstRunEvents = firstRunEvents;
     this.isSecondRun = isSecondRun;
@@ -60,11 +63,14 @@ final class Replay implements World.Diary, Observer {
     for (boolean isSecondRun : List.of(false, true)) {
       outcomes.add(
           new ProgramRun(
-                  trials.get(), mains.get(), simulation -> new Replay(simulation, firstRunEvents, isSecondRun, difference))
+                  trials.get(),
+                  mains.get(),
+                  simulation -> new Replay(simulation, firstRunEvents, isSecondRun, difference))
               .run()
               .outcome());
     }
-    if (difference.isEmpty() && !describe(outcomes.getFirst()).equals(describe(outcomes.getLast()))) {
+    if (difference.isEmpty()
+        && !describe(outcomes.getFirst()).equals(describe(outcomes.getLast()))) {
       return "the first run "
           + describe(outcomes.getFirst())
           + ", the second "

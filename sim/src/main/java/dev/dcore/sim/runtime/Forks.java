@@ -43,11 +43,13 @@ public final class Forks {
     for (String entry : text.isEmpty() ? new String[0] : text.split(",", -1)) {
       Matcher fork = FORK.matcher(entry);
       if (!fork.matches()) {
-        throw new IllegalArgumentException("expected a fork such as 3.211:41, but got \"" + entry + '"');
+        throw new IllegalArgumentException(
+            "expected a fork such as 3.211:41, but got \"" + entry + '"');
       }
       long atNanos = Long.parseLong(fork.group(1) + fork.group(2)) * STEP_NANOS;
       if (!forks.isEmpty() && atNanos <= forks.lastNanos()) {
-        throw new IllegalArgumentException("fork " + entry + " is not later than the one before it");
+        throw new IllegalArgumentException(
+            "fork " + entry + " is not later than the one before it");
       }
       forks = forks.then(atNanos, Long.parseLong(fork.group(3)));
     }
@@ -117,8 +119,7 @@ public final class Forks {
       long millis = nanos[i] / STEP_NANOS;
       long seconds = millis / MILLIS_PER_SECOND;
       text.add(
-          String.format(
-              Locale.ROOT, "%d.%03d:%d", seconds, millis % MILLIS_PER_SECOND, seeds[i]));
+          String.format(Locale.ROOT, "%d.%03d:%d", seconds, millis % MILLIS_PER_SECOND, seeds[i]));
     }
     return text.toString();
   }

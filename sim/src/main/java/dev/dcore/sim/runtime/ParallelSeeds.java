@@ -109,10 +109,13 @@ public final class ParallelSeeds {
   }
 
   private static void onSkipped(List<Failure> skipped, int seeds) {
-    if (skipped.size() == seeds && skipped.getFirst().cause instanceof RuntimeException assumption) { throw assumption;
+    if (skipped.size() == seeds
+        && skipped.getFirst().cause instanceof RuntimeException assumption) {
+      throw assumption;
     }
     String reason = ShownText.of(skipped.getFirst().headline());
-    System.err.println("dcore: " + skipped.size() + " of " + seeds + " seeds are skipped: " + reason);
+    System.err.println(
+        "dcore: " + skipped.size() + " of " + seeds + " seeds are skipped: " + reason);
   }
 
   private static AssertionError report(
@@ -127,7 +130,8 @@ public final class ParallelSeeds {
       text.append("\n    again with: ").append(replay.apply(failure.seed));
     }
     AssertionError report = new AssertionError(ShownText.lines(text.toString()), first.abridged());
-    reasons.values().stream().skip(1).limit(OTHER_REASONS_SHOWN).forEach(report::addSuppressed); return report;
+    reasons.values().stream().skip(1).limit(OTHER_REASONS_SHOWN).forEach(report::addSuppressed);
+    return report;
   }
 
   /// Returns `count` consecutive seeds, as modified by these system properties:

@@ -125,7 +125,11 @@ public final class RunChoices implements ChoiceLog {
   /// @param recorded a filter for further labels whose draws are recorded
   public RunChoices and(Predicate<String> forcedQuiet, Predicate<String> recorded) {
     return new RunChoices(
-        quietLabels.or(forcedQuiet), recordedLabels.or(recorded), surprises, allowedOrdinals, forks);
+        quietLabels.or(forcedQuiet),
+        recordedLabels.or(recorded),
+        surprises,
+        allowedOrdinals,
+        forks);
   }
 
   /// Returns a new log with these settings that reseeds the run at the given forks.
@@ -165,7 +169,8 @@ public final class RunChoices implements ChoiceLog {
             : surprise && allowedOrdinals != null
                 ? allowedOrdinals.getOrDefault(label, Collections.emptySet())
                 : null;
-    return new InterceptingTrack(label, buggifyPoint, allowedForLabel, surprise || recordsQuiet, recordsQuiet);
+    return new InterceptingTrack(
+        label, buggifyPoint, allowedForLabel, surprise || recordsQuiet, recordsQuiet);
   }
 
   /// Sets whether a buggify point may crash a node. The default is true. A node that crashes in
@@ -266,7 +271,8 @@ public final class RunChoices implements ChoiceLog {
       // fires.
       boolean decidesFiring = buggifyPoint != null && ordinal > 0;
       boolean disabled =
-          (buggifyPoint != null && buggifyOver) || (decidesFiring && !crashesAllowed && CRASH.equals(buggifyPoint));
+          (buggifyPoint != null && buggifyOver)
+              || (decidesFiring && !crashesAllowed && CRASH.equals(buggifyPoint));
       long value = forcedQuiet || disabled ? quiet : drawnValue;
       if (buggifyPoint != null && decidesFiring && value != quiet) {
         buggified.merge(buggifyPoint, 1, Integer::sum);

@@ -92,8 +92,10 @@ public final class SimProcess {
   private NodeConfig config;
   private List<Service.Factory> services = List.of();
   private @Nullable Secrets secrets;
+
   /// Identifies the node's certificate authority; 0 if the node is unsecured.
   private long authority;
+
   private final SimDisk disk;
   private final SimClock clock;
   private @Nullable Guest guest;

@@ -171,7 +171,8 @@ public final class Simulation {
   }
 
   /// Adds a value and the current time to the [#traceHash].
-  public void fact(long value) { hash.fact(value, queue.nowNanos());
+  public void fact(long value) {
+    hash.fact(value, queue.nowNanos());
   }
 
   /// Returns a fingerprint of the run so far.

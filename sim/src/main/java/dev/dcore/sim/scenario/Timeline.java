@@ -17,8 +17,10 @@ public sealed class Timeline permits Faults {
   final Simulation simulation;
   final long beginNanos;
   final long endNanos;
+
   /// The number of earlier periods in this simulation.
   private final int period;
+
   private int loopCount;
 
   Timeline(Simulation simulation, int period, long beginNanos, long endNanos) {

@@ -18,6 +18,7 @@ public final class ScriptFile {
   /// The comment lines since the last directive. After parsing, these are the comments at the end
   /// of the file.
   private final List<String> comments = new ArrayList<>();
+
   private final Script script;
   private final String lineEnd;
 

@@ -66,7 +66,9 @@ final class ScriptRun {
           case DRAIN -> each(arguments, node -> world.drain(requireAwake(node)));
           case JOIN ->
               runWithoutOutput(
-                  () -> world.join(requireAwake(arguments.getFirst()), requireRunning(arguments.getLast())));
+                  () ->
+                      world.join(
+                          requireAwake(arguments.getFirst()), requireRunning(arguments.getLast())));
           case FORCE_LEAVE ->
               runWithoutOutput(
                   () -> world.forceLeave(requireAwake(arguments.getLast()), arguments.getFirst()));

@@ -54,12 +54,16 @@ final class StoreDirectives {
           mutate(
               arguments,
               new KvMutation.GrantLease(
-                  Long.parseLong(arguments.get(1)), ScriptRun.duration(arguments.get(2)).toNanos()));
+                  Long.parseLong(arguments.get(1)),
+                  ScriptRun.duration(arguments.get(2)).toNanos()));
       case KEEP_ALIVE -> keepAlive(arguments.getFirst(), Long.parseLong(arguments.get(1)));
-      case REVOKE -> mutate(arguments, new KvMutation.RevokeLease(Long.parseLong(arguments.get(1))));
-      case TRANSFER -> request(leader(), new GroupRequest.TransferLeadership(id(arguments.getFirst())));
+      case REVOKE ->
+          mutate(arguments, new KvMutation.RevokeLease(Long.parseLong(arguments.get(1))));
+      case TRANSFER ->
+          request(leader(), new GroupRequest.TransferLeadership(id(arguments.getFirst())));
       case RECONFIGURE ->
-          request(leader(), new GroupRequest.Reconfigure(arguments.stream().map(this::id).toList()));
+          request(
+              leader(), new GroupRequest.Reconfigure(arguments.stream().map(this::id).toList()));
       default -> throw new IllegalArgumentException(directive + " is not a store directive");
     };
   }
@@ -143,7 +147,8 @@ final class StoreDirectives {
           "not the leader: " + reason;
       case GroupAnswer.Replied(ClientReply.Indeterminate(String reason)) ->
           "indeterminate: " + reason;
-      case GroupAnswer other -> throw new ScriptFailed(node + " sent an unexpected response: " + other);
+      case GroupAnswer other ->
+          throw new ScriptFailed(node + " sent an unexpected response: " + other);
     };
   }
 
@@ -161,12 +166,14 @@ final class StoreDirectives {
 
   private String get(String node, String key, ReadLevel level) {
     byte[] query = KvMessages.QUERIES.encode(new KvQuery.Get(bytes(key), 0));
-    return executeAndFormat(node, requestId -> new Command.Ask(requestId, query, level, TIMEOUT_NANOS));
+    return executeAndFormat(
+        node, requestId -> new Command.Ask(requestId, query, level, TIMEOUT_NANOS));
   }
 
   private String keepAlive(String node, long lease) {
     byte[] question = KvMessages.KEEP_ALIVES.encode(new KeepAlive(lease));
-    return executeAndFormat(node, requestId -> new Command.AskLeader(requestId, question, TIMEOUT_NANOS));
+    return executeAndFormat(
+        node, requestId -> new Command.AskLeader(requestId, question, TIMEOUT_NANOS));
   }
 
   private String executeAndFormat(String node, LongFunction<Command.OfGroup> command) {

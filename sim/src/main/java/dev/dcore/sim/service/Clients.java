@@ -124,7 +124,10 @@ public final class Clients<I, O> {
       I request = inputs.apply(input);
       long startNanos = cluster.simulation().queue().nowNanos();
       sender.ask(target, request, answer -> complete(current, request, startNanos, answer));
-      cluster.simulation().queue().in(TIMEOUT_NANOS, () -> complete(current, request, startNanos, null));
+      cluster
+          .simulation()
+          .queue()
+          .in(TIMEOUT_NANOS, () -> complete(current, request, startNanos, null));
     }
 
     private void complete(int operationId, I request, long startNanos, @Nullable O answer) {

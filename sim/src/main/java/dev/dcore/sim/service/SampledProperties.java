@@ -91,6 +91,7 @@ final class SampledProperties {
   }
 
   private boolean recordIfReached(Property situation) {
-    return reached.merge(situation.description(), situation.condition().getAsBoolean(), Boolean::logicalOr);
+    return reached.merge(
+        situation.description(), situation.condition().getAsBoolean(), Boolean::logicalOr);
   }
 }

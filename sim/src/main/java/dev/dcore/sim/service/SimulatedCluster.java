@@ -159,7 +159,8 @@ public final class SimulatedCluster {
   SimulatedCluster start(List<Service.Factory> services) {
     if (subject != null) {
       if (machine != null) {
-        throw new NotCheckable("the model checker supports services, not a replicated state machine");
+        throw new NotCheckable(
+            "the model checker supports services, not a replicated state machine");
       }
       subject.start(services);
       for (int node = 0; node < trial.nodes(); node++) {
@@ -198,7 +199,8 @@ public final class SimulatedCluster {
 
   private void requireSimulated(String method) {
     if (subject != null) {
-      throw new NotCheckable("the model checker does not support calling " + method + " on the cluster");
+      throw new NotCheckable(
+          "the model checker does not support calling " + method + " on the cluster");
     }
   }
 
@@ -243,7 +245,8 @@ public final class SimulatedCluster {
     return checkingHistory;
   }
 
-  void setCheckingHistory(boolean checking) { checkingHistory = checking;
+  void setCheckingHistory(boolean checking) {
+    checkingHistory = checking;
   }
 
   /// Advances virtual time, without crashing any node.

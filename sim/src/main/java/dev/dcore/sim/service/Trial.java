@@ -40,8 +40,8 @@ public final class Trial {
   ///
   /// @param nodes the number of nodes in the cluster
   /// @param faults the faults that [SimulatedCluster#runWithFaults] injects
-  /// @param beforeStart a callback that receives each simulation before it starts
-  /// Returns the callback that receives each simulation before it starts.
+  /// @param beforeStart a callback that receives each simulation before it starts Returns the
+  ///   callback that receives each simulation before it starts.
   ///
   /// @hidden
   @Internal
@@ -54,7 +54,11 @@ public final class Trial {
   /// @hidden
   @Internal
   public Trial(
-      long seed, int nodes, FaultChoice faults, RunChoices choices, Consumer<Simulation> beforeStart) {
+      long seed,
+      int nodes,
+      FaultChoice faults,
+      RunChoices choices,
+      Consumer<Simulation> beforeStart) {
     this.seed = seed;
     this.nodes = nodes;
     this.faults = faults;

@@ -93,7 +93,8 @@ record WatchedHost(Host host, Simulation simulation) implements Host {
   }
 
   @Override
-  public <A, Q extends Question<A>> void answer(Class<Q> question, BiConsumer<Q, Consumer<A>> handler) {
+  public <A, Q extends Question<A>> void answer(
+      Class<Q> question, BiConsumer<Q, Consumer<A>> handler) {
     host.answer(question, handler);
   }
 

@@ -74,7 +74,9 @@ final class WatchedMachine implements StateMachine {
       return run("apply", () -> instance.apply(command, state));
     } catch (UnknownCommand e) {
       onViolation.accept(
-          description() + ".refusal() accepted a command that apply() rejects as unknown: " + e.getMessage(),
+          description()
+              + ".refusal() accepted a command that apply() rejects as unknown: "
+              + e.getMessage(),
           e);
       throw e;
     }
@@ -113,7 +115,8 @@ final class WatchedMachine implements StateMachine {
         newInstancesAgree
             ? "it keeps data in a field; move that data into the replicated state"
             : "it uses a clock, a random number, a static field or hash iteration order";
-    onViolation.accept(description() + "." + method + " is not deterministic: " + likelyCause, null);
+    onViolation.accept(
+        description() + "." + method + " is not deterministic: " + likelyCause, null);
   }
 
   @Override

@@ -181,7 +181,9 @@ public record Attempt(
     String returned;
     try {
       returned =
-          run.run(choices, simulation -> recorders.add(new Recorder(simulation, runsToEnd, limitNanos)));
+          run.run(
+              choices,
+              simulation -> recorders.add(new Recorder(simulation, runsToEnd, limitNanos)));
     } catch (Aborted _) {
       returned = "";
     } catch (RuntimeException | AssertionError e) {
@@ -192,7 +194,8 @@ public record Attempt(
     }
     Recorder last = recorders.getLast();
     boolean violationObserved = last.violation != null;
-    String violation = violationObserved ? String.valueOf(last.violation) : last.aborted ? "" : returned;
+    String violation =
+        violationObserved ? String.valueOf(last.violation) : last.aborted ? "" : returned;
     return new Attempt(
         violation,
         violationObserved ? last.endNanos : last.simulation.queue().nowNanos(),

@@ -40,7 +40,11 @@ public final class Shrink {
   private Attempt smallest;
 
   private Shrink(
-      Attempt.Run run, int jobs, DoubleSupplier budgetUsed, Attempt first, Consumer<Attempt> progress) {
+      Attempt.Run run,
+      int jobs,
+      DoubleSupplier budgetUsed,
+      Attempt first,
+      Consumer<Attempt> progress) {
     this.run = run;
     this.jobs = jobs;
     this.budgetUsed = budgetUsed;
@@ -196,7 +200,9 @@ public final class Shrink {
     for (int from = start; from < groups.size() && candidates.size() < jobs; from += size) {
       List<String> remaining = new ArrayList<>();
       groups.subList(0, from).forEach(remaining::addAll);
-      groups.subList(Math.min(from + size, groups.size()), groups.size()).forEach(remaining::addAll);
+      groups
+          .subList(Math.min(from + size, groups.size()), groups.size())
+          .forEach(remaining::addAll);
       candidates.add(remaining);
     }
     int found = adoptFirstFailing(candidates, smallest.endNanos());

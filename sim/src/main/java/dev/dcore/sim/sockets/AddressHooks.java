@@ -115,7 +115,9 @@ public final class AddressHooks {
     Privates.set(Privates.field(type, "displayName"), networkInterface, name);
     Privates.set(Privates.field(type, "childs"), networkInterface, new NetworkInterface[0]);
     Privates.set(
-        Privates.field(type, "bindings"), networkInterface, new InterfaceAddress[] {(InterfaceAddress) binding});
+        Privates.field(type, "bindings"),
+        networkInterface,
+        new InterfaceAddress[] {(InterfaceAddress) binding});
     return (NetworkInterface) networkInterface;
   }
 
@@ -123,7 +125,11 @@ public final class AddressHooks {
     NetworkInterface[] all = interfaces(carrier);
     return all == null
         ? null
-        : List.of(all).stream().filter(requested).map(Object.class::cast).findAny().orElse(Patch.DONE);
+        : List.of(all).stream()
+            .filter(requested)
+            .map(Object.class::cast)
+            .findAny()
+            .orElse(Patch.DONE);
   }
 
   @Patch(value = INTERFACE + ".getByName0(Ljava/lang/String;)", callsIn = INTERFACE)

@@ -13,8 +13,10 @@ final class Backlog {
   final SocketOptions options;
   private final Deque<TcpEnd> waiting = new ArrayDeque<>();
   private Runnable onConnected = () -> {};
+
   /// The capacity of the queue, or 0 if the socket is not listening yet.
   private int limit;
+
   private boolean bound = true;
 
   Backlog(SimTcp owner, InetSocketAddress address, SocketOptions options) {

@@ -40,7 +40,9 @@ record DnsQuery(String name, byte[] bytes) {
   static @Nullable DnsQuery parse(byte[] datagram) {
     StringJoiner name = new StringJoiner(".");
     int offset = HEADER_BYTES;
-    while (offset < datagram.length && datagram[offset] > 0 && offset + datagram[offset] < datagram.length) {
+    while (offset < datagram.length
+        && datagram[offset] > 0
+        && offset + datagram[offset] < datagram.length) {
       name.add(new String(datagram, offset + 1, datagram[offset], StandardCharsets.ISO_8859_1));
       offset += 1 + datagram[offset];
     }

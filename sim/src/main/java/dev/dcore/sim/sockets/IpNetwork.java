@@ -52,7 +52,8 @@ public final class IpNetwork {
     /// @param to the index of the receiving machine, or [#OUTSIDE]
     /// @param notable whether reports should highlight the packet, for example because it starts an
     ///   HTTP request or response
-    void onPacket(int from, int to, long sentNanos, boolean lost, String description, boolean notable);
+    void onPacket(
+        int from, int to, long sentNanos, boolean lost, String description, boolean notable);
   }
 
   private final EventQueue queue;
@@ -173,7 +174,8 @@ public final class IpNetwork {
   /// Returns a free address to bind.
   ///
   /// @param requested the requested address. If its port is 0, an ephemeral port is chosen.
-  InetSocketAddress findFreeAddress(Host host, InetSocketAddress requested, Predicate<InetSocketAddress> taken)
+  InetSocketAddress findFreeAddress(
+      Host host, InetSocketAddress requested, Predicate<InetSocketAddress> taken)
       throws BindException {
     InetAddress address = requested.getAddress();
     if (!host.isShared() && !host.has(address) && !address.isMulticastAddress()) {
@@ -270,7 +272,9 @@ public final class IpNetwork {
 
   /// Returns how many of `count` pending bytes the next TCP segment carries.
   int segmentBytes(int count) {
-    return !hasHardwareModel() && split.chance(SPLIT_PROBABILITY) ? (int) split.between(1, count) : count;
+    return !hasHardwareModel() && split.chance(SPLIT_PROBABILITY)
+        ? (int) split.between(1, count)
+        : count;
   }
 
   private boolean countIf(Fate fate, boolean happens) {

@@ -28,6 +28,7 @@ final class SimSelector extends AbstractSelector {
   /// After this many consecutive `selectNow` calls, each further call takes `SPIN_NANOS` of virtual
   /// time.
   private static final int POLLS_MAX = 4;
+
   private static final long SPIN_NANOS = 250_000;
 
   private final Carrier carrier;

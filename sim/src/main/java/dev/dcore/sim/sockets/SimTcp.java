@@ -60,7 +60,8 @@ public final class SimTcp implements Tcp {
   /// Reports an attempt to reach a host outside the simulation, which by default fails the run. See
   /// [Home#onOutsideCall].
   static void onUnknownHost(Home caller, String action) {
-    caller.onOutsideCall(action, "which is not a machine of this run: add it with Simulated.machine");
+    caller.onOutsideCall(
+        action, "which is not a machine of this run: add it with Simulated.machine");
   }
 
   /// Creates a socket that belongs to this process, even if the calling thread belongs to another

@@ -158,7 +158,9 @@ final class TcpEnd {
 
   /// Returns whether this connection prevents another socket from binding the given address.
   boolean conflictsWith(Binding requested) {
-    return holdsPort && failure == null && Binding.of(local, options).conflictsWith(requested, false);
+    return holdsPort
+        && failure == null
+        && Binding.of(local, options).conflictsWith(requested, false);
   }
 
   void onOptionsChanged() {
@@ -175,7 +177,8 @@ final class TcpEnd {
   }
 
   private void sizeBuffers() {
-    int defaultBufferBytes = (network.hasHardwareModel() ? HARDWARE_MODEL_WINDOW_BYTES : WINDOW_BYTES) / 2;
+    int defaultBufferBytes =
+        (network.hasHardwareModel() ? HARDWARE_MODEL_WINDOW_BYTES : WINDOW_BYTES) / 2;
     sendBufferBytes = options.bufferBytes("SO_SNDBUF", defaultBufferBytes);
     receiveBufferBytes = options.bufferBytes("SO_RCVBUF", defaultBufferBytes);
   }
@@ -192,7 +195,9 @@ final class TcpEnd {
   /// Returns whether any sent data is unacknowledged, because it is still in flight or does not fit
   /// into the peer's receive buffer.
   boolean hasUnacknowledged() {
-    return failure == null && peer != null && (isSending() || unreadBytes > peer.receiveBufferBytes);
+    return failure == null
+        && peer != null
+        && (isSending() || unreadBytes > peer.receiveBufferBytes);
   }
 
   /// Sets the readiness callback.

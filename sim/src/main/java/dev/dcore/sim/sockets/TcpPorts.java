@@ -39,9 +39,11 @@ final class TcpPorts {
 
   boolean isTaken(Binding requested, long nowNanos) {
     timeWaitEndNanos.values().removeIf(end -> end <= nowNanos);
-    return at(requested.address().getPort()).stream().anyMatch(each -> each.conflictsWith(requested))
+    return at(requested.address().getPort()).stream()
+            .anyMatch(each -> each.conflictsWith(requested))
         || ends.stream().anyMatch(each -> each.conflictsWith(requested))
-        || timeWaitEndNanos.keySet().stream().anyMatch(each -> each.conflictsWith(requested, false));
+        || timeWaitEndNanos.keySet().stream()
+            .anyMatch(each -> each.conflictsWith(requested, false));
   }
 
   /// Whether no conflicting socket is listening. `SO_REUSEADDR` lets several sockets bind a port,

@@ -58,7 +58,8 @@ final class UdpSocket extends SimSocket {
             requested,
             at ->
                 others.stream()
-                    .anyMatch(other -> other.binding().conflictsWith(Binding.of(at, options), false)));
+                    .anyMatch(
+                        other -> other.binding().conflictsWith(Binding.of(at, options), false)));
     others.add(this);
   }
 

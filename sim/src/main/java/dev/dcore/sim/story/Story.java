@@ -114,7 +114,8 @@ public final class Story implements Observer {
   /// @param failureMessage the failure message; empty if the run passed
   /// @param minUserLines the minimum number of the user's most recent lines to include
   public List<String> excerpt(String failureMessage, int minUserLines) {
-    List<Line> relevant = failureMessage.isEmpty() ? List.copyOf(userLines) : withShortStackTraces();
+    List<Line> relevant =
+        failureMessage.isEmpty() ? List.copyOf(userLines) : withShortStackTraces();
     List<Line> selected = new ArrayList<>(last(userLines.stream(), minUserLines));
     selected.addAll(last(relevant.stream(), EVENTS_KEPT));
     if (!failureMessage.isEmpty()) {
@@ -126,7 +127,8 @@ public final class Story implements Observer {
       selected.addAll(lastPerNode(relevant.stream().filter(Story::isError).toList(), 1));
     }
     List<String> lines = new ArrayList<>();
-    Deque<Line> remainingPreemptions = new ArrayDeque<>(failureMessage.isEmpty() ? List.of() : preemptions);
+    Deque<Line> remainingPreemptions =
+        new ArrayDeque<>(failureMessage.isEmpty() ? List.of() : preemptions);
     long next = 0;
     for (Line line : mergeCategories(selected)) {
       long gap = line.number - next;
@@ -180,10 +182,14 @@ public final class Story implements Observer {
   /// Returns the affected node's last lines before a fault or failure. A network fault affects all
   /// nodes.
   private List<Line> before(Line fault, List<Line> candidates) {
-    boolean affectsAllNodes = simulation.processes().stream().noneMatch(each -> each.name().equals(fault.node));
+    boolean affectsAllNodes =
+        simulation.processes().stream().noneMatch(each -> each.name().equals(fault.node));
     return last(
         candidates.stream()
-            .filter(each -> each.number < fault.number && (affectsAllNodes || each.node.equals(fault.node))),
+            .filter(
+                each ->
+                    each.number < fault.number
+                        && (affectsAllNodes || each.node.equals(fault.node))),
         LINES_BEFORE_FAULT);
   }
 
@@ -216,9 +222,12 @@ public final class Story implements Observer {
   }
 
   /// Formats the error message of a failed run.
-  public static String report(long seed, long nanos, String failureMessage, List<String> recentLines) {
+  public static String report(
+      long seed, long nanos, String failureMessage, List<String> recentLines) {
     String when = String.format(Locale.ROOT, "seed %d, %.3f s: ", seed, nanos / 1e9);
-    return when + failureMessage + (recentLines.isEmpty() ? "" : "\n  before that:\n" + String.join("\n", recentLines));
+    return when
+        + failureMessage
+        + (recentLines.isEmpty() ? "" : "\n  before that:\n" + String.join("\n", recentLines));
   }
 
   @Override
@@ -320,7 +329,8 @@ public final class Story implements Observer {
       }
       case RaftTrace.RoleChanged(Role role, long term, NodeId _) ->
           addEvent(node, "is " + role.label() + " in term " + term);
-      case ApplicationFailure(String description) -> append(failures, EVENTS_KEPT, node, description);
+      case ApplicationFailure(String description) ->
+          append(failures, EVENTS_KEPT, node, description);
       case DiskActivity(String description, Level level) when level == Level.WARNING ->
           append(diskFaults, USER_LINES_KEPT, node, description);
       case Traffic packet -> {
@@ -330,7 +340,8 @@ public final class Story implements Observer {
       }
       default -> {
         String type = event.getClass().getName();
-        boolean isUserLine = event instanceof Remark || DCORE_PACKAGES.stream().noneMatch(type::startsWith);
+        boolean isUserLine =
+            event instanceof Remark || DCORE_PACKAGES.stream().noneMatch(type::startsWith);
         Level minLevel = isUserLine ? Level.NOTABLE : Level.WARNING;
         if (event.level().compareTo(minLevel) >= 0) {
           append(

@@ -72,7 +72,8 @@ final class AssertionHooks {
     List<StackFrame> stack =
         StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
             .walk(frames -> frames.toList());
-    return stack.stream().noneMatch(frame -> Prefixes.match(CATCHING_LIBRARIES, frame.getClassName()))
+    return stack.stream()
+            .noneMatch(frame -> Prefixes.match(CATCHING_LIBRARIES, frame.getClassName()))
         && (raised || ErrorFlow.isRaised(error.getClass(), stack));
   }
 }

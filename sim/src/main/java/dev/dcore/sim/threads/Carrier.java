@@ -83,15 +83,21 @@ public final class Carrier extends Thread {
   private final AtomicLong steps = new AtomicLong();
   private volatile boolean over;
   private volatile boolean abandoned;
+
   /// The process on whose behalf `visit` is running, or null.
   private @Nullable Home visited;
+
   /// The thread that `retryNow` is unblocking, or null.
   private @Nullable SimThread retried;
+
   /// Whether the simulation is bypassed, as it is inside `really`.
   private boolean real;
+
   private int polls;
+
   /// An exception thrown by the event loop itself. `runToEnd` rethrows it.
   private @Nullable Throwable crash;
+
   private int startedCount;
   private int unwindAttempts;
   private boolean unwindingObjectWait;

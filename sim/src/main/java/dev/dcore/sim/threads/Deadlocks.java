@@ -181,7 +181,11 @@ final class Deadlocks {
     }
     Object lock = lockOf(thread);
     if (lock instanceof Initialization initialization) {
-      return "waits for " + initialization.type + ", which \"" + other.name() + "\" is initializing";
+      return "waits for "
+          + initialization.type
+          + ", which \""
+          + other.name()
+          + "\" is initializing";
     } else if (isIn(thread, ".joinNanos")) {
       // A thread may join itself deliberately, to sleep forever.
       return thread == other ? "" : "waits for the end of \"" + other.name() + "\"";

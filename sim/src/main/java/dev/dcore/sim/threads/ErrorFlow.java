@@ -116,7 +116,8 @@ final class ErrorFlow {
           atHandler = handlers.contains(target.label());
         }
         case Instruction instruction -> {
-          if (errorOnTop && (instruction.opcode() == Opcode.ATHROW || passesToRaiser(instruction))) {
+          if (errorOnTop
+              && (instruction.opcode() == Opcode.ATHROW || passesToRaiser(instruction))) {
             return true;
           }
           errorOnTop = leavesOnTop(instruction);

@@ -86,7 +86,9 @@ final class ForkJoinHooks {
   /// when it finds no task.
   @Patch(POOL + ".createWorker()")
   static @Nullable Boolean startExtraWorker(Carrier carrier, ForkJoinPool pool) {
-    if (pool.getPoolSize() <= QUEUES_MAX || !isTestPool(pool) || !SharedState.isSimulated(carrier)) {
+    if (pool.getPoolSize() <= QUEUES_MAX
+        || !isTestPool(pool)
+        || !SharedState.isSimulated(carrier)) {
       return null;
     }
     String name = "ForkJoinPool.commonPool-worker-" + pool.getPoolSize();

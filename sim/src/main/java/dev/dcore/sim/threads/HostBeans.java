@@ -51,7 +51,8 @@ final class HostBeans {
   private static PlatformManagedObject bean(Class<?> type, String name) {
     Class<?>[] interfaces = {type, NotificationEmitter.class};
     return (PlatformManagedObject)
-        Proxy.newProxyInstance(ClassLoader.getPlatformClassLoader(), interfaces, new FixedValues(name));
+        Proxy.newProxyInstance(
+            ClassLoader.getPlatformClassLoader(), interfaces, new FixedValues(name));
   }
 
   /// Returns the fake beans that implement this interface. An empty list means that the real beans

@@ -194,7 +194,8 @@ final class HostHooks {
     return startupProperty(carrier, "user.home", null);
   }
 
-  private static @Nullable String startupProperty(Carrier carrier, String key, @Nullable String fallback) {
+  private static @Nullable String startupProperty(
+      Carrier carrier, String key, @Nullable String fallback) {
     String value = JdkProperties.ofCommand(carrier, key);
     return value == null && Jvm.current(carrier) != null ? fallback : value;
   }

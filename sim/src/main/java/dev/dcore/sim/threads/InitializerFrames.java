@@ -38,7 +38,8 @@ final class InitializerFrames {
   /// ```
   private boolean hides(String type) {
     boolean isHook = Stacks.isOfHook(type);
-    isBelowInitializer |= type.equals(Initialization.class.getName()) && !Stacks.isOfHook(lastVisibleClass);
+    isBelowInitializer |=
+        type.equals(Initialization.class.getName()) && !Stacks.isOfHook(lastVisibleClass);
     boolean hides = isBelowInitializer && (isHook || type.equals(lastVisibleClass));
     isBelowInitializer &= isHook;
     lastVisibleClass = hides ? lastVisibleClass : type;

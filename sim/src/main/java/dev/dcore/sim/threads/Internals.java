@@ -84,10 +84,12 @@ final class Internals {
       MethodHandles.Lookup lookup = MethodHandles.lookup();
       Class<?> unsafe = Privates.type("jdk.internal.misc.Unsafe");
       PARK =
-          lookup.findVirtual(unsafe, "park", methodType(void.class, boolean.class, long.class))
+          lookup
+              .findVirtual(unsafe, "park", methodType(void.class, boolean.class, long.class))
               .bindTo(lookup.findStatic(unsafe, "getUnsafe", methodType(unsafe)).invoke());
       UNPARK =
-          lookup.findVirtual(unsafe, "unpark", methodType(void.class, Object.class))
+          lookup
+              .findVirtual(unsafe, "unpark", methodType(void.class, Object.class))
               .bindTo(lookup.findStatic(unsafe, "getUnsafe", methodType(unsafe)).invoke());
       Class<?> container = Privates.type("jdk.internal.vm.ThreadContainer");
       CONTAINER = virtual.findVirtual(Thread.class, "threadContainer", methodType(container));
@@ -141,7 +143,9 @@ final class Internals {
   /// Returns the simulator's state for a thread, or null if the thread belongs to no simulation.
   static @Nullable SimThread simulated(Thread thread) {
     try {
-      return thread.isVirtual() && (Executor) SCHEDULER.invokeExact(thread) instanceof SimThread simulated ? simulated
+      return thread.isVirtual()
+              && (Executor) SCHEDULER.invokeExact(thread) instanceof SimThread simulated
+          ? simulated
           : null;
     } catch (Throwable e) {
       throw Privates.unchecked(e);

@@ -189,7 +189,9 @@ final class JdkProperties {
   })
   static void putProperty(
       Carrier carrier, Properties table, @Nullable Object key, @Nullable Object value) {
-    if (isSystemProperties(carrier, table) && key instanceof String name && value instanceof String text) {
+    if (isSystemProperties(carrier, table)
+        && key instanceof String name
+        && value instanceof String text) {
       replaceProperty(carrier, name, text);
     }
   }
@@ -244,7 +246,9 @@ final class JdkProperties {
   @Patch("java/lang/System.setProperties(Ljava/util/Properties;)")
   static void setProperties(Carrier carrier, @Nullable Properties entries) {
     if (entries != null) {
-      entries.stringPropertyNames().forEach(key -> replaceProperty(carrier, key, entries.getProperty(key)));
+      entries
+          .stringPropertyNames()
+          .forEach(key -> replaceProperty(carrier, key, entries.getProperty(key)));
     }
   }
 

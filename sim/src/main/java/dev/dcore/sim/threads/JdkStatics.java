@@ -57,9 +57,11 @@ public final class JdkStatics {
           perJvm("defaultUncaughtExceptionHandler", EMPTY, "java/lang/Thread"),
           perProcess("defaultTimeZone", (_, home) -> HostHooks.zone(home), "java/util/TimeZone"),
           perProcess("defaultLocale", (_, home) -> HostHooks.locale(home, ""), LOCALE),
-          perProcess("defaultDisplayLocale", (_, home) -> HostHooks.locale(home, ".display"), LOCALE),
+          perProcess(
+              "defaultDisplayLocale", (_, home) -> HostHooks.locale(home, ".display"), LOCALE),
           perProcess("defaultFormatLocale", (_, home) -> HostHooks.locale(home, ".format"), LOCALE),
-          perProcess("defaultCharset", (_, home) -> HostHooks.charset(home), "java/nio/charset/Charset"),
+          perProcess(
+              "defaultCharset", (_, home) -> HostHooks.charset(home), "java/nio/charset/Charset"),
           perProcess("br", EMPTY, "java/lang/IO"),
           perJvm("props", (real, _) -> copy(real), "java/security/Security"),
           perJvm("factory", EMPTY, "java/net/Socket"),
@@ -84,7 +86,8 @@ public final class JdkStatics {
               (_, _) -> ForkJoinHooks.newCommonGroup(),
               ForkJoinHooks.COMMON_WORKER),
           perJvm("manager", (_, _) -> logManager(), LOG_MANAGER, LOG_MANAGER + "$LoggerContext"),
-          perJvm("global",
+          perJvm(
+              "global",
               (_, _) -> create(LOGGER, "global"),
               LOGGER,
               LOG_MANAGER,

@@ -62,7 +62,9 @@ public final class Mirrors {
   /// Returns the class's pending initialization, or null if the class and all its supertypes are
   /// initialized.
   static @Nullable Initialization pending(@Nullable Class<?> type) {
-    return type != null && MEMORY.getReference(type, DATA) instanceof Initialization pending ? pending : null;
+    return type != null && MEMORY.getReference(type, DATA) instanceof Initialization pending
+        ? pending
+        : null;
   }
 
   static void pending(Class<?> type, @Nullable Initialization initialization) {

@@ -75,7 +75,10 @@ final class Preemptibility {
   /// @param isUserCode whether the class belongs to the user's program
   /// @param hidesMonitors whether the class may enter a shared monitor without calling a hook
   private record Caller(
-      boolean forbidsPreemption, boolean isConcurrentMap, boolean isUserCode, boolean hidesMonitors) {}
+      boolean forbidsPreemption,
+      boolean isConcurrentMap,
+      boolean isUserCode,
+      boolean hidesMonitors) {}
 
   private static final ClassValue<Caller> CALLERS =
       new ClassValue<>() {
@@ -218,7 +221,8 @@ final class Preemptibility {
   /// bucket of a `ConcurrentHashMap` that it shares.
   @SuppressWarnings("ReferenceEquality")
   private static boolean isSharedByTest(@Nullable Object monitor, List<Object> shared) {
-    boolean isBucket = monitor != null && monitor.getClass().getName().startsWith(CONCURRENT_MAP + "$");
+    boolean isBucket =
+        monitor != null && monitor.getClass().getName().startsWith(CONCURRENT_MAP + "$");
     return shared.stream()
         .anyMatch(each -> each == monitor || (isBucket && each instanceof ConcurrentHashMap));
   }

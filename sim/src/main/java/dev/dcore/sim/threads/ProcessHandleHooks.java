@@ -88,7 +88,8 @@ final class ProcessHandleHooks {
   ///
   /// @param part a function that computes the value from a string with the main class and its
   ///   arguments
-  private static <T> @Nullable Optional<T> fromCommandLine(Carrier carrier, Function<String, T> part) {
+  private static <T> @Nullable Optional<T> fromCommandLine(
+      Carrier carrier, Function<String, T> part) {
     Jvm jvm = Jvm.current(carrier);
     if (jvm == null) {
       readsRealInfo(carrier);

@@ -64,8 +64,10 @@ public final class Stacks {
           "dev.dcore.sim.machines.",
           "dev.dcore.sim.loading.",
           "dev.dcore.sim.persistence.DirectFiles");
+
   /// The simulator's packages in which a thread may block on behalf of a JDK call.
   private static final List<String> WAITS = List.of(THREADS_PACKAGE, "dev.dcore.sim.files.");
+
   private static final int CAUSES_MAX = 8;
 
   private Stacks() {}

@@ -208,7 +208,10 @@ final class ThreadHooks {
       return Patch.DONE;
     }
     Carrier run = Carrier.of(carrier);
-    if (run == null) { return null; } run.unparkOutside(writer);
+    if (run == null) {
+      return null;
+    }
+    run.unparkOutside(writer);
     return Patch.DONE;
   }
 

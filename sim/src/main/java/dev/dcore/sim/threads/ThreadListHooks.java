@@ -124,7 +124,8 @@ final class ThreadListHooks {
     if (!SharedState.isSimulated(carrier)) {
       return null;
     }
-    long[] wanted = ids != null ? ids : visibleThreads(carrier).mapToLong(Thread::threadId).toArray();
+    long[] wanted =
+        ids != null ? ids : visibleThreads(carrier).mapToLong(Thread::threadId).toArray();
     return new ThreadDump(live(carrier)).describe(wanted, monitors, locks, depth);
   }
 

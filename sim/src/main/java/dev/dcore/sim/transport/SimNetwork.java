@@ -361,7 +361,8 @@ public final class SimNetwork {
   /// simulate slow message handling. Messages in both directions are queued, up to the capacity of
   /// a socket.
   public void holdMessages(Address address) {
-    Host host = Invariant.present(hosts.find(address), "a process must have listened at " + address);
+    Host host =
+        Invariant.present(hosts.find(address), "a process must have listened at " + address);
     if (host.paused == null) {
       host.paused = new PausedSockets();
     }
@@ -369,7 +370,8 @@ public final class SimNetwork {
 
   /// Delivers the messages that [#holdMessages] has queued, and stops holding messages.
   public void releaseMessages(Address address) {
-    Host host = Invariant.present(hosts.find(address), "a process must have listened at " + address);
+    Host host =
+        Invariant.present(hosts.find(address), "a process must have listened at " + address);
     PausedSockets paused = host.paused;
     host.paused = null;
     if (paused != null) {

@@ -27,8 +27,10 @@ class RaftWorkloadTest {
 
   @Test
   void aNonLinearizableHistoryIsDrawn() {
-    workload.recordResult(0, new KeyValueModel.Input.Put("k", "a"), new KeyValueModel.Output.Done(), 0);
-    workload.recordResult(1, new KeyValueModel.Input.Get("k"), new KeyValueModel.Output.Found("b"), 0);
+    workload.recordResult(
+        0, new KeyValueModel.Input.Put("k", "a"), new KeyValueModel.Output.Done(), 0);
+    workload.recordResult(
+        1, new KeyValueModel.Input.Get("k"), new KeyValueModel.Output.Found("b"), 0);
     workload.check();
     assertEquals(1, violations.size(), violations::toString);
     String picture = Objects.requireNonNull(workload.picture());
@@ -37,7 +39,8 @@ class RaftWorkloadTest {
 
   @Test
   void aLinearizableHistoryHasNoPicture() {
-    workload.recordResult(0, new KeyValueModel.Input.Put("k", "a"), new KeyValueModel.Output.Done(), 0);
+    workload.recordResult(
+        0, new KeyValueModel.Input.Put("k", "a"), new KeyValueModel.Output.Done(), 0);
     workload.check();
     assertEquals(List.of(), violations);
     assertNull(workload.picture());

@@ -26,7 +26,8 @@ class AccessMutantsTest extends ScenarioMutantsTest {
               "lease-is-checked-only-by-its-holder",
               "node/src/main/java/dev/dcore/node/store/AllowedKeys.java",
               "boolean writable = keys.stream().allMatch(key -> rights.allows(Action.WRITE, key));",
-              "boolean writable = true;", 9),
+              "boolean writable = true;",
+              9),
           new Mutant(
               "role-does-not-bind-certificates",
               GRANTS,

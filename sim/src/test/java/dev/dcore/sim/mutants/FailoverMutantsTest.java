@@ -54,7 +54,11 @@ class FailoverMutantsTest {
               "return 0;",
               2),
           new Mutant(
-              "leader-that-answers-counts-as-exited", DETECTOR, "if (heardFromLeader) {", "if (false) {", 1),
+              "leader-that-answers-counts-as-exited",
+              DETECTOR,
+              "if (heardFromLeader) {",
+              "if (false) {",
+              1),
           new Mutant("every-refusal-starts-a-pre-vote", DETECTOR, "reported = true;", ";", 1));
 
   @Test

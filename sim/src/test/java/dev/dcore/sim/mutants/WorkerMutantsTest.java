@@ -18,7 +18,8 @@ class WorkerMutantsTest extends ScenarioMutantsTest {
               "begins-the-next-job-after-a-failed-acknowledgement",
               WORKER,
               "case Outcome.Done _ -> endAttempt(() -> ackAndPoll(receipt));",
-              "case Outcome.Done _ ->" + " endAttempt(() -> ackAndPoll(receipt).exceptionally(_ -> false));",
+              "case Outcome.Done _ ->"
+                  + " endAttempt(() -> ackAndPoll(receipt).exceptionally(_ -> false));",
               14),
           new Mutant(
               "strands-the-next-job-of-a-closed-worker",

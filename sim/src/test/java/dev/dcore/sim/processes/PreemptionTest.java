@@ -482,6 +482,7 @@ final class PreemptionTest {
   void onlyAClassWithAMainIsLaunched() {
     String why = Trials.calmly(_ -> Simulated.launch("Missing")).why();
 
-    assertTrue(why.endsWith("Missing cannot be launched: there is no such class with a main method"), why);
+    assertTrue(
+        why.endsWith("Missing cannot be launched: there is no such class with a main method"), why);
   }
 }

@@ -58,7 +58,8 @@ final class PulledTopic implements FeatureWorkload {
       if (reader == 0) {
         return;
       }
-      for (KeptMessage message : page.messages().stream().limit(1 + load.random.below(9)).toList()) {
+      for (KeptMessage message :
+          page.messages().stream().limit(1 + load.random.below(9)).toList()) {
         int index = Integer.parseInt(new String(message.bytes(), StandardCharsets.UTF_8));
         topics.checkOrder(handled, index, message);
         handled.set(index);

@@ -65,7 +65,9 @@ final class AuditTrailTest {
     Files.delete(root.resolve("a/audit.log"));
 
     assertEquals(
-        List.of("a: audit.log was moved or deleted", "a: the agent crashed, or could not write its log"),
+        List.of(
+            "a: audit.log was moved or deleted",
+            "a: the agent crashed, or could not write its log"),
         gaps(start("a")));
   }
 

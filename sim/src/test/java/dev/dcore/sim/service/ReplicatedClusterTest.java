@@ -234,7 +234,8 @@ class ReplicatedClusterTest {
     assertNamed("Throwing.apply fails: java.lang.IllegalStateException: not yet", Throwing::new);
     assertNamed("Silent.apply fails: java.lang.NullPointerException: it returned", Silent::new);
     assertNamed(
-        "Unguarded.refusal() accepted a command that apply() rejects as unknown: no such", Unguarded::new);
+        "Unguarded.refusal() accepted a command that apply() rejects as unknown: no such",
+        Unguarded::new);
   }
 
   /// Its answers do not follow from the commands, which no replica can tell.

@@ -49,7 +49,10 @@ public final class Browser implements AutoCloseable {
   private Browser(Process process, URI address) {
     this.process = process;
     this.socket =
-        HttpClient.newHttpClient().newWebSocketBuilder().buildAsync(address, new ResponseListener()).join();
+        HttpClient.newHttpClient()
+            .newWebSocketBuilder()
+            .buildAsync(address, new ResponseListener())
+            .join();
   }
 
   /// Starts Chromium, and connects to it.
@@ -196,7 +199,8 @@ public final class Browser implements AutoCloseable {
             .with("deviceScaleFactor", scale)
             .with("mobile", width < 500));
     tab.call("Page.enable", new JsonObject());
-    tab.call("Page.addScriptToEvaluateOnNewDocument", new JsonObject().with("source", ERROR_COLLECTOR));
+    tab.call(
+        "Page.addScriptToEvaluateOnNewDocument", new JsonObject().with("source", ERROR_COLLECTOR));
     tab.call("Page.navigate", new JsonObject().with("url", address));
     return tab;
   }
@@ -234,7 +238,10 @@ public final class Browser implements AutoCloseable {
       long end = System.nanoTime() + ANSWER_TIMEOUT.toNanos();
       while (!isTrue(expression)) {
         if (System.nanoTime() > end) {
-          throw new IOException(expression + " did not become true; the page shows: " + value("document.body.innerText"));
+          throw new IOException(
+              expression
+                  + " did not become true; the page shows: "
+                  + value("document.body.innerText"));
         }
         Thread.sleep(PAUSE);
       }

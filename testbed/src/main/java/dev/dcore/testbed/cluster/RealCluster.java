@@ -105,6 +105,7 @@ public abstract sealed class RealCluster implements AutoCloseable
   /// @return when they converged, by `System.nanoTime()`
   public long awaitAllSeeAll(List<String> names, Duration limit)
       throws TestbedFailed, InterruptedException {
-    return board.await("all members see each other alive", limit, () -> board.allSee(names, names, Seen.ALIVE));
+    return board.await(
+        "all members see each other alive", limit, () -> board.allSee(names, names, Seen.ALIVE));
   }
 }

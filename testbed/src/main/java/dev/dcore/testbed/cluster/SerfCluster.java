@@ -85,7 +85,8 @@ public final class SerfCluster extends RealCluster {
       // Ignore the reply. Callers detect a successful join by watching the agents' member lists.
       var _ = rpc.getInputStream().readAllBytes();
     } catch (IOException e) {
-      throw new TestbedFailed("the join request to Serf agent " + name + " failed: " + e.getMessage(), e);
+      throw new TestbedFailed(
+          "the join request to Serf agent " + name + " failed: " + e.getMessage(), e);
     }
   }
 

@@ -76,7 +76,8 @@ final class Client {
   /// Returns whether to keep reading. The buffer may exceed its limit until it holds a complete
   /// message.
   private boolean wantsInput() {
-    return !disconnected && (input.size() < BUFFERED_BYTES_MAX || !input.hasNext(/* hasTypeByte= */ true));
+    return !disconnected
+        && (input.size() < BUFFERED_BYTES_MAX || !input.hasNext(/* hasTypeByte= */ true));
   }
 
   /// Whether no more input will arrive.

@@ -19,9 +19,12 @@ public final class Database {
 
   /// The bridge to the real world. Its `call` method runs code outside the simulation.
   final RealServer realServer;
+
   private final List<Script> scripts = new ArrayList<>();
+
   /// The data directory, which PostgreSQL calls a cluster. Null until the first start.
   private @Nullable Cluster cluster;
+
   private int sessionCount;
 
   /// The main class of the simulated server process. It is passed to `Simulated.share`, so that the

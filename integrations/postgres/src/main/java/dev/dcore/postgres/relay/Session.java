@@ -52,6 +52,7 @@ final class Session {
   private long signals;
 
   private long nextTurnMicros = NEVER;
+
   /// When the backend's current wait times out.
   private long deadlineMicros = NEVER;
 
@@ -66,7 +67,8 @@ final class Session {
     this.signalRouter = signalRouter;
     this.transcript =
         new Transcript(
-            line -> database.realServer.show(host + " #" + number + ": " + line), database.realServer::warn);
+            line -> database.realServer.show(host + " #" + number + ": " + line),
+            database.realServer::warn);
     Choices sessionChoices = database.realServer.choices().of("session-" + number);
     this.seed = sessionChoices.choice("random").bits() + number;
     this.slow = sessionChoices.choice("slow");
@@ -88,7 +90,8 @@ final class Session {
             || isAtEndOfInput()
             || deadlineMicros <= nowMicros;
     if (runnable && state != State.EXITED && nextTurnMicros == NEVER) {
-      long maxDelayMicros = slow.chance(SLOW_STEP_PROBABILITY) ? SLOW_STEP_MICROS_MAX : STEP_MICROS_MAX;
+      long maxDelayMicros =
+          slow.chance(SLOW_STEP_PROBABILITY) ? SLOW_STEP_MICROS_MAX : STEP_MICROS_MAX;
       nextTurnMicros = nowMicros + delay.between(STEP_MICROS_MIN, maxDelayMicros);
     }
   }
@@ -172,6 +175,8 @@ final class Session {
   }
 
   private boolean isAtEndOfInput() {
-    return state == State.READING && client.isDisconnected() && !client.input.hasNext(backend != null);
+    return state == State.READING
+        && client.isDisconnected()
+        && !client.input.hasNext(backend != null);
   }
 }

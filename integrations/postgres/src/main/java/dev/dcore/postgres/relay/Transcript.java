@@ -60,6 +60,7 @@ final class Transcript {
   /// Receives each line, and prefixes it with the client's name, as in "orders #1: waits for a
   /// lock".
   private final Consumer<String> lines;
+
   private final Consumer<String> warnings;
   private final Map<String, Statement> statements = new TreeMap<>();
   private final Map<String, Portal> portals = new TreeMap<>();
@@ -103,7 +104,8 @@ final class Transcript {
     if (matcher.find()) {
       warnings.accept(
           matcher.group()
-              + " describes the real PostgreSQL server, so a run" + " that reads it may not be repeatable");
+              + " describes the real PostgreSQL server, so a run"
+              + " that reads it may not be repeatable");
     }
     return Values.shortened(SPACE.matcher(sql).replaceAll(" ").strip(), SQL_CHARACTERS_MAX);
   }

@@ -68,7 +68,8 @@ final class Postmaster {
     } else if (!server.preloaded) {
       server.shutDown();
       throw new IOException(
-          "the server cannot load a library from the temporary directory:" + " set java.io.tmpdir to one that is not mounted with noexec");
+          "the server cannot load a library from the temporary directory:"
+              + " set java.io.tmpdir to one that is not mounted with noexec");
     }
     return server;
   }

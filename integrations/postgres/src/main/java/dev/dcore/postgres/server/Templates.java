@@ -152,7 +152,8 @@ final class Templates {
   }
 
   private void prepare(Path data, List<Script> scripts) throws IOException, InterruptedException {
-    Postmaster server = Postmaster.start(programs, workspace, data, SCRIPT_TIME, /* gated= */ false);
+    Postmaster server =
+        Postmaster.start(programs, workspace, data, SCRIPT_TIME, /* gated= */ false);
     try {
       psql(data, "dcore", "postgres", new Script(null, SETUP));
       for (Script each : scripts) {

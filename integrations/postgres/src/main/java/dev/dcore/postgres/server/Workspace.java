@@ -43,7 +43,8 @@ final class Workspace {
   Workspace() throws IOException {
     String temporary = System.getProperty("java.io.tmpdir");
     runsAsRoot = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
-    boolean usable = SOCKET_SAFE_PATH.matcher(temporary).matches() && isReachable(Path.of(temporary));
+    boolean usable =
+        SOCKET_SAFE_PATH.matcher(temporary).matches() && isReachable(Path.of(temporary));
     directory = Files.createTempDirectory(Path.of(usable ? temporary : "/tmp"), "dcore-postgres-");
     try {
       watchdog =

@@ -37,7 +37,8 @@ public record Timing(
   public Timing {
     if (timeoutNanos <= 0 || relayNanos < 0 || timeoutNanos + relayNanos > periodNanos) {
       throw new IllegalArgumentException(
-          "timeoutNanos must be positive, and timeoutNanos plus relayNanos must not " + "exceed periodNanos");
+          "timeoutNanos must be positive, and timeoutNanos plus relayNanos must not "
+              + "exceed periodNanos");
     }
     if (suspicionMinNanos <= 0 || suspicionMaxNanos < suspicionMinNanos) {
       throw new IllegalArgumentException(

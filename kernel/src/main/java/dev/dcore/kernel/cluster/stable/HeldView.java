@@ -38,9 +38,8 @@ final class HeldView {
   /// bytes.
   static final int CUTS_MAX = 64;
 
-  /// Maximum size of [#formerViews]. Those views are sent to nodes that lag behind.
-  /// A small limit is enough, because a new lineage starts only when a cluster forms or loses its
-  /// majority.
+  /// Maximum size of [#formerViews]. Those views are sent to nodes that lag behind. A small limit
+  /// is enough, because a new lineage starts only when a cluster forms or loses its majority.
   private static final int FORMER_LINEAGES_MAX = 8;
 
   /// Maximum size of [#evictedLineages]. Once this process has forgotten a lineage entirely, it

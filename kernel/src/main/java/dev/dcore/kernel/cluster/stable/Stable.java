@@ -328,7 +328,8 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
     StableView previousView = heldView.view();
     boolean stuck = quorumLoss.isStuck(step);
     StableView formerView = heldView.left(next.lineage());
-    boolean isReturning = formerView != null && formerView.equals(next) && QuorumLoss.canChange(step, next);
+    boolean isReturning =
+        formerView != null && formerView.equals(next) && QuorumLoss.canChange(step, next);
     if (!(isReturning ? heldView.resume(next, stuck) : heldView.adopt(next, stuck))) {
       // If `next` is the view that this process left, the rejection is only temporary: the process
       // may return to the view once it has learned of more live members.
@@ -338,7 +339,8 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
     Acceptor nextAcceptor =
         isReturning
             ? Invariant.present(
-                formerAcceptors.get(next.lineage()), "the acceptor state of a former lineage is missing")
+                formerAcceptors.get(next.lineage()),
+                "the acceptor state of a former lineage is missing")
             : new Acceptor();
     if (previousView != null && previousView.lineage() != next.lineage()) {
       formerAcceptors.put(previousView.lineage(), acceptor);

@@ -127,7 +127,9 @@ final class ViewDissemination {
       return;
     }
     StableView formerView = heldView.left(pull.lineage());
-    if (formerView != null && formerView.lineage() != view.lineage() && pull.number() < formerView.number()) {
+    if (formerView != null
+        && formerView.lineage() != view.lineage()
+        && pull.number() < formerView.number()) {
       step.send(sender, new StableMessage.WholeView(views.write(formerView)));
       return;
     }

@@ -16,7 +16,8 @@ public record DoubtConfig(int pings, int failures, long spacingNanos) {
   /// @throws IllegalArgumentException if a component is out of range
   public DoubtConfig {
     if (pings < 0 || pings > 16 || failures < 0 || failures > pings) {
-      throw new IllegalArgumentException("pings must be from 0 to 16, and failures must be from 0 to pings");
+      throw new IllegalArgumentException(
+          "pings must be from 0 to 16, and failures must be from 0 to pings");
     }
     if (spacingNanos <= 0) {
       throw new IllegalArgumentException("spacingNanos must be positive");

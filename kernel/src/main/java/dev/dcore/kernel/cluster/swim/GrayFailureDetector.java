@@ -80,7 +80,8 @@ final class GrayFailureDetector {
     }
     trials.remove(trial);
     boolean failed = trial.unanswered.size() >= config.doubt().failures();
-    boolean healthy = health.score() <= SCORE_MAX && trial.pausedNanosAtStart == pauses.pausedNanos();
+    boolean healthy =
+        health.score() <= SCORE_MAX && trial.pausedNanosAtStart == pauses.pausedNanos();
     if (failed && healthy) {
       // Gossip a gray report about the target.
       view.doubt(step, target);

@@ -67,7 +67,9 @@ final class GrayReports {
     if (recordedEpoch == null && byDoubter.size() >= DOUBTERS_MAX) {
       dropOld(byDoubter, epoch);
     }
-    if (recordedEpoch == null ? byDoubter.size() >= DOUBTERS_MAX : recordedEpoch >= report.epoch()) {
+    if (recordedEpoch == null
+        ? byDoubter.size() >= DOUBTERS_MAX
+        : recordedEpoch >= report.epoch()) {
       return false;
     }
     byDoubter.put(report.doubter(), report.epoch());

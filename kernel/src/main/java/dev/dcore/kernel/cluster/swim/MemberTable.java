@@ -324,10 +324,12 @@ final class MemberTable {
     if (!outranks(claim.incarnation(), reported, MemberIndex.rank(storedIncarnation, before))) {
       return null;
     }
-    DecodedClaim latestClaim = newer || reported == MemberState.LEFT ? received : decodedClaim(slot);
+    DecodedClaim latestClaim =
+        newer || reported == MemberState.LEFT ? received : decodedClaim(slot);
     if (reported == MemberState.ALIVE) {
       transition(nowNanos, slot, latestClaim, MemberState.ALIVE, NodeId.NONE);
-      boolean rebooted = Incarnation.boot(claim.incarnation()) > Incarnation.boot(storedIncarnation);
+      boolean rebooted =
+          Incarnation.boot(claim.incarnation()) > Incarnation.boot(storedIncarnation);
       return eventKindOfClaim(before, rebooted);
     }
     boolean downgraded = !reported.participates() && !claim.left() && before.participates();

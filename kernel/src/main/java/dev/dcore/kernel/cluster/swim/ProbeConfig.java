@@ -26,7 +26,8 @@ public record ProbeConfig(
   public ProbeConfig {
     if (timeoutNanos <= 0 || indirectNanos <= 0 || timeoutNanos + indirectNanos > periodNanos) {
       throw new IllegalArgumentException(
-          "timeoutNanos and indirectNanos must be positive, and their sum must not exceed" + " periodNanos");
+          "timeoutNanos and indirectNanos must be positive, and their sum must not exceed"
+              + " periodNanos");
     }
     if (relays < 0) {
       throw new IllegalArgumentException("relays must be at least 0");

@@ -209,7 +209,8 @@ final class Prober {
     // The target field is 0 if the target itself sent the ack. A relay fills in the target's id.
     boolean direct = ack.target() == 0;
     long target = direct ? Pings.shortened(sender) : ack.target();
-    complete(step, ack.sequence(), target, direct ? AckPath.DIRECT : AckPath.RELAY, ack.coordinate());
+    complete(
+        step, ack.sequence(), target, direct ? AckPath.DIRECT : AckPath.RELAY, ack.coordinate());
   }
 
   void onStreamAck(Step step, SwimMessage.StreamAck ack) {
@@ -291,7 +292,8 @@ final class Prober {
   }
 
   /// Completes the probe that an ack belongs to, if that probe is still in flight.
-  private void complete(Step step, long sequence, long target, AckPath path, @Nullable Coordinate coordinate) {
+  private void complete(
+      Step step, long sequence, long target, AckPath path, @Nullable Coordinate coordinate) {
     Probe probe = find(sequence);
     if (probe == null || Pings.shortened(probe.target) != target) {
       return;

@@ -183,7 +183,8 @@ final class RumorQueue {
     List<GrayReport> doubts = new ArrayList<>(0);
     int remainingBytes = budgetBytes;
     if (first != null) {
-      Invariant.check(first.bytesMax() <= remainingBytes, "the first rumor must fit in the message");
+      Invariant.check(
+          first.bytesMax() <= remainingBytes, "the first rumor must fit in the message");
       remainingBytes -= first.bytesMax();
       addTo(first, claims, accusations, doubts);
     }

@@ -113,7 +113,8 @@ final class Suspicion {
   ///
   /// @param stalledTotalNanos the current [PauseDetector#totalNanos]
   long dueNanos(SuspicionConfig config, int members, long periodNanos, long stalledTotalNanos) {
-    int confirmations = declaredDeadElsewhere ? config.confirmations() : Math.max(0, accusers.size() - 1);
+    int confirmations =
+        declaredDeadElsewhere ? config.confirmations() : Math.max(0, accusers.size() - 1);
     return startedNanos
         + extensionNanos(stalledTotalNanos)
         + timeoutNanos(config, members, periodNanos, confirmations);

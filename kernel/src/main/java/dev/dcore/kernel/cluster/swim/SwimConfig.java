@@ -43,14 +43,9 @@ public record SwimConfig(
               /* buddy= */ true,
               /* skeptical= */ true,
               /* roundNanos= */ millis(100)),
-          new DoubtConfig(
-              /* pings= */ 4,
-              /* failures= */ 3,
-              /* spacingNanos= */ millis(400)),
+          new DoubtConfig(/* pings= */ 4, /* failures= */ 3, /* spacingNanos= */ millis(400)),
           new GossipConfig(
-              /* periodNanos= */ millis(100),
-              /* fanout= */ 3,
-              /* transmitMultiplier= */ 4),
+              /* periodNanos= */ millis(100), /* fanout= */ 3, /* transmitMultiplier= */ 4),
           new ReconciliationConfig(
               /* intervalNanos= */ millis(1_000),
               /* catchUpNanos= */ millis(500),

@@ -19,10 +19,13 @@ public final class PeerPaths {
   private static final class PathStats {
     /// When the last datagram arrived from the member.
     long heardNanos = NEVER;
+
     /// When the member last acknowledged a direct ping.
     long answeredNanos = NEVER;
+
     /// When a direct ping last timed out.
     long missedNanos = NEVER;
+
     // The last three round-trip times in nanoseconds, newest first; -1 means no sample.
     long lastRtt = -1;
     long secondRtt = -1;

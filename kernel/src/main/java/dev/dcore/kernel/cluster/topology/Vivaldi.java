@@ -60,8 +60,8 @@ public final class Vivaldi {
 
   /// Updates the coordinate with one measured round trip to a peer.
   ///
-  /// @param pairHash a hash that has the same value on this node and on the peer. If both are at the
-  ///   same position, it selects the axis along which they move apart
+  /// @param pairHash a hash that has the same value on this node and on the peer. If both are at
+  ///   the same position, it selects the axis along which they move apart
   /// @param sign 1 on one of the two nodes and -1 on the other, so that they move in opposite
   ///   directions
   public void observe(long pairHash, int sign, Coordinate peer, long roundTripNanos) {

@@ -61,10 +61,13 @@ final class CheckpointWriter {
   private final List<Chunk> written = new ArrayList<>();
 
   private final CheckpointName dataFile;
+
   /// The manifest's temporary file name.
   private final CheckpointName draft;
+
   /// The manifest's final file name.
   private final CheckpointName name;
+
   private Stage stage = Stage.CHUNK;
   private int nextPart;
 

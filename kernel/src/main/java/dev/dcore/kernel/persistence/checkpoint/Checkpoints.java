@@ -73,7 +73,8 @@ public final class Checkpoints implements Protocol<CheckpointInput, CheckpointEf
   /// Creates a manager that has not loaded a checkpoint yet.
   ///
   /// @param backend the storage backend that holds the state, and into which a checkpoint is loaded
-  /// @param bufferAllocator allocates buffers for disk I/O; see [dev.dcore.kernel.persistence.Disk#buffer]
+  /// @param bufferAllocator allocates buffers for disk I/O; see
+  ///   [dev.dcore.kernel.persistence.Disk#buffer]
   /// @param ticketBase a tag that is ORed into the ticket (request id) of every disk operation. Its
   ///   lower 56 bits must be zero
   public Checkpoints(
@@ -150,7 +151,8 @@ public final class Checkpoints implements Protocol<CheckpointInput, CheckpointEf
     ownerLow = open.ownerLow();
     CheckpointLoader loader =
         new CheckpointLoader(operations, bufferAllocator, backend, open, config.keptMax());
-    activeLoader = loader; loader.begin();
+    activeLoader = loader;
+    loader.begin();
   }
 
   private void onBegin(StateView snapshot, long index) {
@@ -175,7 +177,8 @@ public final class Checkpoints implements Protocol<CheckpointInput, CheckpointEf
             snapshot,
             template,
             base == null ? DirtyChunks.fullPlan() : base.plan(config.smallBytes()));
-    dirtySinceSnapshot = retained.isEmpty() ? null : DirtyChunks.allClean(retained.getLast().manifest());
+    dirtySinceSnapshot =
+        retained.isEmpty() ? null : DirtyChunks.allClean(retained.getLast().manifest());
     activeWriter = writer;
     files.addAll(writer.names());
     writer.begin();
@@ -259,7 +262,8 @@ public final class Checkpoints implements Protocol<CheckpointInput, CheckpointEf
       operations.emit(new CheckpointEffect.Loaded(0, 0, 0, loader.damages()));
       return;
     }
-    retained.add(loader.alreadyCurrent() ? DirtyChunks.allDirty(newest) : DirtyChunks.allClean(newest));
+    retained.add(
+        loader.alreadyCurrent() ? DirtyChunks.allDirty(newest) : DirtyChunks.allClean(newest));
     loader.older().forEach(manifest -> retained.add(DirtyChunks.allDirty(manifest)));
     operations.emit(
         new CheckpointEffect.Loaded(

@@ -15,6 +15,7 @@ import dev.dcore.kernel.base.Invariant;
 record Chunk(long file, long offset, int length, int checksum, int entries, byte[] firstKey) {
   Chunk {
     Invariant.check(
-        file > 0 && offset >= 0 && length > 0 && entries > 0, "a chunk must have a valid location and at least one entry");
+        file > 0 && offset >= 0 && length > 0 && entries > 0,
+        "a chunk must have a valid location and at least one entry");
   }
 }

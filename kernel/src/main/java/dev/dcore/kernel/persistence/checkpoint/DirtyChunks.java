@@ -86,7 +86,8 @@ final class DirtyChunks {
       int nextReused = rewritten.nextClearBit(index);
       if (nextReused > index) {
         parts.add(
-            new Part.Write(from, nextReused < chunks.size() ? chunks.get(nextReused).firstKey() : null));
+            new Part.Write(
+                from, nextReused < chunks.size() ? chunks.get(nextReused).firstKey() : null));
       }
       index = Math.max(index, nextReused);
       for (; index < chunks.size() && !rewritten.get(index); index++) {

@@ -25,7 +25,8 @@ public record CompactionPlan(
     cuts = List.copyOf(cuts);
     Invariant.check(
         outputLevel >= 0 && outputLevel < SegmentStats.LEVELS_MAX, "outputLevel is out of range");
-    Invariant.check(witnesses.stream().noneMatch(inputs::contains), "a witness must not also be an input");
+    Invariant.check(
+        witnesses.stream().noneMatch(inputs::contains), "a witness must not also be an input");
   }
 
   static CompactionPlan merge(List<SegmentStats> inputs, int outputLevel) {

@@ -38,9 +38,11 @@ public record SegmentStats(
   public SegmentStats {
     Invariant.check(level >= 0 && level < LEVELS_MAX, "level is out of range");
     Invariant.check(
-        bytes >= 0 && deadBytes >= 0 && deadBytes <= bytes, "deadBytes must be between 0 and bytes");
+        bytes >= 0 && deadBytes >= 0 && deadBytes <= bytes,
+        "deadBytes must be between 0 and bytes");
     Invariant.check(
-        records > 0 && tombstones >= 0 && tombstones <= records, "the record counts are out of range");
+        records > 0 && tombstones >= 0 && tombstones <= records,
+        "the record counts are out of range");
     Invariant.check(
         minSequence <= maxSequence && oldestNanos <= newestNanos,
         "the minimum sequence and time must not exceed the maximum");

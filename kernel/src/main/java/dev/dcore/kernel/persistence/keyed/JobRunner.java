@@ -94,7 +94,8 @@ final class JobRunner<J extends Job> {
           yield null;
         } catch (DamagedSegment damaged) {
           effects.add(damaged.corruption());
-          yield new FileResult.Failed(damaged.corruption().file() + ": " + damaged.corruption().reason());
+          yield new FileResult.Failed(
+              damaged.corruption().file() + ": " + damaged.corruption().reason());
         }
       }
       case FileResult.Failed failed -> failed;

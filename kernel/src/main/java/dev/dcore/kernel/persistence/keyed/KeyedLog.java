@@ -99,7 +99,8 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
           onCompact(planner, logicalNanos, effects);
       case KeyedLogInput.CancelCompaction _ -> cancelled = compaction.job() != null;
       case KeyedLogInput.Passed(long to) -> lowWater = Math.max(lowWater, to);
-      case KeyedLogInput.Replaced(long segment, long bytes) -> manifest.addDeadBytes(segment, bytes);
+      case KeyedLogInput.Replaced(long segment, long bytes) ->
+          manifest.addDeadBytes(segment, bytes);
       case KeyedLogInput.Scan _ -> onScan();
       case KeyedLogInput.ScanOn _, KeyedLogInput.Wake _ -> {}
       case KeyedLogInput.Operated(Lane lane, FileResult result) ->
@@ -176,7 +177,9 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
   // ------------------------------------------------------------------------------------ requests
 
   private void onAdd(List<KeyedRecord> records, long through) {
-    Invariant.check(stage == Stage.OPEN && addition.job() == null, "the log is not open, or an addition is in progress");
+    Invariant.check(
+        stage == Stage.OPEN && addition.job() == null,
+        "the log is not open, or an addition is in progress");
     long lastFlushed = manifest.durable().through();
     Invariant.require(
         through > lastFlushed && records.stream().allMatch(each -> each.sequence() > lastFlushed),
@@ -190,7 +193,9 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
 
   private void onCompact(
       CompactionPlanner planner, long logicalNanos, Effects<KeyedLogEffect> effects) {
-    Invariant.check(stage == Stage.OPEN && !compacting(), "the log is not open, or a compaction is in progress");
+    Invariant.check(
+        stage == Stage.OPEN && !compacting(),
+        "the log is not open, or a compaction is in progress");
     CompactionPlan plan = planner.plan(segments(), logicalNanos);
     if (plan.isNothing()) {
       effects.add(new KeyedLogEffect.NothingToCompact());
@@ -323,8 +328,7 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
         addition.stop();
         effects.add(new KeyedLogEffect.Added(edit.through()));
       } else {
-        Compaction current =
-            Invariant.present(compaction.job(), "no compaction is in progress");
+        Compaction current = Invariant.present(compaction.job(), "no compaction is in progress");
         List<SegmentStats> outputs = edit.added().stream().map(KeyedSegment::stats).toList();
         compaction.stop();
         // A cancellation after the commit has no effect.

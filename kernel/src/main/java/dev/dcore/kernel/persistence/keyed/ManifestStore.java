@@ -114,7 +114,8 @@ final class ManifestStore {
           case FileResult.Bytes(byte[] bytes) -> new SlotPairInput.ReadDone(bytes);
           case FileResult.Done _ -> new SlotPairInput.Done();
           case FileResult.Failed(String reason) -> new SlotPairInput.Failed(reason);
-          case FileResult.Listed _ -> throw new IllegalStateException("unexpected directory listing");
+          case FileResult.Listed _ ->
+              throw new IllegalStateException("unexpected directory listing");
         },
         effects);
   }

@@ -86,7 +86,8 @@ final class SegmentMerge {
       return null;
     }
     reading = first;
-    return new FileOperation.Read(first.file, first.decoder.position(), first.decoder.nextReadLength());
+    return new FileOperation.Read(
+        first.file, first.decoder.position(), first.decoder.nextReadLength());
   }
 
   void onBytes(byte[] bytes) throws DamagedSegment {
@@ -105,7 +106,8 @@ final class SegmentMerge {
     if (first == null) {
       return null;
     }
-    KeyedRecord record = Invariant.present(first.buffered.poll(), "the next record has not been read");
+    KeyedRecord record =
+        Invariant.present(first.buffered.poll(), "the next record has not been read");
     head = null;
     first.lowerBound = record.key();
     if (first.finished()) {

@@ -117,7 +117,8 @@ final class SegmentWriter implements Job {
       current = new SegmentDecoder(files.log(), files.segment(output.id()), output);
       verifier = current;
     }
-    return new FileOperation.Read(files.segment(output.id()), current.position(), current.nextReadLength());
+    return new FileOperation.Read(
+        files.segment(output.id()), current.position(), current.nextReadLength());
   }
 
   /// Returns whether the current output segment must end before the next key. Level 0 has a single

@@ -8,7 +8,8 @@ package dev.dcore.kernel.persistence.log;
 record BatchDefect(String reason) {
   static final BatchDefect ZEROS = new BatchDefect("there are zeros in place of a batch");
   static final BatchDefect INVALID_HEADER = new BatchDefect("the batch header is invalid");
-  static final BatchDefect MISPLACED = new BatchDefect("the batch does not belong at this position");
+  static final BatchDefect MISPLACED =
+      new BatchDefect("the batch does not belong at this position");
   static final BatchDefect TOO_LARGE = new BatchDefect("the batch is too large");
   static final BatchDefect BROKEN_CHAIN =
       new BatchDefect("the batch does not follow the previous one");

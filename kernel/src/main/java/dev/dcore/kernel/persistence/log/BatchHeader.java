@@ -131,7 +131,8 @@ record BatchHeader(
   ///
   /// @param run the value of the `run` field
   /// @return the header's checksum
-  static int encode(ByteBuffer batch,
+  static int encode(
+      ByteBuffer batch,
       CRC32C crc,
       long log,
       long ordinal,
@@ -249,7 +250,8 @@ record BatchHeader(
     ChecksumError error = new ChecksumError(difference, BYTES - COVERED_OFFSET);
     // The zeros may instead have replaced the end of the stored checksum, or the end of a field
     // whose value recovery cannot predict.
-    boolean lacksChecksum = zerosStart < COVERED_OFFSET && (difference & ~trailingZeroBytes(stored)) == 0;
+    boolean lacksChecksum =
+        zerosStart < COVERED_OFFSET && (difference & ~trailingZeroBytes(stored)) == 0;
     int possiblyZeroedBits =
         trailingZeroBytes(header.getInt(end - 4)) & possibleBits(header, end - 4, expected);
     boolean lacksField =

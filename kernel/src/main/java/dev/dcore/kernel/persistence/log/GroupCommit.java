@@ -93,7 +93,10 @@ final class GroupCommit {
   private long syncs;
 
   GroupCommit(
-      LogConfig config, Operations operations, IntFunction<ByteBuffer> allocator, ZeroFill zeroFill) {
+      LogConfig config,
+      Operations operations,
+      IntFunction<ByteBuffer> allocator,
+      ZeroFill zeroFill) {
     this.zeroFill = zeroFill;
     this.config = config;
     this.operations = operations;
@@ -239,7 +242,8 @@ final class GroupCommit {
     int length = bytes.position();
     bytes.limit(length);
     int checksum =
-        BatchHeader.encode(bytes,
+        BatchHeader.encode(
+            bytes,
             crc,
             segment.header().identity().tag(),
             segment.ordinal(),

@@ -103,7 +103,8 @@ public final class Log implements Protocol<LogInput, LogEffect> {
 
   private long wakeAtNanos = Long.MAX_VALUE;
 
-  /// @param allocator the allocator for I/O buffers; pass [dev.dcore.kernel.persistence.Disk#buffer]
+  /// @param allocator the allocator for I/O buffers; pass
+  ///   [dev.dcore.kernel.persistence.Disk#buffer]
   public Log(LogConfig config, IntFunction<ByteBuffer> allocator) {
     this(config, allocator, false);
   }
@@ -261,7 +262,8 @@ public final class Log implements Protocol<LogInput, LogEffect> {
     long next = streams.last(stream) + 1;
     long index = append.index() == 0 ? next : append.index();
     boolean startsStream = !streams.knows(stream) || (streams.empty(stream) && index > next);
-    Invariant.check(index > 0 && (index == next || startsStream), "a stream's indexes must be consecutive");
+    Invariant.check(
+        index > 0 && (index == next || startsStream), "a stream's indexes must be consecutive");
     streams.onAppend(stream, index);
     batches.append(
         stream, RecordKind.DATA, index, append.bytes(), append.offset(), append.length());

@@ -165,7 +165,8 @@ public final class LogReader implements Protocol<ReaderInput, ReaderEffect> {
       record += RecordFormat.bytes(RecordFormat.length(buffer, record));
     }
     int chain = header.records() > 0 ? header.checksum() : location.chain();
-    location = new Segment.Location(location.offset() + header.bytes(), header.lastSequence() + 1, chain);
+    location =
+        new Segment.Location(location.offset() + header.bytes(), header.lastSequence() + 1, chain);
     next = Math.max(next, location.sequence());
   }
 

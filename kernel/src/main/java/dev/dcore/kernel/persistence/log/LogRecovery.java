@@ -158,13 +158,17 @@ final class LogRecovery {
 
   /// Returns the length of a segment file.
   long bytes(long ordinal) {
-    return Invariant.present(directory.entries().get(ordinal), "the file is not in the directory listing").bytes();
+    return Invariant.present(
+            directory.entries().get(ordinal), "the file is not in the directory listing")
+        .bytes();
   }
 
   /// Returns the ordinals of all files that are not part of the log, in ascending order.
   List<Long> leftovers() {
     List<Long> others = new ArrayList<>(directory.entries().keySet());
-    segments.subList(0, retainedSegmentCount()).forEach(segment -> others.remove(segment.ordinal()));
+    segments
+        .subList(0, retainedSegmentCount())
+        .forEach(segment -> others.remove(segment.ordinal()));
     return others;
   }
 
@@ -269,7 +273,9 @@ final class LogRecovery {
       // corruption has destroyed some of them.
       durable = Math.max(durable, segment.header().rewrittenThrough());
     }
-    scan().startChain(segment,
+    scan()
+        .startChain(
+            segment,
             segment.locate(segment.firstSequence()),
             bytes(segment.ordinal()),
             last,

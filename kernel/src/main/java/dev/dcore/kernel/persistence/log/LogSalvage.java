@@ -26,7 +26,8 @@ public final class LogSalvage {
   /// @param allocator the allocator of buffers for disk operations
   public LogSalvage(
       LogConfig config, LogIdentity identity, IntFunction<ByteBuffer> allocator, Finds listener) {
-    this.recovery = new LogRecovery(config, operations, allocator, identity, false, new Collector(listener));
+    this.recovery =
+        new LogRecovery(config, operations, allocator, identity, false, new Collector(listener));
   }
 
   /// Returns a modified copy of a segment's header, which declares that the log starts at this

@@ -84,7 +84,8 @@ final class NewestSegment {
     candidate = entry;
     if (!entry.started()) {
       LogIdentity logIdentity = directory.identity();
-      scan.startSearch(entry.path(),
+      scan.startSearch(
+          entry.path(),
           entry.bytes(),
           logIdentity == null ? 0 : logIdentity.tag(),
           directory.anyIdentity(),
@@ -99,7 +100,8 @@ final class NewestSegment {
       ended = true;
       return;
     }
-    scan.startChain(segment,
+    scan.startChain(
+        segment,
         segment.locate(header.firstSequence()),
         entry.bytes(),
         header.rewrittenThrough(),
@@ -191,7 +193,8 @@ final class NewestSegment {
     /// damage is in the tip, or in the copy that a later recovery completed.
     ///
     /// @param last the last sequence (record number) that the tip still holds
-    static @Nullable InterruptedRecovery findSuspect(List<InterruptedRecovery> attempts, long last) {
+    static @Nullable InterruptedRecovery findSuspect(
+        List<InterruptedRecovery> attempts, long last) {
       for (InterruptedRecovery attempt : attempts) {
         if (attempt.torn() && attempt.header().rewrittenThrough() <= last) {
           return attempt;
@@ -201,7 +204,8 @@ final class NewestSegment {
     }
 
     LogEffect.Corrupt corrupt() {
-      return new LogEffect.Corrupt(tornTail.file(), tornTail.offset(), tornTail.sequence(), tornTail.reason());
+      return new LogEffect.Corrupt(
+          tornTail.file(), tornTail.offset(), tornTail.sequence(), tornTail.reason());
     }
   }
 }

@@ -26,11 +26,13 @@ final class Seal {
   /// @param segment the segment to seal; each of its records must be durable in this segment or the
   ///   next
   /// @param nextOrdinal the number of the next segment
-  static DiskOperation.Write of(Segment segment, long nextOrdinal, IntFunction<ByteBuffer> allocator) {
+  static DiskOperation.Write of(
+      Segment segment, long nextOrdinal, IntFunction<ByteBuffer> allocator) {
     ByteBuffer bytes = allocator.apply(BatchHeader.BYTES);
     BatchHeader.writeZeros(bytes);
     bytes.flip();
-    BatchHeader.encode(bytes,
+    BatchHeader.encode(
+        bytes,
         new CRC32C(),
         segment.header().identity().tag(),
         segment.ordinal(),

@@ -191,7 +191,9 @@ final class SegmentDirectory {
     long ordinal = ordinal();
     String path = Segment.path(config.directory(), ordinal);
     if (SegmentHeader.newer(encoded)) {
-      refused = new LogEffect.Refused(path + " was written by a newer release; open it with that release");
+      refused =
+          new LogEffect.Refused(
+              path + " was written by a newer release; open it with that release");
       return;
     }
     entries.put(ordinal, new Entry(ordinal, path, files.get(next).bytes(), header));

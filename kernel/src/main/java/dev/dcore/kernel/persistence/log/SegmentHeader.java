@@ -77,11 +77,16 @@ record SegmentHeader(
   private static final int RECYCLED = 1;
 
   SegmentHeader {
-    Invariant.check(ordinal > 0 && previous < ordinal, "ordinal must be positive and above previous");
     Invariant.check(
-        firstSequence > 0 && start > 0 && start <= firstSequence, "start must be between 1 and firstSequence");
-    Invariant.check(durableThrough == firstSequence - 1, "all records before a segment must be synced");
-    Invariant.check(rewrittenThrough >= firstSequence - 1, "rewrittenThrough must be at least firstSequence - 1");
+        ordinal > 0 && previous < ordinal, "ordinal must be positive and above previous");
+    Invariant.check(
+        firstSequence > 0 && start > 0 && start <= firstSequence,
+        "start must be between 1 and firstSequence");
+    Invariant.check(
+        durableThrough == firstSequence - 1, "all records before a segment must be synced");
+    Invariant.check(
+        rewrittenThrough >= firstSequence - 1,
+        "rewrittenThrough must be at least firstSequence - 1");
     Invariant.check(
         rewrites >= 0 && rewrites < ordinal, "rewritten records must come from an older segment");
     Invariant.check(

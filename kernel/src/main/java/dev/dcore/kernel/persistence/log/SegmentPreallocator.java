@@ -54,7 +54,10 @@ final class SegmentPreallocator {
 
   /// @param recycles whether obsolete files may be reused
   SegmentPreallocator(
-      LogConfig config, Operations operations, IntFunction<ByteBuffer> allocator, boolean recycles) {
+      LogConfig config,
+      Operations operations,
+      IntFunction<ByteBuffer> allocator,
+      boolean recycles) {
     this.recycles = recycles;
     this.config = config;
     this.operations = operations;

@@ -251,7 +251,8 @@ final class SegmentScan {
       BatchHeader header = BatchHeader.decode(buffer, at, crc);
       BatchDefect found = header == null ? defectUnlessBlank(buffer, at) : defectOf(header);
       if (header == null || found != null) {
-        endChain(found,
+        endChain(
+            found,
             header == null && found == null,
             header == null && BatchHeader.headerIsTorn(buffer, at, limit, expected()));
         return at;

@@ -92,7 +92,9 @@ final class TailRewrite {
     this.file = Segment.path(config.directory(), ordinal);
     this.tip = recovery.segments().isEmpty() ? null : recovery.segments().getLast();
     this.predecessor =
-        recovery.retainedSegmentCount() == 0 ? null : recovery.segments().get(recovery.retainedSegmentCount() - 1);
+        recovery.retainedSegmentCount() == 0
+            ? null
+            : recovery.segments().get(recovery.retainedSegmentCount() - 1);
     this.batchBytesMax =
         Math.max(config.batchBytesMax(), tip == null ? 0 : tip.header().batchBytesMax());
     this.reused = largestLeftover();
@@ -190,7 +192,8 @@ final class TailRewrite {
           // An earlier sync of the reused file may have failed, so its length may not be durable.
           // Rewrite its last byte, so that the next sync persists the length. Otherwise a later
           // recovery could find the file too short, and report it as damaged.
-          submit(new DiskOperation.Write(file, capacity - 1, allocator.apply(1).put((byte) 0).flip()));
+          submit(
+              new DiskOperation.Write(file, capacity - 1, allocator.apply(1).put((byte) 0).flip()));
         }
         submit(new DiskOperation.Sync(file));
         submit(new DiskOperation.SyncDirectory(config.directory()));
@@ -240,7 +243,8 @@ final class TailRewrite {
     long first = recovery.durable() + 1;
     recovery
         .scan()
-        .startChain(source,
+        .startChain(
+            source,
             source.locate(first),
             recovery.bytes(source.ordinal()),
             recovery.durable(),
@@ -292,7 +296,8 @@ final class TailRewrite {
     ByteBuffer batch = to.slice(to.position(), header.bytes());
     batch.put(0, buffer, at, header.bytes());
     int checksum =
-        BatchHeader.encode(batch,
+        BatchHeader.encode(
+            batch,
             crc,
             segment.header().identity().tag(),
             segment.ordinal(),

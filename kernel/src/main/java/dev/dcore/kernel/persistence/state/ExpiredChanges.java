@@ -161,7 +161,9 @@ final class ExpiredChanges {
 
     boolean onExistingKey(Entry metadata) {
       if (metadata.position() == position) {
-        Entry entry = Invariant.present(view.get(metadata.key(), horizon), "a key that the scan returned is missing");
+        Entry entry =
+            Invariant.present(
+                view.get(metadata.key(), horizon), "a key that the scan returned is missing");
         changes.put(metadata.key(), entry);
       } else if (metadata.position() > position) {
         proven = false;

@@ -76,8 +76,10 @@ final class ForkedBytes implements OrderedBytes {
   private static final class MergingCursor implements Cursor {
     private final Cursor baseCursor;
     private final Iterator<Map.Entry<byte[], byte @Nullable []>> overlay;
+
     /// 1 for ascending order, and -1 for descending order.
     private final int sign;
+
     private Map.@Nullable Entry<byte[], byte @Nullable []> next;
     private boolean baseHasKey;
     private boolean advanceBase = true;
@@ -85,7 +87,8 @@ final class ForkedBytes implements OrderedBytes {
     private byte[] key = {};
     private byte[] value = {};
 
-    MergingCursor(Cursor baseCursor, Iterator<Map.Entry<byte[], byte @Nullable []>> overlay, int sign) {
+    MergingCursor(
+        Cursor baseCursor, Iterator<Map.Entry<byte[], byte @Nullable []>> overlay, int sign) {
       this.baseCursor = baseCursor;
       this.overlay = overlay;
       this.sign = sign;

@@ -231,7 +231,8 @@ final class Journal {
     byte[] key = StateKeys.keyOfJournal(recordKey);
     summary.onDiscarded(writes, key, StateKeys.positionOrTime(recordKey), kind == DELETE);
     if (kind != PUT) {
-      byte[] indexed = StateKeys.version(StateKeys.JOURNAL_INDEX, key, StateKeys.positionOrTime(recordKey));
+      byte[] indexed =
+          StateKeys.version(StateKeys.JOURNAL_INDEX, key, StateKeys.positionOrTime(recordKey));
       writes.remove(indexed);
       bytes -= size(indexed.length, 1);
     }

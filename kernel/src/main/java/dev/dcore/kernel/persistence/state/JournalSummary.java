@@ -37,6 +37,7 @@ final class JournalSummary {
 
   /// No tracked key has changed after this position.
   private long latest;
+
   /// The position of the newest change that the journal has discarded.
   private long discarded;
 

@@ -77,7 +77,8 @@ final class PastChanges {
 
   /// Returns the intersection of two ranges, or null if they do not overlap.
   private static @Nullable KeyRange intersect(KeyRange first, KeyRange second) {
-    byte[] from = Arrays.compareUnsigned(first.from(), second.from()) > 0 ? first.from() : second.from();
+    byte[] from =
+        Arrays.compareUnsigned(first.from(), second.from()) > 0 ? first.from() : second.from();
     byte[] to = first.to();
     byte[] secondTo = second.to();
     if (to == null || (secondTo != null && Arrays.compareUnsigned(secondTo, to) < 0)) {

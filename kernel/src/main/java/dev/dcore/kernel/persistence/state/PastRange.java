@@ -40,8 +40,8 @@ final class PastRange {
   /// Visits the keys that existed at the position, in order.
   ///
   /// @param headBytes how many leading bytes of each record the visitor needs
-  /// @param budget a callback that limits the work, as in [StateView#walkAt]. It is called before
-  ///   a key is examined, and the walk stops if it returns false
+  /// @param budget a callback that limits the work, as in [StateView#walkAt]. It is called before a
+  ///   key is examined, and the walk stops if it returns false
   /// @param visitor a callback that receives each key and its [StateRecord], and returns whether to
   ///   continue
   void walk(int headBytes, BooleanSupplier budget, BiPredicate<byte[], byte[]> visitor) {

@@ -32,7 +32,8 @@ final class PastVersions {
     }
     if (journal.covers(key)) {
       byte[] found = fromJournal(key, newest, Math.max(position, journal.since()));
-      if (position >= journal.since() || (found != null && StateRecord.position(found) <= position)) {
+      if (position >= journal.since()
+          || (found != null && StateRecord.position(found) <= position)) {
         return found;
       }
     }
@@ -78,7 +79,8 @@ final class PastVersions {
     return version;
   }
 
-  /// Returns the position of the key's latest deletion up to `position`, or 0 if the journal has none.
+  /// Returns the position of the key's latest deletion up to `position`, or 0 if the journal has
+  /// none.
   ///
   /// @param position a position at which the key did not exist
   long lastDeletion(byte[] key, long position) {

@@ -41,7 +41,8 @@ final class RecentVersions {
     void writeTo(ByteWrites writes) {
       writes.put(StateKeys.version(StateKeys.HISTORY, key, writtenAt), record);
       writes.put(
-          StateKeys.garbage(replacedAt, writtenAt, key), counted ? Bytes.ofLong(bytes()) : new byte[0]);
+          StateKeys.garbage(replacedAt, writtenAt, key),
+          counted ? Bytes.ofLong(bytes()) : new byte[0]);
     }
 
     /// Decodes [#bytes] from the value of a garbage entry.

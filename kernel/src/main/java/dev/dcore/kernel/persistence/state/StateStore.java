@@ -204,9 +204,11 @@ public final class StateStore {
   @Internal
   public Applied apply(StateBatch batch, JournalRule rule, byte[] hidden, long compacted) {
     Invariant.check(batch.position() > meta.position(), "batch positions must increase");
-    Invariant.check(rule.horizon() <= batch.position(), "the horizon must not exceed the batch's position");
+    Invariant.check(
+        rule.horizon() <= batch.position(), "the horizon must not exceed the batch's position");
     if (rule.prefix().length > 0) {
-      Invariant.check(!shortLived.includes(rule.prefix()[0]), "journaled keys must not be short-lived");
+      Invariant.check(
+          !shortLived.includes(rule.prefix()[0]), "journaled keys must not be short-lived");
       journal.start(rule.prefix(), meta.position());
       if (hidden.length > 0) {
         summary.start(hidden, journal.meta(), batch.position());
@@ -280,7 +282,8 @@ public final class StateStore {
 
   /// Returns a view of the current state, valid until the next batch. It need not be closed.
   public StateView latest() {
-    return new StateView(backend, meta, journal.meta(), summary.meta(), mayBeBuffered, flushDeferred);
+    return new StateView(
+        backend, meta, journal.meta(), summary.meta(), mayBeBuffered, flushDeferred);
   }
 
   /// Returns a snapshot that later batches do not affect. The caller must close it.
@@ -469,10 +472,15 @@ public final class StateStore {
     /// @return whether the key is journaled. If not, the caller must retain the replaced version
     ///   itself
     private boolean trackIfJournaled(byte[] key, byte[] backendKey, byte @Nullable [] old) {
-      if (!journal.meta().covers(key)) { return false;
+      if (!journal.meta().covers(key)) {
+        return false;
       }
       if (!writes.touches(backendKey)) {
-        journaledChanges.add(new JournaledChange(key, backendKey, countReplaced(old == null ? 0 : old.length) ? old : null)); } return true;
+        journaledChanges.add(
+            new JournaledChange(
+                key, backendKey, countReplaced(old == null ? 0 : old.length) ? old : null));
+      }
+      return true;
     }
 
     /// Accounts for a replaced version.

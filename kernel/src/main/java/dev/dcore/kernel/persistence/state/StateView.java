@@ -386,8 +386,8 @@ public final class StateView implements AutoCloseable {
   /// the horizon.
   ///
   /// @param puts whether to consider puts. If false, only deletions are looked for and returned
-  /// @param budget a callback that limits the work, by returning false to stop. It is called
-  ///   before each key and each deletion
+  /// @param budget a callback that limits the work, by returning false to stop. It is called before
+  ///   each key and each deletion
   /// @return null if the range has changed again, or if that is unknown
   /// @hidden
   @Internal

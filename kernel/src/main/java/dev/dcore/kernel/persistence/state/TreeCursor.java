@@ -27,7 +27,8 @@ final class TreeCursor implements OrderedView.Cursor {
   /// @param seek where the cursor starts, or null to start beyond the tree's highest key
   /// @param bound where the cursor ends: exclusive if ascending, inclusive if descending, or null
   ///   for no limit
-  private TreeCursor(TreeNode root, byte @Nullable [] seek, byte @Nullable [] bound, boolean ascending) {
+  private TreeCursor(
+      TreeNode root, byte @Nullable [] seek, byte @Nullable [] bound, boolean ascending) {
     this.bound = bound;
     this.ascending = ascending;
     TreeNode node = root;

@@ -282,7 +282,12 @@ abstract sealed class TreeNode {
     }
 
     private Leaf(long edit, Leaf original) {
-      super(edit, original.keys.clone(), original.size, original.heads.clone(), original.commonPrefix);
+      super(
+          edit,
+          original.keys.clone(),
+          original.size,
+          original.heads.clone(),
+          original.commonPrefix);
       this.values = original.values.clone();
     }
 
@@ -344,7 +349,8 @@ abstract sealed class TreeNode {
     @Override
     Leaf split(long edit) {
       int half = size / 2;
-      Leaf upper = new Leaf(edit, copyRange(keys, half, size), copyRange(values, half, size), size - half);
+      Leaf upper =
+          new Leaf(edit, copyRange(keys, half, size), copyRange(values, half, size), size - half);
       clear(values, half);
       truncateKeys(half);
       computeHeads();
@@ -390,7 +396,12 @@ abstract sealed class TreeNode {
     }
 
     private Inner(long edit, Inner original) {
-      super(edit, original.keys.clone(), original.size, original.heads.clone(), original.commonPrefix);
+      super(
+          edit,
+          original.keys.clone(),
+          original.size,
+          original.heads.clone(),
+          original.commonPrefix);
       this.children = original.children.clone();
     }
 
@@ -413,9 +424,9 @@ abstract sealed class TreeNode {
     /// Returns the child into which a key can be inserted. The child is first copied if it belongs
     /// to an earlier edit, and split if it is full.
     ///
-    /// @param packLeaves whether to optimize for appends. If true, appending to a full rightmost leaf
-    ///   does not split it. The leaf becomes a compact, read-only [PackedLeaf], and the key goes
-    ///   into a new leaf
+    /// @param packLeaves whether to optimize for appends. If true, appending to a full rightmost
+    ///   leaf does not split it. The leaf becomes a compact, read-only [PackedLeaf], and the key
+    ///   goes into a new leaf
     TreeNode childWithRoom(byte[] key, long edit, boolean packLeaves) {
       int at = find(key);
       TreeNode child = makeChildWritable(at, edit);
@@ -467,7 +478,8 @@ abstract sealed class TreeNode {
     Inner split(long edit) {
       int half = size / 2;
       Inner upper =
-          new Inner(edit, copyRange(keys, half, size), copyRange(children, half, size), size - half);
+          new Inner(
+              edit, copyRange(keys, half, size), copyRange(children, half, size), size - half);
       clear(children, half);
       truncateKeys(half);
       computeHeads();

@@ -51,7 +51,11 @@ public enum LeaseKind {
 
   /// Returns the key of the record that attaches a user's key to a lease.
   public byte[] attached(long id, byte[] key) {
-    return ByteBuffer.allocate(KEY_BYTES + key.length).put(attachmentPrefix).putLong(id).put(key).array();
+    return ByteBuffer.allocate(KEY_BYTES + key.length)
+        .put(attachmentPrefix)
+        .putLong(id)
+        .put(key)
+        .array();
   }
 
   public KeyRange allAttached(long id) {

@@ -102,7 +102,8 @@ class SegmentBytesTest {
     while (!decoder.complete()) {
       int from = (int) decoder.position();
       assertTrue(from < file.length, "it asks for what there is");
-      decoder.decode(Arrays.copyOfRange(file, from, Math.min(file.length, from + piece)), records::add);
+      decoder.decode(
+          Arrays.copyOfRange(file, from, Math.min(file.length, from + piece)), records::add);
     }
     return records;
   }

@@ -194,7 +194,8 @@ final class LogBytesTest {
     RecordFormat.write(batch, 3, RecordKind.DATA, 17, hello, 0, hello.length);
     runs.add(3, RecordKind.DATA, 18, batch.position());
     RecordFormat.write(batch, 3, RecordKind.DATA, 18, hello, 0, 0);
-    BatchHeader.encode(batch, crc, IDENTITY.tag(), 7, 512, 2, 1_001, 1_000, 0x2a2b2c2d, runs.soleStream());
+    BatchHeader.encode(
+        batch, crc, IDENTITY.tag(), 7, 512, 2, 1_001, 1_000, 0x2a2b2c2d, runs.soleStream());
     return bytes;
   }
 

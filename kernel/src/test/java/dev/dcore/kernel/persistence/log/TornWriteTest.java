@@ -177,6 +177,7 @@ final class TornWriteTest {
 
   private void seal(ByteBuffer batch, BatchHeader.Expected at, int records, long synced, int run) {
     long first = at.firstSequence();
-    BatchHeader.encode(batch, crc, LOG, at.ordinal(), at.offset(), records, first, synced, at.previous(), run);
+    BatchHeader.encode(
+        batch, crc, LOG, at.ordinal(), at.offset(), records, first, synced, at.previous(), run);
   }
 }

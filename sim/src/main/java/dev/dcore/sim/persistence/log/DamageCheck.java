@@ -58,7 +58,8 @@ record DamageCheck(LogHistory history, DiskDamage.Done damage, Inspection before
       case LogEffect.Corrupt(String file, long offset, long sequence, String reason) ->
           checkCorrupt(file, offset, sequence, reason);
       case LogEffect.Opened(Recovered found) -> checkOpened(process, found);
-      default -> throw new AssertionError("the log neither opened nor reported corruption: " + effect);
+      default ->
+          throw new AssertionError("the log neither opened nor reported corruption: " + effect);
     };
   }
 
@@ -76,7 +77,9 @@ record DamageCheck(LogHistory history, DiskDamage.Done damage, Inspection before
         before.others().contains(file)
             || before.segments().stream().anyMatch(segment -> segment.file().equals(file));
     if (exists) {
-      require(RotCheck.matchesDamage(damage, file, offset), wrongLocationMessage("corrupt", file, offset, reason));
+      require(
+          RotCheck.matchesDamage(damage, file, offset),
+          wrongLocationMessage("corrupt", file, offset, reason));
       return "reported as corrupt";
     }
     require(
@@ -94,13 +97,18 @@ record DamageCheck(LogHistory history, DiskDamage.Done damage, Inspection before
     long last = found.lastSequence();
     require(last <= history.last(), "record " + last + " was never appended");
     List<LogRecord> read = process.read(found.firstSequence());
-    history.onRead(found.firstSequence(), last, Invariant.present(read, "the recovered log cannot be read"));
+    history.onRead(
+        found.firstSequence(), last, Invariant.present(read, "the recovered log cannot be read"));
     Recovered.@Nullable Truncated atDamage = null;
     for (Recovered.Truncated truncation : found.truncated()) {
-      if (RotCheck.matchesDamage(damage, truncation.file(), truncation.offset()) || containsDamage(truncation)) {
+      if (RotCheck.matchesDamage(damage, truncation.file(), truncation.offset())
+          || containsDamage(truncation)) {
         atDamage = truncation;
       } else {
-        require(wasTorn(truncation), wrongLocationMessage("truncated", truncation.file(), truncation.offset(), truncation.reason()));
+        require(
+            wasTorn(truncation),
+            wrongLocationMessage(
+                "truncated", truncation.file(), truncation.offset(), truncation.reason()));
       }
     }
     if (last >= history.acknowledged()) {
@@ -110,7 +118,9 @@ record DamageCheck(LogHistory history, DiskDamage.Done damage, Inspection before
         last + 1, atDamage == null || atDamage.sequence() != last + 1 ? 0 : atDamage.offset());
     require(
         damage.fault() != DiskFault.BIT_FLIPPED || process.log().doubtful(),
-        "record " + (last + 1) + " was corrupted after its sync, but the log treats it as a torn write");
+        "record "
+            + (last + 1)
+            + " was corrupted after its sync, but the log treats it as a torn write");
     if (atDamage != null) {
       return "reported as truncated, with records that were not known to be synced";
     }
@@ -123,7 +133,10 @@ record DamageCheck(LogHistory history, DiskDamage.Done damage, Inspection before
   private boolean wasTorn(Recovered.Truncated truncation) {
     boolean tornBefore =
         before.truncated().stream()
-            .anyMatch(other -> other.file().equals(truncation.file()) && other.offset() == truncation.offset());
+            .anyMatch(
+                other ->
+                    other.file().equals(truncation.file())
+                        && other.offset() == truncation.offset());
     boolean wasIntact =
         before.segments().stream()
             .anyMatch(

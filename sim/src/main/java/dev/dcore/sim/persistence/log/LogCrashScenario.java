@@ -151,7 +151,8 @@ public final class LogCrashScenario {
       }
       case LogEffect.Refused refused -> {
         LogHistory.require(
-            failedOperations() > failuresBefore, "no operation failed, but the log reported " + refused);
+            failedOperations() > failuresBefore,
+            "no operation failed, but the log reported " + refused);
         report.add("refused after a failed operation", 1);
       }
       default -> throw new AssertionError("unexpected result of opening the log: " + openResult);
@@ -220,7 +221,8 @@ public final class LogCrashScenario {
     if (count > 0) {
       int segment = lossChoice.chance(0.5) ? count - 1 : lossChoice.below(count);
       List<LossCheck.Loss> kinds = List.of(LossCheck.Loss.values());
-      report.add("lost segment: " + check.lose(segment, kinds.get(lossChoice.below(kinds.size()))), 1);
+      report.add(
+          "lost segment: " + check.lose(segment, kinds.get(lossChoice.below(kinds.size()))), 1);
     }
   }
 

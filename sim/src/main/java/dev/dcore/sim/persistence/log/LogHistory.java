@@ -110,13 +110,20 @@ public final class LogHistory {
   void onAcknowledged(long through) {
     require(
         through > acknowledged && through <= requests.size(),
-        "record " + through + " was acknowledged, but the pending records are " + (acknowledged + 1) + " to " + requests.size());
+        "record "
+            + through
+            + " was acknowledged, but the pending records are "
+            + (acknowledged + 1)
+            + " to "
+            + requests.size());
     acknowledged = through;
   }
 
   /// Discards the requests after sequence `through`, which the log has reported as not written.
   void onNotWritten(long through) {
-    require(through >= acknowledged, "the log acknowledged record " + acknowledged + ", but wrote only up to " + through);
+    require(
+        through >= acknowledged,
+        "the log acknowledged record " + acknowledged + ", but wrote only up to " + through);
     discardAfter(through);
   }
 
@@ -170,10 +177,15 @@ public final class LogHistory {
     for (Request request : requests.subList(0, (int) found.lastSequence())) {
       IndexRange range = streams.getOrDefault(request.stream(), new IndexRange(1, 0));
       boolean needed =
-          request.kind() == Kind.DATA && request.index() >= range.first() && request.index() <= range.last();
+          request.kind() == Kind.DATA
+              && request.index() >= range.first()
+              && request.index() <= range.last();
       require(
           !needed || request.sequence() >= found.firstSequence(),
-          "record " + request.sequence() + " is missing, although it was never truncated" + truncationNote(found));
+          "record "
+              + request.sequence()
+              + " is missing, although it was never truncated"
+              + truncationNote(found));
     }
   }
 
@@ -187,7 +199,8 @@ public final class LogHistory {
   }
 
   private static IndexRange rangeAfter(Request request, @Nullable IndexRange previous) {
-    IndexRange range = previous == null ? new IndexRange(request.index(), request.index() - 1) : previous;
+    IndexRange range =
+        previous == null ? new IndexRange(request.index(), request.index() - 1) : previous;
     return switch (request.kind()) {
       case DATA -> new IndexRange(range.first(), request.index());
       case SUFFIX_TRUNCATED ->
@@ -216,7 +229,10 @@ public final class LogHistory {
         requireSame(request, unmatched.removeFirst());
       }
     }
-    require(unmatched.isEmpty(), () -> "record " + unmatched.getFirst().sequence() + " was read, but should no longer exist");
+    require(
+        unmatched.isEmpty(),
+        () ->
+            "record " + unmatched.getFirst().sequence() + " was read, but should no longer exist");
   }
 
   /// Checks the records that a reader returned during appends: all must be acknowledged and
@@ -226,7 +242,11 @@ public final class LogHistory {
     for (LogRecord record : read) {
       require(
           record.sequence() > previous && record.sequence() <= acknowledged,
-          () -> "record " + record.sequence() + " was read out of order or beyond the last acknowledged record, " + acknowledged);
+          () ->
+              "record "
+                  + record.sequence()
+                  + " was read out of order or beyond the last acknowledged record, "
+                  + acknowledged);
       previous = record.sequence();
       requireSame(at(record.sequence()), record);
     }

@@ -32,6 +32,7 @@ public final class LogProcess {
   public static final LogIdentity IDENTITY = new LogIdentity(0x1234, 0x5678, "crash");
 
   private static final int LOG_OWNER_ID = 1;
+
   /// The top byte of a disk operation's id identifies its owner: 1 is the log, and 2 the reader.
   private static final long READER_OPERATION_ID = 2L << 56;
 
@@ -253,7 +254,8 @@ public final class LogProcess {
       }
       case LogEffect.Poisoned _, LogEffect.Closed _ -> ended = effect;
       case LogEffect.Inspected(Inspection found) -> inspected = found;
-      case LogEffect.Operation _ -> Invariant.check(false, "LogFiles should have executed this disk operation");
+      case LogEffect.Operation _ ->
+          Invariant.check(false, "LogFiles should have executed this disk operation");
     }
   }
 

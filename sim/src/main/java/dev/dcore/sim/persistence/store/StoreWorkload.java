@@ -106,7 +106,9 @@ public final class StoreWorkload implements CrashSubject<StoreHistory> {
       return status.notes().isEmpty() ? "nothing missing" : "nothing missing, and noted";
     }
     require(history.matchesAnyPrefix(found), "the content matches no prefix of the writes");
-    require(status.notes().contains(damage.file()), "entries are missing, but no warning names the damaged file: " + status.notes());
+    require(
+        status.notes().contains(damage.file()),
+        "entries are missing, but no warning names the damaged file: " + status.notes());
     // The store lost its most recent writes, and warned about the damaged file.
     return "the end missing, and said where";
   }

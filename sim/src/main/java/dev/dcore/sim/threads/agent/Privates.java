@@ -50,7 +50,8 @@ public final class Privates {
   private static <E extends Executable> E findByNameAndArity(
       Stream<E> candidates, String name, int parameters) {
     return makeAccessible(
-        candidates.filter(each -> each.getName().equals(name) && each.getParameterCount() == parameters)
+        candidates
+            .filter(each -> each.getName().equals(name) && each.getParameterCount() == parameters)
             .findFirst()
             .orElseThrow(() -> new NoSuchMethodError(name)));
   }

@@ -204,7 +204,9 @@ public final class Redirected {
       entries[i] = at;
     }
     for (int site : poolOffsets) {
-      if (site != 0 && original[site] == PoolEntry.TAG_INVOKE_DYNAMIC && poolCount < CONSTANTS_MAX) {
+      if (site != 0
+          && original[site] == PoolEntry.TAG_INVOKE_DYNAMIC
+          && poolCount < CONSTANTS_MAX) {
         int entry = entries[readU2(site + 1)];
         int handle =
             readU2(entry + 2) == 3
