@@ -25,8 +25,6 @@ public record VersionVector(List<Dot> dots, List<Floor> floors) implements Crdt<
   /// Marks the writers of `lineage` that started before `epoch` as retired. All their dots count as
   /// covered.
   ///
-  /// Returns whether the writer is retired.
-  ///
   /// @hidden
   @Internal
   public record Floor(long lineage, long epoch) {
@@ -161,6 +159,8 @@ public record VersionVector(List<Dot> dots, List<Floor> floors) implements Crdt<
     return join(new VersionVector(List.of(), List.of(new Floor(lineage, epoch))));
   }
 
+  /// Returns whether the writer is retired.
+  ///
   /// @hidden
   @Internal
   public boolean retired(Writer writer) {

@@ -22,8 +22,6 @@ public record Refusal(ErrorCode code, String sentence) {
   /// Creates a refusal from a message that came without a code, for example from a program or node
   /// of release 0.2. The code is derived from the message.
   ///
-  /// Encodes the code and the message as one string.
-  ///
   /// @hidden
   @Internal
   public static Refusal uncoded(String sentence) {
@@ -52,6 +50,8 @@ public record Refusal(ErrorCode code, String sentence) {
     return number > 0 && number < 32 ? received(number, text.substring(1)) : uncoded(text);
   }
 
+  /// Encodes the code and the message as one string.
+  ///
   /// @hidden
   @Internal
   public String packed() {

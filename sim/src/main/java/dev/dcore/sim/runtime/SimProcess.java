@@ -54,10 +54,6 @@ public final class SimProcess {
   /// A multithreaded program that runs on the machine. A machine without a guest runs a single
   /// [NodeRuntime] directly on the event queue.
   ///
-  /// Returns whether [#slowDown] is in effect.
-  ///
-  /// Sends a command to the node, without waiting for a result.
-  ///
   /// @hidden
   @Internal
   public interface Guest {
@@ -406,12 +402,16 @@ public final class SimProcess {
     applyingNanos = nanosPerEntry;
   }
 
+  /// Returns whether [#slowDown] is in effect.
+  ///
   /// @hidden
   @Internal
   public boolean slow() {
     return processingNanos > 0;
   }
 
+  /// Sends a command to the node, without waiting for a result.
+  ///
   /// @hidden
   @Internal
   public void command(Command command) {

@@ -40,8 +40,7 @@ public final class Trial {
   ///
   /// @param nodes the number of nodes in the cluster
   /// @param faults the faults that [SimulatedCluster#runWithFaults] injects
-  /// @param beforeStart a callback that receives each simulation before it starts Returns the
-  ///   callback that receives each simulation before it starts.
+  /// @param beforeStart a callback that receives each simulation before it starts
   ///
   /// @hidden
   @Internal
@@ -136,6 +135,8 @@ public final class Trial {
     return choices;
   }
 
+  /// Returns the callback that receives each simulation before it starts.
+  ///
   /// @hidden
   @Internal
   public Consumer<Simulation> watch() {

@@ -15,8 +15,6 @@ public sealed interface CompactionPlanner
   /// The maximum number of segments with overlapping key ranges in one compaction. Each of them
   /// needs its own read buffer, whereas segments with disjoint keys can be read one after another.
   ///
-  /// Returns the total size of the segments.
-  ///
   /// @hidden
   @Internal int INPUTS_MAX = 32;
 
@@ -40,6 +38,8 @@ public sealed interface CompactionPlanner
         .toList();
   }
 
+  /// Returns the total size of the segments.
+  ///
   /// @hidden
   @Internal
   static long bytes(List<SegmentStats> segments) {
