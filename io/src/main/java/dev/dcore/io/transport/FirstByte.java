@@ -37,7 +37,7 @@ final class FirstByte extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     ByteBuf bytes = (ByteBuf) message;
     if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE) {
-      SslHandler tls = transport.onHandshake(stream);
+      SslHandler tls = transport.onHandshake(stream, ctx.channel());
       // The handler from pace() throttles the TLS handler's input until the handshake is done.
       ctx.pipeline()
           .addAfter(ctx.name(), null, tls)

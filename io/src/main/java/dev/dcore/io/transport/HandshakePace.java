@@ -20,15 +20,19 @@ import org.jspecify.annotations.Nullable;
 /// handler. After each step, all handshakes pause for as long as the step took. A waiting
 /// connection is not read, so its bytes stay in the socket. Confined to the loop.
 ///
-/// Steps alternate between the longest-waiting handshake in progress and the newest handshake that
-/// has not started. A single FIFO queue would not work under overload, because the transport evicts
-/// the oldest handshake when there are more than [NettyTransport#HANDSHAKES_MAX]. Every handshake
-/// would be among the oldest by the time of its first step, and would be evicted before its second.
+/// Steps alternate between the longest-waiting handshake in progress and one that has not started.
+/// Handshakes start in order of arrival, so that later ones cannot starve them. In a flood, the
+/// newest starts first (adaptive LIFO), because the transport evicts the oldest handshake when
+/// there are more than [NettyTransport#HANDSHAKES_MAX]. Every handshake would otherwise be among
+/// the oldest by the time of its first step, and would be evicted before its second.
 final class HandshakePace {
   /// The maximum pause after a step. A step normally takes a few milliseconds, but class loading or
   /// CPU contention can make it much longer. The loop does not need an equally long pause to catch
   /// up after such a step.
   static final long PAUSE_NANOS_MAX = Duration.ofMillis(20).toNanos();
+
+  /// More waiting handshakes than this count as a flood.
+  private static final int IN_ORDER_MAX = NettyTransport.HANDSHAKES_MAX / 4;
 
   private final LongSupplier nanos;
   private final BiConsumer<Duration, Runnable> timer;
@@ -55,13 +59,16 @@ final class HandshakePace {
           inProgress.isEmpty() || (!lastStepStartedHandshake && !notStarted.isEmpty());
       long startNanos = nanos.getAsLong();
       try {
-        (lastStepStartedHandshake ? notStarted.removeLast() : inProgress.removeFirst())
-            .deliverInput();
+        (lastStepStartedHandshake ? nextToStart() : inProgress.removeFirst()).deliverInput();
       } finally {
         long elapsedNanos = nanos.getAsLong() - startNanos;
         timer.accept(Duration.ofNanos(Math.min(elapsedNanos, PAUSE_NANOS_MAX)), this::step);
       }
     }
+  }
+
+  private Gate nextToStart() {
+    return notStarted.size() > IN_ORDER_MAX ? notStarted.removeLast() : notStarted.removeFirst();
   }
 
   /// Buffers one connection's input until its handshake may take the next step.

@@ -15,6 +15,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.ConnectTimeoutException;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
@@ -49,6 +50,10 @@ public final class NettyTransport implements NodeTransport {
   /// The timeout for opening a stream. It allows for several round trips around the world and one
   /// lost packet.
   static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+
+  /// The limit for a TLS handshake. Unlike connecting, a handshake waits for both nodes' CPUs, and
+  /// behind other handshakes. Abandoning it wastes that work, and the retry adds to the overload.
+  static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(30);
 
   /// A stream that has written nothing for this long is closed: silently if it was idle, and with
   /// an error if it had data to send. The membership protocol's periodic messages are more frequent
@@ -104,6 +109,7 @@ public final class NettyTransport implements NodeTransport {
   private Refusals refusals = (peer, reason) -> {};
   private @Nullable Encryption encryption;
   private Duration connectTimeout = CONNECT_TIMEOUT;
+  private Duration handshakeTimeout = HANDSHAKE_TIMEOUT;
   private long lastInboundStream;
   private long partialBytes;
   private boolean closed;
@@ -193,17 +199,28 @@ public final class NettyTransport implements NodeTransport {
   }
 
   /// Called when a peer starts a TLS handshake.
-  SslHandler onHandshake(InboundStream stream) {
+  SslHandler onHandshake(InboundStream stream, Channel channel) {
     if (handshakes.size() >= HANDSHAKES_MAX) {
       handshakes.values().iterator().next().refuse("too many handshakes at once");
     }
     handshakes.put(stream.id(), stream);
-    return security().called(connectTimeout);
+    return security().called(handshakeTimeoutOf(channel));
+  }
+
+  /// Only Linux can [tell a busy peer from an unreachable one][Handshake#channelActive]. Elsewhere
+  /// a long timeout would delay the recovery from a partition.
+  private Duration handshakeTimeoutOf(Channel channel) {
+    return channel instanceof EpollSocketChannel ? handshakeTimeout : connectTimeout;
   }
 
   /// Overrides [#CONNECT_TIMEOUT] for new streams, so that tests do not time out on a slow machine.
   void connectTimeout(Duration timeout) {
     connectTimeout = timeout;
+  }
+
+  /// Overrides [#HANDSHAKE_TIMEOUT] for new streams, in tests.
+  void handshakeTimeout(Duration timeout) {
+    handshakeTimeout = timeout;
   }
 
   HandshakePace pace() {
@@ -499,13 +516,14 @@ public final class NettyTransport implements NodeTransport {
   /// Adds the TLS and WebSocket handlers. The stream is connected once their handshakes complete.
   private void prepare(Channel channel, OutboundStream stream, @Nullable Encryption security) {
     ChannelPromise ready = channel.newPromise();
+    Duration timeout = security == null ? connectTimeout : handshakeTimeoutOf(channel);
     if (security != null) {
       channel
           .pipeline()
-          .addLast(security.caller(connectTimeout), new Handshake(ready, !webSockets));
+          .addLast(security.caller(timeout), new Handshake(ready, !webSockets, connectTimeout));
     }
     if (webSockets) {
-      WebSockets.call(channel.pipeline(), advertised, stream.to(), connectTimeout, ready);
+      WebSockets.call(channel.pipeline(), advertised, stream.to(), timeout, ready);
     }
     var _ = ready.addListener((ChannelFuture handshake) -> stream.onConnect(handshake));
   }

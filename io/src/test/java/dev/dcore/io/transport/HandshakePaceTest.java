@@ -42,9 +42,9 @@ final class HandshakePaceTest {
     assertEquals(List.of(0), computed);
     assertFalse(crowd.getLast().config().isAutoRead());
     timers.remove().run();
-    assertEquals(List.of(0, 2), computed);
+    assertEquals(List.of(0, 1), computed);
     timers.remove().run();
-    assertEquals(List.of(0, 2, 1), computed);
+    assertEquals(List.of(0, 1, 2), computed);
     assertEquals(List.of(STEP, STEP, STEP), pauses);
     assertTrue(crowd.getLast().config().isAutoRead());
   }
@@ -74,6 +74,18 @@ final class HandshakePaceTest {
     }
 
     assertEquals(steps / 2, finished);
+  }
+
+  @Test
+  void laterCallersDoNotStarveOneThatWaits() {
+    caller().writeInbound("first");
+    caller().writeInbound("waiting");
+    for (int i = 0; i < 10; i++) {
+      caller().writeInbound("later");
+      timers.remove().run();
+    }
+
+    assertEquals(1, computed.indexOf("waiting"));
   }
 
   @Test

@@ -17,7 +17,13 @@ final class HandshakeTest {
 
   @BeforeEach
   void begin() {
-    channel.pipeline().addLast(new Handshake(channel.newPromise(), /* isFinalHandshake= */ true));
+    channel
+        .pipeline()
+        .addLast(
+            new Handshake(
+                channel.newPromise(),
+                /* isFinalHandshake= */ true,
+                NettyTransport.CONNECT_TIMEOUT));
   }
 
   @Test

@@ -89,6 +89,7 @@ public final class RealNetwork extends RealWorld implements TransportHarness {
       // A stream that is not open in time loses its frames, and only a node sends them again.
       if (transport instanceof NettyTransport netty) {
         netty.connectTimeout(PATIENCE);
+        netty.handshakeTimeout(PATIENCE);
       }
       TransportEndpoint endpoint =
           new TransportEndpoint(

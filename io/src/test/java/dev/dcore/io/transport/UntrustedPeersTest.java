@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.RealTime;
 import dev.dcore.io.identity.Authority;
 import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.identity.Enrolment;
@@ -17,6 +18,7 @@ import dev.dcore.kernel.contracts.TransportEndpoint;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.secrets.Secrets;
+import dev.dcore.kernel.testing.Needs;
 import dev.dcore.kernel.transport.TransportEvent.StreamClosed;
 import dev.dcore.kernel.transport.TransportEvent.StreamReceived;
 import java.io.IOException;
@@ -68,6 +70,22 @@ final class UntrustedPeersTest {
   }
 
   @Test
+  @Needs("linux")
+  void handshakeWithABusyPeerOutlastsTheConnectTimeout() {
+    TransportEndpoint caller = open(AUTHORITY.credentials("caller"));
+    caller.onLoop(port -> ((NettyTransport) port).connectTimeout(NettyTransport.CONNECT_TIMEOUT));
+
+    victim.onLoop(
+        _ -> {
+          caller.onLoop(port -> port.sendStream(victim.address(), 1, TestFrames.frame(7, 100)));
+          RealTime.pass(NettyTransport.CONNECT_TIMEOUT.plusSeconds(1));
+        });
+
+    assertEquals(0, caller.closedCount());
+    assertTrue(net.await(() -> victim.numbers().contains(7L)));
+  }
+
+  @Test
   void stalledHandshakesAreBoundedAndDoNotBlockOtherPeers() throws IOException {
     List<Socket> strangers = new ArrayList<>();
     try {
@@ -92,6 +110,7 @@ final class UntrustedPeersTest {
   @Test
   void stalledHandshakeTimesOut() throws IOException {
     victim.onLoop(port -> ((NettyTransport) port).connectTimeout(NettyTransport.CONNECT_TIMEOUT));
+    victim.onLoop(port -> ((NettyTransport) port).handshakeTimeout(NettyTransport.CONNECT_TIMEOUT));
     try (Socket stranger = new Socket(victim.address().host(), victim.address().port())) {
       stranger.getOutputStream().write(22);
 
