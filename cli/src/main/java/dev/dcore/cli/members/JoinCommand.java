@@ -4,6 +4,7 @@ import dev.dcore.cli.agents.AgentCalls;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
+import dev.dcore.kernel.cluster.swim.SwimInput;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.endpoints.Caller;
 import dev.dcore.node.endpoints.Events;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class JoinCommand extends AskingCommand {
   /// Maximum time to wait for the join. A running member normally answers in milliseconds.
-  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration LIMIT = SwimInput.Join.RETRIED_FOR;
 
   @Parameters(
       paramLabel = "HOST:PORT",

@@ -71,6 +71,31 @@ final class LifecyclePropertyTest {
     return processes;
   }
 
+  /// The seed's welcomes are lost for longer than the joiner retries.
+  @Seeds(10)
+  void anAdmittedNodeJoinsAlthoughItsWelcomesWereLost(long seed) {
+    World world = new World(seed);
+    SimProcess joiner = cluster(world, "test", "j", 1).getFirst();
+    List<SimProcess> members = cluster(world, "test", "n", 1 + world.choice("size").below(4));
+    SimProcess first = members.getFirst();
+    world.startAll(1);
+    world.pass(10);
+    joiner.command(new Command.Join(first.address()));
+    for (int i = 0; !world.happened.contains("n1 joined j1"); i++) {
+      assertTrue(i < 10_000, "the seed did not admit the joiner");
+      world.simulation.runFor(10_000);
+    }
+    members.forEach(member -> world.simulation.network().cut(member.index(), joiner.index()));
+    world.pass(20 + world.choice("outage").below(60));
+    assertEquals(List.of("j1"), world.listedAt(joiner));
+
+    world.simulation.network().healAll();
+    world.pass(30);
+
+    assertEquals(members.size() + 1, world.aliveAt(joiner).size());
+    world.assertHealthy();
+  }
+
   private static void forgetSeeds(SimProcess process) {
     process.configure(
         config("test", process.name(), Simulation.address(process.name()), List.of()));

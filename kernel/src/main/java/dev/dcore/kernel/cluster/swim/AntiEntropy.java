@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 
 /// Runs the join handshake, and decides when and with whom to reconcile member lists (*views*).
@@ -64,10 +65,6 @@ final class AntiEntropy {
   /// died last. With fewer, the random choice soon covers them all.
   private static final int FEW_LOST = 2;
 
-  /// How long an operator's join is retried. It matches the time that `dcore join` waits, so that
-  /// clusters do not merge long after that command has reported a failure.
-  private static final long REQUEST_NANOS = Duration.ofSeconds(10).toNanos();
-
   private final SwimConfig config;
   private final Self self;
   private final View view;
@@ -90,8 +87,10 @@ final class AntiEntropy {
 
   private final Admission admission;
 
-  /// The addresses that an operator has asked this node to join, each with the time of the request.
-  private final Map<Address, Long> requested = new LinkedHashMap<>();
+  /// The addresses that an operator has asked this node to join and that have not replied, each
+  /// with the time when its retries end. An entry outlasts its retries, because the member may have
+  /// admitted this node, and a late welcome must still be followed.
+  private final SequencedMap<Address, Long> requested = new LinkedHashMap<>();
 
   /// The addresses that have not replied to a join or reconnect, and since when.
   private final Map<Address, Long> awaitingReply = new LinkedHashMap<>();
@@ -206,20 +205,25 @@ final class AntiEntropy {
   /// Starts a merge that an operator has requested. The request is retried, because a member that
   /// many nodes contact at once may not complete all their TLS handshakes in time.
   void request(Step step, Address member) {
-    if (requested.size() < SeedList.SEEDS_MAX) {
-      requested.put(member, step.nowNanos());
+    requested.putLast(member, step.nowNanos() + SwimInput.Join.RETRIED_FOR.toNanos());
+    if (requested.size() > SeedList.SEEDS_MAX) {
+      requested.pollFirstEntry();
     }
     join(step, member);
     step.timerIn(new SwimTimer.JoinRetry(), config.lifecycle().joinRetryNanos());
   }
 
-  /// Resends the operator's join requests, until one is answered or they expire.
+  /// Resends each of the operator's join requests, until it is answered or its retries end.
   void retryRequests(Step step) {
-    requested.values().removeIf(since -> step.nowNanos() - since >= REQUEST_NANOS);
-    if (!requested.isEmpty()) {
-      requested.keySet().forEach(member -> join(step, member));
+    List<Address> due = requested.keySet().stream().filter(each -> isRetried(step, each)).toList();
+    if (!due.isEmpty()) {
+      due.forEach(member -> join(step, member));
       step.timerIn(new SwimTimer.JoinRetry(), config.lifecycle().joinRetryNanos());
     }
+  }
+
+  private boolean isRetried(Step step, Address member) {
+    return step.nowNanos() < requested.getOrDefault(member, Long.MIN_VALUE);
   }
 
   /// Returns and clears [#merging].
@@ -269,7 +273,7 @@ final class AntiEntropy {
 
   /// Returns whether a welcome would move this node to the sender's cluster.
   boolean followsWelcome() {
-    return switchesCluster() || !offeredToSwitch.isEmpty();
+    return switchesCluster() || !offeredToSwitch.isEmpty() || !requested.isEmpty();
   }
 
   /// Announces this node's departure to the seeds that have not replied, because they may have
@@ -309,27 +313,34 @@ final class AntiEntropy {
     if (sender.equals(self.id())) {
       return;
     }
-    List<SwimMessage.StateEntry> entries = new ArrayList<>();
-    entries.add(self.stateEntry());
+    List<SwimMessage.StateEntry> toRefute = new ArrayList<>();
     if (other != null) {
-      entries.add(other);
+      toRefute.add(other);
     }
     if (correction != null) {
-      entries.add(correction);
+      toRefute.add(correction);
     }
+    welcome(step, sender, joiner.profile().address(), toRefute);
+  }
+
+  private void welcome(
+      Step step, NodeId joiner, Address to, List<SwimMessage.StateEntry> toRefute) {
+    MemberTable table = view.table();
+    List<SwimMessage.StateEntry> entries = new ArrayList<>();
+    entries.add(self.stateEntry());
+    entries.addAll(toRefute);
     for (int slot :
         table.pick(
             WELCOME_MEMBERS,
             welcomeChoice,
-            slot -> table.state(slot) == MemberState.ALIVE && !table.id(slot).equals(sender))) {
+            slot -> table.state(slot) == MemberState.ALIVE && !table.id(slot).equals(joiner))) {
       entries.add(table.stateEntry(slot));
     }
     // If the joiner is listed as not alive, send that entry so that it can refute it.
-    int known = table.slot(sender);
+    int known = table.slot(joiner);
     if (known != MemberTable.NONE && table.state(known) != MemberState.ALIVE) {
       entries.add(table.stateEntry(known));
     }
-    Address to = joiner.profile().address();
     step.trace(new SwimTrace.ReconciliationSent(to, "welcome", entries.size()));
     step.stream(to, new SwimMessage.Welcome(entries));
   }
@@ -359,7 +370,7 @@ final class AntiEntropy {
     }
     awaitingReply.remove(known.profile().address());
     offeredToSwitch.remove(known.profile().address());
-    requested.clear();
+    merging |= requested.remove(known.profile().address()) != null;
     List<SwimMessage.StateEntry> corrections = new ArrayList<>();
     for (SwimMessage.StateEntry entry : welcome.entries()) {
       SwimMessage.StateEntry answer = view.onEntry(step, entry, false);
@@ -595,22 +606,28 @@ final class AntiEntropy {
     }
   }
 
-  void onJoinRefused(Step step, Address from, SwimMessage.JoinRefused refused) {
+  void onJoinRefused(Step step, NodeId sender, Address from, SwimMessage.JoinRefused refused) {
     Address seed = refused.seed().orElse(from);
+    if (refused.foreign()
+        && self.phase() != Phase.JOINING
+        && !isRetried(step, seed)
+        && welcomeAgain(step, sender)) {
+      return;
+    }
     if (refused.foreign() && self.phase() != Phase.JOINING) {
       // The address belongs to another cluster, so stop reconnecting to it. If a member of our
       // cluster returns to that address, it will rejoin on its own.
       boolean first = foreign.size() < SeedList.SEEDS_MAX && foreign.add(seed);
       // Always report the refusal if a merge was requested. For periodic reconnects, report only
       // the first refusal.
-      if (!takeMerging() && !first) {
+      if (!takeMerging() && !first && !isRetried(step, seed)) {
         return;
       }
     }
     // Reset the silence timeout of all pending addresses, because the refusing seed may have been
     // contacted under a different address than it advertises.
     awaitingReply.replaceAll((_, _) -> step.nowNanos());
-    requested.clear();
+    requested.remove(seed);
     traceOutcome(step, seed, "refused: " + refused.reason());
     String why = seed + " refuses: " + refused.reason();
     step.effects()
@@ -618,6 +635,22 @@ final class AntiEntropy {
             self.phase() == Phase.JOINING
                 ? new SwimEffect.PhaseChanged(Phase.JOINING, why)
                 : new SwimEffect.JoinRefused(why));
+  }
+
+  /// Repeats the welcome of a node that says it belongs to another cluster, although this cluster
+  /// lists its id. Such a node was admitted, but its welcome was lost.
+  ///
+  /// @return whether the node is listed and has not left
+  private boolean welcomeAgain(Step step, NodeId node) {
+    MemberTable table = view.table();
+    int slot = table.slot(node);
+    if (slot == MemberTable.NONE
+        || node.equals(self.id())
+        || table.state(slot) == MemberState.LEFT) {
+      return false;
+    }
+    welcome(step, node, table.address(slot), List.of());
+    return true;
   }
 
   void onStreamClosed(Step step, Address to, String reason) {

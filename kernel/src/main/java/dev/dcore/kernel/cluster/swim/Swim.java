@@ -356,7 +356,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
         }
       }
       case SwimMessage.JoinRefused refused ->
-          antiEntropy.onJoinRefused(step, received.from(), refused);
+          antiEntropy.onJoinRefused(step, received.sender(), received.from(), refused);
     }
   }
 

@@ -6,6 +6,7 @@ import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.transport.Address;
+import java.time.Duration;
 import java.util.List;
 
 /// The events and commands that drive [Swim], the state machine of the membership protocol.
@@ -46,7 +47,11 @@ public sealed interface SwimInput {
   record SeedsFound(List<Address> seeds, String trouble) implements SwimInput {}
 
   /// An operator asks this node to join the cluster of the member at this address.
-  record Join(Address member) implements SwimInput {}
+  record Join(Address member) implements SwimInput {
+    /// How long the request is retried. `dcore join` waits equally long, so that no request is sent
+    /// after that command has reported a failure.
+    public static final Duration RETRIED_FOR = Duration.ofSeconds(10);
+  }
 
   /// Starts or stops draining. A draining node stays a member, but declines new work.
   record Drain(boolean on) implements SwimInput {}

@@ -89,6 +89,24 @@ class JoiningTest {
         List.of(2L), requestSeconds(new SwimInput.Received(Claims.id(2), 1, SEED, refusal)));
   }
 
+  @Test
+  void anOperatorsJoinIsStillRetriedAfterAnotherMemberReplies() {
+    Address elsewhere = new Address("127.0.0.1", 7002);
+    Self other =
+        Claims.self(
+            new NodeIdentity(Claims.id(3), 1),
+            new Profile("n3", elsewhere, Metadata.EMPTY, false, ProtocolRange.OURS));
+
+    for (SwimMessage reply :
+        List.of(
+            new SwimMessage.Welcome(List.of(other.stateEntry())),
+            new SwimMessage.JoinRefused(elsewhere, "no room"))) {
+      List<Long> sent = requestSeconds(new SwimInput.Received(other.id(), 1, elsewhere, reply));
+
+      assertEquals(10, sent.size(), reply::toString);
+    }
+  }
+
   private List<String> progress() {
     return effects.stream()
         .filter(SwimEffect.Trace.class::isInstance)
