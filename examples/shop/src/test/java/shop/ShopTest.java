@@ -19,7 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 
-/// Orders from three shops while faults strike them and their bank.
+/// Places orders with three shops while faults are injected into the shops and their bank.
 class ShopTest {
   private static final List<String> SHOPS = List.of("shop1", "shop2", "shop3");
   private static final int ORDERS = 20;
@@ -74,7 +74,7 @@ class ShopTest {
     }
   }
 
-  /// Looks an order up at a shop that may still be starting.
+  /// Looks up an order, retrying while the shop may still be starting.
   private static int awaitAnswer(HttpClient http, String shop, int order)
       throws InterruptedException {
     int status = call(http, "GET", shop, order);
@@ -91,7 +91,7 @@ class ShopTest {
     charges.put(key, order);
   }
 
-  /// Returns the status, or 0 without an answer.
+  /// Returns the HTTP status, or 0 if there is no response.
   private static int call(HttpClient http, String method, String shop, int order) {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://" + shop + ":8080/orders/" + order))
@@ -108,7 +108,7 @@ class ShopTest {
     }
   }
 
-  /// Faults strike the bank too, but its ledger belongs to the test.
+  /// The bank is subject to faults too, but its ledger survives them because the test owns it.
   static class Bank {
     private static final Duration LATENCY = Duration.ofMillis(400);
 

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/// A program that forgets to share its store is warned. This module has a logging backend.
+/// Checks the warnings for a program that forgets to share its store. The test is in this module
+/// because it needs a logging backend.
 @Tag("real-time")
 class UnsharedKeysTest {
   @TempDir private Path directory;

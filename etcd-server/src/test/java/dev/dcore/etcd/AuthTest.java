@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Root works at one member, and the users at another.
+/// Root manages users through one member, while the users send their requests to another.
 @Tag("real-time")
 class AuthTest {
   private static final String DENIED = "PERMISSION_DENIED etcdserver: permission denied";
@@ -74,7 +74,7 @@ class AuthTest {
     return logIn(name, "word").next().getToken();
   }
 
-  /// Returns the token of a new user that has the keys below its name.
+  /// Creates a user that may read and write the keys under `name/`, and returns its token.
   private static String team(String name) throws Exception {
     manage("UserAdd", Wire.UserAddRequest.newBuilder().setName(name).setPassword("word"));
     manage("RoleAdd", Wire.NameRequest.newBuilder().setName(name));

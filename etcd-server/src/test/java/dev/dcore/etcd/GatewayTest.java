@@ -54,7 +54,7 @@ class GatewayTest {
     return response.statusCode() + " " + plain(response.body());
   }
 
-  /// Without headers and revisions, which differ between runs.
+  /// Strips headers and revisions, which differ between runs, and switches to single quotes.
   private static String plain(String json) {
     return json.replaceAll("\"header\":\\{[^}]*},?|\"\\w+_revision\":\"\\d+\",", "")
         .replace('"', '\'');
@@ -104,7 +104,8 @@ class GatewayTest {
     }
   }
 
-  /// etcd refuses each of these. A lenient parser would store other bytes, or use another number.
+  /// etcd rejects each of these values. A lenient parser would store the wrong bytes or use the
+  /// wrong number.
   @Test
   void aValueOfAnotherTypeIsRefused() throws Exception {
     List<String> fields =
@@ -148,7 +149,7 @@ class GatewayTest {
     assertEquals("200 {}", post("/v3/maintenance/defragment", "{}"));
   }
 
-  /// Read as the default, `EQUAL`, this comparison would succeed.
+  /// If the misspelled operator fell back to the default, `EQUAL`, the comparison would succeed.
   @Test
   void aMisspelledComparisonIsRefused() throws Exception {
     String txn =
@@ -287,7 +288,7 @@ class GatewayTest {
     }
   }
 
-  /// Go's clients ping every few seconds, also without a call, and many servers disconnect them.
+  /// Go clients ping every few seconds, even while idle, and many servers disconnect them for it.
   @Test
   void everyPingIsAnswered() throws Exception {
     try (PlainSocket socket = new PlainSocket(endpoint)) {

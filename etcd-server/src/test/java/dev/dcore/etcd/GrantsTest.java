@@ -35,7 +35,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The rights of `dcore access grant` on the etcd port, while etcd's authentication is disabled.
+/// Checks that the etcd port enforces the permissions from `dcore access grant` while etcd's own
+/// authentication is disabled.
 @Tag("real-time")
 class GrantsTest {
   private static final String DENIED = "PERMISSION_DENIED etcdserver: permission denied";
@@ -69,7 +70,8 @@ class GrantsTest {
     agent.close();
   }
 
-  /// Returns the token. A new store refuses rights by name until a moment after its first write.
+  /// Grants write access to `name/` and returns the token. Retries, because a new store rejects
+  /// such grants until shortly after its first write.
   private static String grant(String name) throws Exception {
     String[] token = {""};
     GrpcClient.await(

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// Calls the server with grpc-java, which shares no code with it above HTTP/2.
+/// A client built on grpc-java, which shares no code with the server above the HTTP/2 layer.
 final class GrpcClient implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(10);
 
@@ -45,7 +45,8 @@ final class GrpcClient implements AutoCloseable {
     this.channel = channel;
   }
 
-  /// As etcd's Go client does with a write, it repeats only a call that no server has received.
+  /// Returns a client that retries a call only if no server received it, as etcd's Go client does
+  /// for writes.
   static GrpcClient withTransparentRetries(URI endpoint) {
     return new GrpcClient(builder(endpoint).usePlaintext().enableRetry().build());
   }
@@ -67,7 +68,7 @@ final class GrpcClient implements AutoCloseable {
     }
   }
 
-  /// A call, which reads a response only when the test asks for one.
+  /// An open call that reads a response only when the test asks for one.
   static final class Open<A> extends ClientCall.Listener<A> {
     private final ClientCall<Message, A> call;
     private final BlockingQueue<Optional<A>> responses = new LinkedBlockingQueue<>();
@@ -83,7 +84,7 @@ final class GrpcClient implements AutoCloseable {
       begun.complete(headers);
     }
 
-    /// Waits until the response has begun, without reading it.
+    /// Waits for the response headers without reading any message.
     Open<A> awaitBegun() throws Exception {
       begun.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
       return this;
@@ -121,12 +122,12 @@ final class GrpcClient implements AutoCloseable {
       return next.orElseThrow(() -> ended.join().asRuntimeException());
     }
 
-    /// Returns the responses that have arrived and that [#next] has not taken.
+    /// Returns the responses that have arrived but have not been consumed by [#next].
     List<A> unread() {
       return responses.stream().flatMap(Optional::stream).toList();
     }
 
-    /// Reads to the end, and returns the code and the message.
+    /// Reads all remaining responses and returns the status code and message.
     String end() throws Exception {
       io.grpc.Status status = status();
       return status.getCode() + " " + Objects.toString(status.getDescription(), "");
@@ -165,7 +166,7 @@ final class GrpcClient implements AutoCloseable {
     return open(method, response, false).send(request).halfClose();
   }
 
-  /// Returns how a call ends.
+  /// Makes a call and returns its status code and message.
   String outcome(String method, Message.Builder request) throws Exception {
     return call(method, request, Wire.Empty.getDefaultInstance()).end();
   }
@@ -174,7 +175,7 @@ final class GrpcClient implements AutoCloseable {
     return Wire.PutRequest.newBuilder().setKey(utf8(key)).setValue(value);
   }
 
-  /// Returns the revision.
+  /// Writes a key and returns the new revision.
   long put(String key, ByteString value) throws InterruptedException {
     return call("etcdserverpb.KV/Put", putOf(key, value), Wire.PutResponse.getDefaultInstance())
         .next()

@@ -104,7 +104,7 @@ class GrpcTest {
 
   @Test
   void aMalformedRequestFailsOnlyItsCall() throws Exception {
-    // Field 1 of a transaction is a message, which these bytes are not.
+    // Field 1 of a transaction must be a message, and these bytes do not parse as one.
     String outcome = client.outcome(TXN, putOf("\u007f\u007f", zeros(1)));
 
     assertTrue(outcome.startsWith("INTERNAL grpc: error unmarshalling request"), outcome);
@@ -169,7 +169,7 @@ class GrpcTest {
     assertEquals("OK ", stream.end());
   }
 
-  /// Neighbouring streams differ in their options, or not at all.
+  /// Some adjacent streams have identical options, and others differ.
   @Test
   void streamsThatShareAnEventGetItAsEachHasAsked() throws Exception {
     List<Open<Wire.WatchResponse>> streams = new ArrayList<>();

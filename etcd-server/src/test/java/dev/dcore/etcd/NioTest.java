@@ -14,7 +14,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A cluster and its etcd ports on the JDK's sockets, which macOS and Windows have.
+/// Runs a cluster and its etcd ports on the JDK's NIO sockets, as on macOS and Windows.
 @Tag("real-time")
 class NioTest {
   @Test

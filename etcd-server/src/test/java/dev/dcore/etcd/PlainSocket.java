@@ -8,7 +8,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
-/// A client that writes and reads the bytes of HTTP itself.
+/// A client that writes and reads raw HTTP bytes.
 final class PlainSocket implements AutoCloseable {
   private final Socket socket;
 
@@ -17,16 +17,16 @@ final class PlainSocket implements AutoCloseable {
     socket.setSoTimeout(PATIENCE_MILLIS);
   }
 
-  /// @param bytes one for each character
+  /// @param bytes the data to send, one byte per character
   PlainSocket write(String bytes) throws IOException {
     socket.getOutputStream().write(bytes.getBytes(StandardCharsets.ISO_8859_1));
     return this;
   }
 
-  /// Sends a request on a new connection, and returns the whole response.
+  /// Sends a request on a new connection and returns the whole response.
   ///
-  /// @param request its method and path
-  /// @param headers each with its line end
+  /// @param request the method and path
+  /// @param headers the header lines, each terminated by CRLF
   static String ask(URI endpoint, String request, String headers, String body) throws IOException {
     try (PlainSocket socket = new PlainSocket(endpoint)) {
       return socket
@@ -50,7 +50,7 @@ final class PlainSocket implements AutoCloseable {
     return socket.getInputStream().available() == 0;
   }
 
-  /// Reads up to the end of a text, or else until the connection closes.
+  /// Reads up to and including `end`, or until the connection closes.
   String readThrough(String end) throws IOException {
     StringBuilder read = new StringBuilder();
     while (read.indexOf(end, Math.max(0, read.length() - end.length())) < 0) {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The server's limits, and what it does without a leader.
+/// Checks the server's limits and its behaviour without a leader.
 @Tag("real-time")
 @DcoreCluster(nodes = 3)
 class PortTest {
@@ -56,7 +56,7 @@ class PortTest {
     return server;
   }
 
-  /// Begins a read of 4 MiB that the client does not take.
+  /// Starts a 4 MiB read whose response the client does not consume.
   private Open<Wire.RangeResponse> stall(GrpcClient client) throws Exception {
     for (int i = 0; i < 10; i++) {
       cluster.node(1).keyValues().put("large/" + i, "x".repeat(400 << 10));
@@ -117,7 +117,7 @@ class PortTest {
     }
   }
 
-  /// Returns when the server has sent the event of a later write.
+  /// Writes a large value, then waits until the server has sent the event for a later write.
   private void putLargeEvent(EtcdDoor server) throws Exception {
     try (GrpcClient client = new GrpcClient(server.endpoint())) {
       Open<Wire.WatchResponse> later = client.watch("later", false);
@@ -138,7 +138,8 @@ class PortTest {
     }
   }
 
-  /// The unfinished request leaves a few bytes, so the budget is spent only while a put arrives.
+  /// The unfinished request leaves a few bytes free, so the budget is exhausted only while a put is
+  /// arriving.
   @Test
   void aClientThatDoesNotFinishItsRequestLosesItsCallWhenOthersAreRefused() throws Exception {
     int budgetBytes = 32 << 10;
@@ -249,7 +250,7 @@ class PortTest {
     }
   }
 
-  /// A gRPC client sends no call to a server whose settings it has not seen.
+  /// A gRPC client sends no calls until it has received the server's HTTP/2 settings.
   @Test
   void aNewServerGreetsGrpcClientsOnlyWhenItsNodeHasCaughtUp() throws Exception {
     cluster.cutOff(1);
@@ -340,8 +341,8 @@ class PortTest {
     }
   }
 
-  /// The third node limits the store to 2 MiB. It cannot serve the API, so it must not lead: it
-  /// campaigns last.
+  /// Starts a cluster whose third node limits the store to 2 MiB. That node cannot serve the API
+  /// and must not become leader, so it gets a long election timeout.
   private static LocalCluster withSmallFollower() throws Exception {
     KvMachine small = new KvMachine(StoreLimits.DEFAULT.withStateBytes(2 << 20));
     AtomicInteger started = new AtomicInteger();

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What clients see when a member shuts down gracefully.
+/// Checks what clients see when a member shuts down gracefully.
 @Tag("real-time")
 @EtcdCluster(members = 3)
 class StopTest {
@@ -38,8 +38,8 @@ class StopTest {
     this.etcd = etcd;
   }
 
-  /// Writes at one member until the member refuses the connection, which a client with several
-  /// endpoints does not notice.
+  /// Writes to one member until it refuses the connection. That does not count as a failure,
+  /// because a client with several endpoints would fail over transparently.
   private final class Writer {
     private final AtomicInteger writes = new AtomicInteger();
     private final Thread thread;
@@ -71,7 +71,7 @@ class StopTest {
     }
   }
 
-  /// Requires a leader, as Kubernetes does.
+  /// Writes with the require-leader flag, as Kubernetes does.
   private static boolean put(GrpcClient client) throws Exception {
     io.grpc.Status status =
         client
@@ -83,7 +83,7 @@ class StopTest {
     return status.isOk();
   }
 
-  /// @return false if the response ends the connection
+  /// @return false if the response closes the connection
   private static boolean put(PlainSocket socket) throws Exception {
     String response =
         socket
@@ -143,7 +143,7 @@ class StopTest {
       String ping = "\0\0\0\0\0\0\0\0\0\0\0\1";
       assertTrue(client.readThrough("\0\0\10\6\0" + ping).contains(FIRST_GO_AWAY));
       assertThrows(ConnectException.class, () -> new PlainSocket(endpoint));
-      // The headers of `GET /version` on stream 1, and then the answer to the ping.
+      // The headers of `GET /version` on stream 1, followed by the ping acknowledgement.
       client.write("\0\0\14\1\5\0\0\0\1" + "\202\206\4\10/version" + "\0\0\10\6\1" + ping);
 
       String secondGoAway = GO_AWAY + "\0\0\0\1\0\0\0\0";

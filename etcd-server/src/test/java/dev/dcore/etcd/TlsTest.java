@@ -104,7 +104,7 @@ class TlsTest {
     return connect(server, tls);
   }
 
-  /// Writes a key over a new connection, which it closes.
+  /// Writes a key, closes the client and returns the call's status.
   private static String write(GrpcClient client, String key) throws Exception {
     try (client) {
       return client.outcome("etcdserverpb.KV/Put", putOf(key, utf8("written")));
@@ -261,7 +261,7 @@ class TlsTest {
     Tls members =
         new Tls(Credentials.load(node.credentials().orElseThrow()), Secrets.NONE, CLUSTER);
 
-    // Even under a member's name.
+    // The certificate is rejected even though it has a member's name.
     X509Certificate certificate =
         new Client(CLUSTER, "n1").issue(authority, Authority.VALID, directory.resolve("namesake"));
 
@@ -303,7 +303,7 @@ class TlsTest {
     }
   }
 
-  /// Asks the gateway over HTTP/2, as curl does with TLS, and returns the member's certificate.
+  /// Calls the gateway over HTTP/2, as curl does with TLS, and returns the member's certificate.
   private static X509Certificate shown(ClientCertificate own) throws Exception {
     try (HttpClient http = HttpClient.newBuilder().sslContext(context(showing(own))).build()) {
       HttpResponse<String> response =

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 
-/// Runs a class's tests with the JDK's sockets, which macOS and Windows have, in place of epoll.
+/// Runs a class's tests on the JDK's NIO sockets instead of epoll, as on macOS and Windows.
 public final class OnNio implements InvocationInterceptor {
   @Override
   public void interceptBeforeAllMethod(

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/// Waiting in the real world: a condition is looked at again and again, up to a deadline.
+/// Waits in real time by polling a condition until a deadline.
 public final class RealTime {
-  /// As long as it can be: after a minute a transport closes idle streams, which would hide one
-  /// that it should have closed at once.
+  /// The longest safe timeout. A transport closes idle streams after a minute, which would mask a
+  /// failure to close a stream immediately.
   public static final Duration BEFORE_IDLE_CLOSE = Duration.ofSeconds(55);
 
   private static final long LOOK_AGAIN_NANOS = 1_000_000;

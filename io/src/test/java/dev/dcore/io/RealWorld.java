@@ -4,7 +4,7 @@ import dev.dcore.kernel.contracts.World;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/// Real time, as the suites want to let it pass.
+/// A `World` in which the shared test suites wait in real time.
 public abstract class RealWorld implements World {
   @Override
   public final boolean await(BooleanSupplier condition) {

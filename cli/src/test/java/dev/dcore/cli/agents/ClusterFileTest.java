@@ -72,7 +72,7 @@ class ClusterFileTest {
     assertThrows(IOException.class, () -> ClusterFile.parse(later));
   }
 
-  /// Whatever the clock says now, and whatever a copied directory names.
+  /// Neither a changed clock nor a copied directory that records the same PID affects the result.
   @Test
   @Needs("linux")
   void anAgentIsTheProcessThatUsesItsDirectory(@TempDir Path home, @TempDir Path copy)

@@ -8,7 +8,8 @@ import java.util.stream.LongStream;
 public final class ChaosSchedules {
   private ChaosSchedules() {}
 
-  /// The seeds from `first` on whose course has at least this many faults, of several kinds.
+  /// Returns the seeds, starting at `first`, whose schedules have at least `faults` faults, of more
+  /// than one kind.
   public static LongStream seedsWithFaults(
       long first, int faults, List<String> agents, Duration duration) {
     return LongStream.iterate(first, seed -> seed + 1)

@@ -185,7 +185,7 @@ class ClusterPlanTest {
     Files.createDirectories(cluster.nodes().getLast().directory(directory).resolve("wal"));
   }
 
-  /// This process is the first node's, since it has a file of its directory open.
+  /// Makes this process count as the first node's agent by opening a file in the node's directory.
   private void runFirst(ClusterFile cluster) throws Exception {
     RecordedNode first = cluster.nodes().getFirst();
     cluster.with(first.with(AgentProcess.of(ProcessHandle.current()))).write(directory);

@@ -68,7 +68,8 @@ class StatusTest {
         status().render(true));
   }
 
-  /// As in a data directory of one agent alone; a leader of an earlier term leads no more.
+  /// The leader's own status may be missing, as when the data directory holds only one agent. A
+  /// leader from an earlier term is ignored.
   @Test
   void aFollowerNamesTheLeader() throws Exception {
     String replica = "{\"name\": \"n%d\", \"role\": \"follower\", \"term\": %d, \"commit\": 9, %s}";
@@ -99,7 +100,7 @@ class StatusTest {
         status().render(false));
   }
 
-  /// A leader does not know it before the follower has answered, nor when it is silent.
+  /// The leader does not know the lag of a follower that has not responded yet or has gone silent.
   @Test
   void aFollowersLagMayBeUnknown() throws Exception {
     String leader =
@@ -121,7 +122,7 @@ class StatusTest {
         new StoreView.Votes(3, 2), StoreView.of(List.of(GroupStatuses.of(leader))).votes());
   }
 
-  /// It was heard until it was killed, and its name has another id by now.
+  /// The voter responded until it was killed, and its name now belongs to a node with another ID.
   @Test
   void aVoterWithoutAnAgentIsLost() throws Exception {
     String leader =

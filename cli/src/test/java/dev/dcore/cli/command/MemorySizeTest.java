@@ -11,8 +11,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class MemorySizeTest {
-  /// By a flag that every JVM keeps: MaxRAM is obsolete from JDK 27 on, where an agent would then
-  /// take what the machine has.
+  /// Uses `-Xmx`, which every JVM supports. `MaxRAM` is obsolete as of JDK 27, where an agent would
+  /// size its heap by the machine's memory instead.
   @ParameterizedTest
   @CsvSource({
     "1g, -Xmx838860k",

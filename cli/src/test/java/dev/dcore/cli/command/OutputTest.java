@@ -22,7 +22,8 @@ class OutputTest {
     assertEquals("\"C:\\my apps\\\\\"", Output.quoted("C:\\my apps\\", true));
   }
 
-  /// A second document would break a reader of the first, or of a stream's lines.
+  /// A second JSON document would break a program that parses a single document or a stream of
+  /// lines.
   @Test
   void aFailureAddsNoJsonToAnAnswerThatTheCommandPrintsItself() {
     Output output = CommandLine.populateCommand(new Output(), "--json");

@@ -23,12 +23,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `doctor` and the rules of Prometheus judge the same samples alike.
+/// Checks that `doctor` and the Prometheus rules raise the same alerts for the same samples.
 @Tag("slow")
 class AlertChecksTest {
   private static final Pattern CONDITION = Pattern.compile("(\\S+)(?: / (\\w+))? ([<>]) (\\S+)");
 
-  /// Longer than any alert waits.
+  /// Longer than any alert stays pending before it fires.
   private static final int MINUTES = 70;
 
   @TempDir private Path directory;
@@ -80,7 +80,7 @@ class AlertChecksTest {
     assertTrue(said.contains("0.2 or 0.3 on b; 0.4.0 on a"), said);
   }
 
-  /// Metrics that are just beyond the alert's limit, or exactly at it.
+  /// Returns metrics just past the alert's threshold if `beyond`, and otherwise exactly at it.
   private static String samples(Alert alert, boolean beyond) {
     Matcher condition = CONDITION.matcher(alert.expression());
     assertTrue(condition.matches(), alert::expression);

@@ -74,7 +74,7 @@ class DoctorTest {
     assertWrong("agent.log");
   }
 
-  /// Only root can read it, and it would find this file.
+  /// Only root can read `lost+found`. The future-dated file makes the test effective as root too.
   @Test
   @Needs("posix")
   void whatTheFileSystemKeepsInTheDirectoryIsSkipped() throws Exception {

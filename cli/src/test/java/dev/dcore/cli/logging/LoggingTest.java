@@ -23,7 +23,7 @@ class LoggingTest {
 
   @TempDir private Path directory;
 
-  /// At the speed of an agent that logs every step.
+  /// Writes as fast as an agent that logs every step.
   @Test
   void theLogIsBoundedHoweverFastItGrows() throws Exception {
     Path older = directory.resolve(Logging.FILE + ".1");
@@ -68,7 +68,7 @@ class LoggingTest {
     logger.warn("it failed", new IOException("b\n2026-01-01 WARN forged"));
     Logging.close();
     List<String> lines = Files.readAllLines(directory.resolve(Logging.FILE));
-    // The two, and the one with the error's own name.
+    // The two messages, plus the line that names the exception.
     assertEquals(3, lines.stream().filter(line -> !line.matches("\\s.*")).count(), lines::toString);
     assertTrue(lines.getFirst().endsWith("it says a?2026-01-01 WARN forged?[2J"), lines::toString);
   }

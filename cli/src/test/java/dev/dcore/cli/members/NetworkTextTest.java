@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What people read of the network.
+/// Checks the human-readable output of the network commands.
 class NetworkTextTest {
   @Test
   void aTopologyListsZonesAndTheRoundTripsBetweenThem() throws Exception {

@@ -10,7 +10,7 @@ import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.members.MembersApi.MemberInfo;
 import org.junit.jupiter.api.Test;
 
-/// What people read.
+/// Checks the human-readable output of the membership commands.
 class TextTest {
   private static String change(String line, String observer) throws Exception {
     return ChangeText.of(Endpoint.parseEvent(MembersApi.CHANGES, line), observer);

@@ -16,26 +16,27 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Range;
 
-/// What scripts depend on in commands: names, aliases, options, parameters and variables.
+/// Extracts the parts of commands that scripts depend on: names, aliases, options, parameters and
+/// environment variables.
 ///
-/// Most facts say what a command accepts, and must stay. Those that begin with `requires` say what
-/// it demands, and a command must not gain one.
+/// Most facts describe what a command accepts, and must not be removed. Facts that start with
+/// `requires` describe mandatory input, and must not be added to a released command.
 public final class CommandFacts {
   private static final String REQUIRES = "requires ";
 
-  /// Stands for all larger numbers of values.
+  /// Represents this number of values or more.
   private static final int MANY = 5;
 
   private CommandFacts() {}
 
-  /// Of a command and all its subcommands.
+  /// Returns the facts of a command and all its subcommands.
   public static Promises of(CommandLine command) {
     Promises promises = new Promises();
     add(command.getCommandSpec().qualifiedName(), command.getCommandSpec(), promises);
     return promises;
   }
 
-  /// Fails if today's commands break a promise that any release has recorded in this file.
+  /// Fails if the current commands break a promise that any release has recorded in `file`.
   public static void assertKept(String file, Promises today) throws IOException {
     today.recordIfAsked(file);
     for (Map.Entry<String, Promises> release : Promises.released(file).entrySet()) {
@@ -46,7 +47,7 @@ public final class CommandFacts {
     }
   }
 
-  /// The released promises that today's commands break, each as `COMMAND: FACT`.
+  /// Returns the released promises that the current commands break, each as `COMMAND: FACT`.
   public static List<String> breaks(Promises released, Promises today) {
     List<String> breaks = new ArrayList<>(released.missingFrom(today));
     breaks.removeIf(each -> each.contains(": " + REQUIRES));
@@ -58,7 +59,7 @@ public final class CommandFacts {
     return breaks;
   }
 
-  /// @param name as it is typed: a command has its facts under each of its aliases too
+  /// @param name the command as typed; its facts are also recorded under each alias
   private static void add(String name, CommandSpec command, Promises promises) {
     promises.add(name, "exists");
     for (String alias : command.aliases()) {
@@ -130,7 +131,7 @@ public final class CommandFacts {
     return counts;
   }
 
-  /// The constants of an enum.
+  /// Returns one fact for each value that an enum argument accepts.
   private static List<String> choices(String name, ArgSpec argument) {
     List<String> facts = new ArrayList<>();
     if (argument.completionCandidates() != null) {

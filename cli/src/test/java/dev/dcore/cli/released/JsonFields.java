@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// What programs depend on in JSON: the path and type of each value, as in `.members[].name
-/// string`.
+/// Extracts the parts of JSON output that programs depend on: the path and type of each value, as
+/// in `.members[].name string`.
 ///
-/// A value that is null has the type `any`: it promises only that the field is there.
+/// A null value has the type `any`, which promises only that the field exists.
 public final class JsonFields {
   private static final String ANY = " any";
 
@@ -46,7 +46,7 @@ public final class JsonFields {
     return fields;
   }
 
-  /// Leaves out `any` for the paths that have a type.
+  /// Drops the `any` fact of each path that was also seen with a concrete type.
   public static Promises promises(Promises seen) {
     Promises promises = new Promises();
     for (String subject : seen.subjects()) {
@@ -58,7 +58,7 @@ public final class JsonFields {
     return promises;
   }
 
-  /// The released promises that were not seen today, each as `SUBJECT: FACT`.
+  /// Returns the released promises that are missing from `seen`, each as `SUBJECT: FACT`.
   public static List<String> breaks(Promises released, Promises seen) {
     Promises offered = new Promises();
     for (String subject : seen.subjects()) {
@@ -69,7 +69,7 @@ public final class JsonFields {
     return released.missingFrom(offered);
   }
 
-  /// Its keys are absolute paths, as in the output of `dcore identity`.
+  /// Whether the object's keys are absolute paths, as in the output of `dcore identity`.
   private static boolean isByFile(Map<?, ?> object) {
     return object.keySet().stream().allMatch(key -> key.toString().startsWith("/"));
   }

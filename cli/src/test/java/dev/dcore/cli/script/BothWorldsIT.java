@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// One script file, in the simulator and on real sockets and files: what it awaits comes in both.
+/// Runs each script both in the simulator and on real sockets and files, and expects the same
+/// results.
 @Tag("real-time")
 @Tag("soak")
 @Tag("soak-only")

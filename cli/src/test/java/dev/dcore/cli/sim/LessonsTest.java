@@ -62,7 +62,7 @@ final class LessonsTest {
     assertEquals(broken.bounds(), fixed.bounds());
     Violated found = Searches.violation(broken, broken.bounds());
     assertTrue(found.why().startsWith("it is not true that "), found.why());
-    // The short form goes only as deep as the mistake lies.
+    // Outside a soak run, search only to the depth at which the bug was found.
     int depth = Soak.ON ? Bounds.UNLIMITED : found.run().size() - broken.bounds().nodes();
     Searches.of(fixed, fixed.bounds().withDepth(depth)).assertPassed();
   }

@@ -26,7 +26,7 @@ final class MeasuringPageTest {
 
   @TempDir private Path directory;
 
-  /// fantoch's plot shows 157 ms and 240 ms. With so few clients, only round trips count.
+  /// fantoch's plot shows 157 ms and 240 ms. With so few clients, round trips dominate the latency.
   @Test
   void flexiblePaxosHasThePublishedLatencies() throws Exception {
     String command =
@@ -83,7 +83,7 @@ final class MeasuringPageTest {
       Path drawn = rewrites ? golden : directory.resolve(plot.group(2));
       String[] arguments = (plot.group(1) + " FILE").split(" ");
       arguments[arguments.length - 1] = drawn.toString();
-      // Not through Dcore, whose deadline is not meant for a whole sweep.
+      // Avoids Dcore, whose timeout is too short for a whole sweep.
       assertEquals(0, Main.commandLine().execute(arguments), plot.group());
       assertEquals(
           Files.readString(golden),

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.dcore.cli.command.CommandFailed;
 import java.util.regex.Pattern;
 
-/// A mistake that can be planted in a protocol of `sim new`.
+/// A bug that can be injected into one of the `sim new` protocols.
 enum Mistake {
   IGNORES_NO(
       "two-phase-commit",
@@ -53,7 +53,7 @@ enum Mistake {
 
   final String protocol;
 
-  /// A part of the reason with which a search fails.
+  /// A substring of the violation that the model checker should report.
   final String violates;
 
   private final String right;

@@ -54,8 +54,8 @@ final class ScenarioSummaryTest {
     assertTrue(campaign(2, 20, 80).passed());
   }
 
-  /// A fault that never happened fails any campaign of enough runs, a buggify point one of enough
-  /// nodes, too.
+  /// Given enough runs, a campaign fails if a fault never occurred. A buggify point that never
+  /// fired fails the campaign only if there are also enough nodes.
   @Test
   void whatNeverFiredFailsACampaignThatIsLargeEnough() {
     assertFalse(fired(50, 2, 0, 1).passed());

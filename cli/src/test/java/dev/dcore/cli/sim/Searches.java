@@ -8,7 +8,7 @@ import dev.dcore.sim.check.CheckResult;
 import dev.dcore.sim.check.CheckResult.Verdict.Violated;
 import dev.dcore.sim.check.Effort;
 
-/// Model-checks protocols that a test has as text.
+/// Loads and model-checks protocols that are given as source text.
 final class Searches {
   private Searches() {}
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The protocols of `sim new` are correct, and their properties catch mistakes.
+/// Checks that the `sim new` protocols are correct and that their properties catch injected bugs.
 @Tag("slow")
 @Tag("soak")
 final class StartersTest {
@@ -43,7 +43,7 @@ final class StartersTest {
     }
   }
 
-  /// Those that are easy to reach. The short form takes one.
+  /// Returns the bugs that are easy to trigger, or just one of them outside a soak run.
   static List<Mistake> mistakes() {
     List<Mistake> all =
         List.of(

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The status of a replica, made of the fields that matter to a test.
+/// Builds a replica's status from the fields that matter to a test, with defaults for the rest.
 public final class GroupStatuses {
   private static final String REPLICA =
       """

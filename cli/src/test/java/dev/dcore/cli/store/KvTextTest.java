@@ -13,7 +13,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class KvTextTest {
-  /// What was printed can be given back.
   @Test
   void aPrintedKeyCanBePassedBackAsAnArgument() throws Exception {
     for (String key : List.of("a b", "it's", "grün", "two\nlines", "base64:YQ==", "base64:?")) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A node opens its directory whole with whichever kind of state it is started.
+/// Checks that a node recovers all its data, whichever storage engine it is started with.
 @Tag("real-time")
 @Needs("linux")
 class StateKindTest {
@@ -85,7 +85,7 @@ class StateKindTest {
     assertTrue(why.contains("only a replicated store"), why);
   }
 
-  /// As a node leaves them behind that ends before its first flush.
+  /// A node that stops before its first flush leaves such stale checkpoints behind.
   @Test
   void checkpointsOfEarlierTimesDoNotComeBack() throws Exception {
     write(builder().storageEngine("memory"), "a");

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Compiles and runs a Kotlin program that checks its own classes. Only the profile `soak` has the
-/// compiler. [JacksonCodecTest] is the short form.
+/// Compiles and runs a Kotlin program that checks its own classes. The compiler is available only
+/// in the `soak` profile. [JacksonCodecTest] is the short form.
 @Tag("soak")
 @Tag("soak-only")
 class KotlinTest {

@@ -52,14 +52,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
-/// Draws record types, compiles them, and draws their values.
+/// Generates and compiles random record types, and generates random values for them.
 @SuppressWarnings({"JdkObsolete", "JavaUtilDate"}) // Users declare such fields.
 public final class RandomTypes {
   private static final int DEPTH_MAX = 3;
 
-  /// A declared type.
+  /// A generated type.
   ///
-  /// @param supported whether the manual promises that both codecs accept all these values
+  /// @param supported whether the manual promises that both codecs accept all of its values
   record Drawn(String source, boolean supported, Supplier<Object> values) {}
 
   public enum Colour {
@@ -98,7 +98,7 @@ public final class RandomTypes {
     addLeaves();
   }
 
-  /// The types whose values can be sorted, and be the keys of a map.
+  /// Adds the types that are sortable and can be map keys.
   private void addKeys() {
     key("String", () -> oneOf("", " a ", "null", "1", "é\"\\\n\0😀", "@type", "x" + number()));
     key("Long", this::number);
@@ -186,7 +186,7 @@ public final class RandomTypes {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  /// Draws records, and compiles them into the directory. Later records may contain earlier ones.
+  /// Generates records and compiles them into `directory`. Later records may contain earlier ones.
   List<Drawn> compile(int count, Path directory) throws IOException {
     source.append("import java.net.URI; import dev.dcore.jackson.RandomTypes.*;\n");
     while (records.size() < count) {
@@ -282,8 +282,9 @@ public final class RandomTypes {
         .collect(Collectors.toCollection(ArrayList::new));
   }
 
-  /// A set can hold two `ArrayDeque`s with the same items, since they are compared by identity. As
-  /// `Deque`s they are read back equal, so that set is refused. Arrays stay distinct.
+  /// Returns items with distinct contents. A set can hold two `ArrayDeque`s with the same items,
+  /// because they are compared by identity. Decoded as `Deque`s they become equal, so such a set is
+  /// rejected. Arrays stay distinct.
   private List<Object> distinctItems(Drawn item) {
     Set<String> seen = new HashSet<>();
     List<Object> items = items(item, true);
@@ -337,7 +338,7 @@ public final class RandomTypes {
         });
   }
 
-  /// Types of which only some values can be read back.
+  /// Returns types for which only some values survive a round trip.
   private List<Drawn> unreliable(Drawn item) {
     return List.of(
         around("Collection<%s>", item, false, () -> new LinkedHashSet<>(items(item, true))),
@@ -351,8 +352,8 @@ public final class RandomTypes {
         map("Map", oneOf(leaves), item, true, LinkedHashMap::new));
   }
 
-  /// Spells out a value, so that two are equal exactly if their texts are. The codecs' own
-  /// comparison is under test, and `equals` does not look into arrays and queues.
+  /// Returns a canonical text, such that two values are equal if and only if their texts are. The
+  /// codecs' own comparison is under test, and `equals` ignores the contents of arrays and queues.
   static String describe(Object value) {
     return switch (value) {
       case null -> "null";
@@ -373,7 +374,7 @@ public final class RandomTypes {
     };
   }
 
-  /// Spells out what JSON keeps of a value, regardless of classes and of the order of items.
+  /// Returns a canonical text for what JSON preserves of a value, ignoring classes and item order.
   static String describeJson(Object value) {
     return switch (value) {
       case null -> "null";
@@ -406,7 +407,7 @@ public final class RandomTypes {
     return switch (scalar) {
       case Enum<?> constant -> constant.name();
       case Locale locale -> locale.equals(Locale.ROOT) ? "" : locale.toLanguageTag();
-      // Jackson's spelling of the drawn locales, as it arrives in an Object.
+      // Jackson's spelling of the generated locales when they are decoded as Object.
       case String text when text.equals("en_US") -> "en-US";
       case String text when text.equals("zh_TW_#Hant") -> "zh-Hant-TW";
       case String text when text.equals("not a language_X") -> "und";

@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Values of random record types come back equal or are refused, with both codecs. What the manual
-/// lists as supported is never refused, and each codec reads it from the other. Values of other
-/// types, such as `Object`, need only be equal as JSON.
+/// Checks that both codecs either round-trip or reject values of random record types. Types that
+/// the manual lists as supported are never rejected, and each codec can read them from the other's
+/// output. Values of other types, such as `Object`, need only be equal as JSON.
 @Tag("slow")
 @Tag("soak")
 class RandomValuesTest {

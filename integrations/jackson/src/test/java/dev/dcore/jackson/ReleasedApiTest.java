@@ -3,7 +3,7 @@ package dev.dcore.jackson;
 import dev.dcore.kernel.released.ReleasedApi;
 import org.junit.jupiter.api.Test;
 
-/// Programs written against a released API compile and link with this one.
+/// Programs written against a released API must still compile and link against the current one.
 class ReleasedApiTest {
   @Test
   void everyReleasedExportIsKeptAndEveryNewOneIsListed() throws Exception {

@@ -20,7 +20,7 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
-/// Application contexts with the starter, which are closed after each test.
+/// Starts application contexts that use the starter, and closes them after each test.
 final class Apps implements AfterEachCallback {
   private static final Class<?>[] STARTER =
       Configurations.getClasses(
@@ -40,7 +40,7 @@ final class Apps implements AfterEachCallback {
       return context -> context.register(classes);
     }
 
-    /// The context does not close it.
+    /// Registers `dcore` as a singleton that the context does not close.
     static Beans of(String name, Dcore dcore) {
       return context -> context.getBeanFactory().registerSingleton(name, dcore);
     }
@@ -78,7 +78,7 @@ final class Apps implements AfterEachCallback {
     return context;
   }
 
-  /// Returns what Spring Boot prints for an application that must not start.
+  /// Expects startup to fail, and returns the failure analysis that Spring Boot would print.
   String refusal(Beans beans, String... properties) {
     RuntimeException failure = assertThrows(RuntimeException.class, () -> start(beans, properties));
     FailureAnalysis analysis = new MisconfiguredAnalyzer().analyze(failure);
@@ -102,7 +102,7 @@ final class Apps implements AfterEachCallback {
         });
   }
 
-  /// All at once, so that each member has a majority while it leaves.
+  /// Closes all contexts concurrently, so that each member still has a quorum while it leaves.
   void closeAll() throws InterruptedException {
     for (Thread each : started.stream().map(it -> Thread.ofPlatform().start(it::close)).toList()) {
       each.join();

@@ -28,7 +28,7 @@ class CodecsTest {
 
   @RegisterExtension final Apps apps = new Apps();
 
-  /// The default codec refuses this class, so whatever passes has gone through Jackson.
+  /// The default codec rejects this class, so a successful round trip proves that Jackson was used.
   static final class Mail {
     public String replyTo = "none";
 

@@ -32,8 +32,8 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.support.CronExpression;
 
-/// What the leaders of a scheduled method leave to each other, across restarts, applications and
-/// releases. Each test has its own bean name, and runs all of the scheduler's tasks itself.
+/// Checks the handover of a scheduled method between leaders, across restarts, applications and
+/// releases. Each test uses its own bean name and runs all scheduler tasks manually.
 @Tag("real-time")
 class DeploymentsTest {
   private static final String HOURLY = "cron=0 0 * * * *";
@@ -43,7 +43,7 @@ class DeploymentsTest {
 
   @RegisterExtension final Apps apps = new Apps();
 
-  /// The tick of each run, or its time.
+  /// The tick of each run, or the time of the run if it has no tick.
   private final List<String> runs = new ArrayList<>();
 
   private long lastToken;
@@ -77,7 +77,7 @@ class DeploymentsTest {
   }
 
   private record Instance(ConfigurableApplicationContext context, SteppedScheduler scheduler) {
-    /// Waits until it leads, and lets it make up for what is due.
+    /// Waits until this instance is the leader, and lets it catch up on an overdue run.
     Instance leading() throws InterruptedException {
       scheduler.step();
       return this;
@@ -173,7 +173,7 @@ class DeploymentsTest {
   @Test
   void aCatchUpRunFailsOnItsOwnSchedulerAndIsRecorded() throws Exception {
     SteppedScheduler scheduler = new SteppedScheduler(at("03:10"));
-    // With two schedulers, ticks follow the system's clock.
+    // With two schedulers, ticks follow the system clock.
     node.keyValues().put("dcore/scheduled/named", "2020-01-01T02:00:00Z");
     failing = true;
     Beans beans =
@@ -195,7 +195,7 @@ class DeploymentsTest {
     assertRuns("03:00", "04:00", "03:00", "04:00");
   }
 
-  /// What the leader does at a tick in release 0.3. It returns whether the method runs.
+  /// Claims a tick as a release 0.3 leader does, and returns whether the method should run.
   private static boolean releasedClaims(String name, String time) throws Exception {
     Instant tick = Instant.parse(at(time));
     String key = "dcore/scheduled/" + name;
@@ -219,7 +219,7 @@ class DeploymentsTest {
     assertRuns("04:00");
     assertThat(lastToken).isGreaterThan(old.fencingToken());
 
-    // The released leader may have been this application's, although its tick is overwritten.
+    // The 0.3 leader may have run 03:00 for this application, although that record is overwritten.
     start("mail", "report", HOURLY, "02:59").leading().callAt("03:00").stop();
     assertRuns("04:00");
 

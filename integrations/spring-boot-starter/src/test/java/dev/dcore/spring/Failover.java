@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/// Three instances of [JournaledJobs]. The one that is in the middle of a run is cut off, and then
-/// the next such one is killed.
+/// A failover scenario for three instances of [JournaledJobs]. It partitions the instance that is
+/// in the middle of a run, and later kills the leader during another run.
 final class Failover {
   interface Instance {
     /// See [JournaledJobs#command].
     String ask(String command) throws Exception;
 
-    /// Returns once the instance can write no more.
+    /// Returns once the instance can no longer write.
     void kill() throws Exception;
   }
 
@@ -77,7 +77,7 @@ final class Failover {
     return await(from, line -> line.is("holding"));
   }
 
-  /// Records a fault, and checks that its victim is still in the run that it holds.
+  /// Records a fault and checks that its victim is still blocked in the `held` run.
   private void confirmHit(String fault, Line held) throws IOException {
     JournaledJobs.append(directory, fault + " " + held.instance() + " " + held.token());
     List<Line> runs = journal().stream().filter(line -> !line.isTick()).toList();
@@ -86,7 +86,7 @@ final class Failover {
         .isEqualTo(new Line(fault, held.instance(), held.token()));
   }
 
-  /// Both methods continue on other instances.
+  /// Waits until both scheduled methods have run on other instances.
   private void awaitSuccessor(Line victim) throws Exception {
     int from = journal().indexOf(victim);
     Line next = await(from, line -> line.is("end") && !line.instance().equals(victim.instance()));
@@ -94,9 +94,9 @@ final class Failover {
     await(journal().size(), line -> line.isTick() && !line.instance().equals(victim.instance()));
   }
 
-  /// Replays the journal as a fenced resource would see it. Each token belongs to one instance. A
-  /// run begins only after the last one with its token has ended, and never with a stale token. An
-  /// instance that has lost its token may at most report its interrupt.
+  /// Replays the journal as a fenced resource would see it. Each token must belong to one instance.
+  /// Runs with the same token must not overlap, and no run may begin with a stale token. An
+  /// instance whose token is stale may only report that it was interrupted.
   private static void checkFencedOrder(List<Line> journal) {
     Map<Long, String> holders = new HashMap<>();
     long highest = 0;

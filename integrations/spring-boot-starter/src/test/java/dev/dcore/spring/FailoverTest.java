@@ -12,7 +12,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ApplicationContext;
 
-/// The short form of [OutsideProjectIT]'s faults: three contexts in one JVM, with a short lease.
+/// The short form of the failover test in [OutsideProjectIT]: three contexts in one JVM, with a
+/// short lease.
 @Tag("real-time")
 class FailoverTest {
   @RegisterExtension final Apps apps = new Apps();

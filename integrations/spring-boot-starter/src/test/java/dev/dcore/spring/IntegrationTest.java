@@ -40,7 +40,7 @@ import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/// Spring Integration's locks and leaders.
+/// Checks the lock registry and leader election for Spring Integration.
 @Tag("real-time")
 class IntegrationTest {
   private static LocalCluster cluster;

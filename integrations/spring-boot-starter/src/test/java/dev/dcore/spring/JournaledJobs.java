@@ -15,13 +15,13 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/// The application of [Failover], which the project outside the checkout compiles too. All
-/// instances append to one file, in lines of `EVENT INSTANCE TOKEN`.
+/// The application that [Failover] drives. It is also compiled into the project outside the
+/// checkout. All instances append lines of the form `EVENT INSTANCE TOKEN` to one file.
 @EnableScheduling
 public class JournaledJobs {
   static final String JOURNAL = "journal";
 
-  /// The run that deletes this file lasts until it is interrupted.
+  /// The run that deletes this file blocks until it is interrupted.
   static final String HOLD = "hold";
 
   private final Node node;
@@ -62,8 +62,8 @@ public class JournaledJobs {
     append(directory, event + " " + node.name() + " " + ScheduledRun.current().fencingToken());
   }
 
-  /// One write in append mode, so the file orders the lines of all processes. Unlike a channel, a
-  /// stream survives an interrupt.
+  /// Appends the line in a single write, so that the lines of all processes are totally ordered.
+  /// Uses a stream because an interrupt would close a channel.
   static void append(Path directory, String line) throws IOException {
     try (var out = new FileOutputStream(directory.resolve(JOURNAL).toFile(), true)) {
       out.write((line + "\n").getBytes(StandardCharsets.UTF_8));

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 
-/// What the build has generated for IDEs.
+/// Checks the configuration metadata that the build generates for IDEs.
 class MetadataIT {
   private static final String RECORD = "properties-spring.txt";
   private static final Path FILE =

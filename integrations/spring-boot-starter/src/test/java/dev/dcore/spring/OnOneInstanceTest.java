@@ -45,8 +45,8 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.SimpleTransactionStatus;
 
-/// Scheduled methods without faults. [FailoverTest] has those, and [DeploymentsTest] has what one
-/// leader leaves to the next.
+/// Checks scheduled methods in the absence of faults. [FailoverTest] covers faults, and
+/// [DeploymentsTest] covers the handover between leaders.
 @Tag("real-time")
 class OnOneInstanceTest {
   private static LocalCluster cluster;
@@ -75,13 +75,13 @@ class OnOneInstanceTest {
     return election.lock().contenders().stream().map(Contender::name).toList();
   }
 
-  /// Does what the scheduler does when the method is due.
+  /// Invokes the scheduled method as the scheduler would.
   private static void call(ConfigurableApplicationContext app) {
     var tasks = app.getBean(ScheduledTaskHolder.class).getScheduledTasks();
     tasks.iterator().next().getTask().getRunnable().run();
   }
 
-  /// Final, with a private method, which no proxy could intercept.
+  /// The class is final and the method private, so no proxy could intercept the call.
   static final class Yearly {
     final BlockingQueue<ScheduledRun> runs = new LinkedBlockingQueue<>();
 
@@ -126,7 +126,7 @@ class OnOneInstanceTest {
     assertThat(app.getBean(Yearly.class).runs).isEmpty();
   }
 
-  /// A test's mock must not be called from the threads of elections.
+  /// The bean may be a test's mock, which election threads must not call.
   @Test
   void aDisabledStarterLeavesTheApplicationsOwnBeanAlone() {
     var app = apps.start(Beans.of("node", cluster.node(1)), "dcore.enabled=false");
@@ -243,7 +243,7 @@ class OnOneInstanceTest {
     job.finish.release();
   }
 
-  /// Records which transactions end within a run.
+  /// Records each commit and rollback, and whether the run still held leadership at that point.
   @EnableTransactionManagement
   static class Transactions implements PlatformTransactionManager {
     final BlockingQueue<String> ends = new LinkedBlockingQueue<>();

@@ -28,11 +28,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringBootVersion;
 
-/// Builds the manual's application under Spring Boot's parent, and runs three processes of it. One
-/// is the executable jar, with a web server, Actuator and Spring Integration. The other two have
-/// none of these. [FailoverTest] is the short form.
+/// Builds the manual's application with Spring Boot's parent POM and runs it in three processes.
+/// One runs the executable jar, with a web server, Actuator and Spring Integration. The other two
+/// run without these. [FailoverTest] is the short form.
 ///
-/// `-Dspring.boot=VERSION` tries another version of Spring Boot.
+/// `-Dspring.boot=VERSION` selects another version of Spring Boot.
 @Tag("real-time")
 @Tag("soak")
 @Tag("soak-only")
@@ -130,7 +130,8 @@ class OutsideProjectIT {
     return project.directory().resolve("target/classes") + File.pathSeparator + libraries + "/*";
   }
 
-  /// All start at once in one directory, and choose their ports, names and data directories.
+  /// Starts an instance. All instances start concurrently in the same working directory, and choose
+  /// their own ports, names and data directories.
   private Instance start(Path scratch, String seeds, String... program) throws Exception {
     List<String> command =
         new ArrayList<>(List.of("sh", "-c", "cd \"$0\" && exec \"$@\"", scratch.toString()));
@@ -155,7 +156,7 @@ class OutsideProjectIT {
     return instances.getLast();
   }
 
-  /// The classes that the process has loaded come from the versions that Spring Boot manages.
+  /// Checks that the process has loaded the library versions that Spring Boot manages.
   private static void checkVersions(Instance full, Path scratch) throws Exception {
     String managed =
         Files.readString(

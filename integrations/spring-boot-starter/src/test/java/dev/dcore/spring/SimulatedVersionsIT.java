@@ -22,9 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Runs `src/test/outside/Rollout.java`: two versions of an application replace each other in the
-/// simulator, and are rolled back. Each run has its own JVM, and only that has the simulator on its
-/// class path. `DeploymentsTest` and `WorkersTest` are the short forms.
+/// Runs `src/test/outside/Rollout.java`, which upgrades an application in the simulator and then
+/// rolls it back. Each run forks a JVM, and only that JVM has the simulator on its class path.
+/// `DeploymentsTest` and `WorkersTest` are the short forms.
 @Tag("slow")
 @Tag("soak")
 @Tag("soak-only")
@@ -33,13 +33,13 @@ class SimulatedVersionsIT {
   private static final String STARTER = "integrations/spring-boot-starter/src/";
   private static final Duration RUN_MAX = Duration.ofMinutes(15);
 
-  /// Most of a run is the loading of Spring's classes.
+  /// Tuned for startup, because a run spends most of its time loading Spring's classes.
   private static final String JVM_FLAGS =
       "-ea -Xmx2g -Xmn400m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m"
           + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
           + " -XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf=true";
 
-  /// The application does not use these, and every start would configure them.
+  /// Libraries that the application does not use, but that Spring would configure at every start.
   private static final Pattern UNUSED =
       Pattern.compile("spring-(integration|boot-health|boot-micrometer|boot-test|tx)|reactor-core");
 
@@ -50,7 +50,7 @@ class SimulatedVersionsIT {
           .filter(entry -> !UNUSED.matcher(entry).find())
           .collect(Collectors.joining(File.pathSeparator));
 
-  /// A deliberate bug, and how the run reports it.
+  /// An injected bug and the failure that the run should report.
   enum Mutant {
     REPLICATED_VALUE_DROPS_UNKNOWN_FIELDS(
         "node/src/main/java/dev/dcore/node/crdt/TypedValues.java",
@@ -98,7 +98,7 @@ class SimulatedVersionsIT {
         .isEqualTo("seed " + seed + " passes");
   }
 
-  /// The replacements alone reveal these bugs, so no seed needs to be recorded.
+  /// The rollout exposes these bugs even without faults, so no particular seed is needed.
   @ParameterizedTest
   @EnumSource
   void aMutantIsFound(Mutant mutant) throws Exception {
@@ -116,7 +116,7 @@ class SimulatedVersionsIT {
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, words)).isZero();
   }
 
-  /// Prints a run's log, and returns its verdict.
+  /// Runs the rollout, prints its log and returns its verdict.
   private String verdict(long seed, String faults) throws TestbedFailed {
     compile(CHECKOUT.resolve(STARTER + "test/outside/Rollout.java"));
     List<String> command = new ArrayList<>(List.of(Child.ofJdk("java")));

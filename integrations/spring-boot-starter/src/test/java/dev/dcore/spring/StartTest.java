@@ -54,7 +54,7 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 
-/// Properties, life cycle, health and metrics.
+/// Checks the starter's properties, lifecycle, health indicators and metrics.
 @Tag("real-time")
 class StartTest {
   @TempDir static Path directory;
@@ -220,7 +220,7 @@ class StartTest {
     }
   }
 
-  /// AOT processing evaluates the conditions at build time, with other properties.
+  /// AOT processing evaluates the conditions at build time, when the properties may differ.
   @ParameterizedTest
   @ValueSource(strings = {"dcore.client.directory=elsewhere", "dcore.enabled=false"})
   void anApplicationBuiltAsAMemberDoesNotIgnoreItsProperties(String late) {
@@ -330,7 +330,7 @@ class StartTest {
     assertThat(registry.getMeters()).noneMatch(it -> it.getId().getName().startsWith("dcore"));
   }
 
-  /// As `@MockitoBean` does, after the conditions have seen a member.
+  /// Replaces the bean as `@MockitoBean` does, after the conditions were evaluated for a member.
   @Test
   void aTestCanReplaceTheMemberWithAnotherDcore() {
     Dcore other = apps.start("dcore.start-timeout=0").getBean(Dcore.class);
@@ -349,7 +349,7 @@ class StartTest {
     assertThat(context.getBean(Dcore.class)).isSameAs(mock);
   }
 
-  /// That voters then wait is tested with the node.
+  /// The node's own tests check that the voters then wait.
   @Test
   void votersLearnOfAShutdownBeforeTheApplicationDrains() {
     var context = apps.start();

@@ -15,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 
-/// A scheduler for one method, whose time and calls the test controls. Tasks run on its thread.
+/// A scheduler for a single method. The test controls its clock and triggers its tasks, which run
+/// on the test's thread.
 @SuppressWarnings("serial") // It is never serialized.
 final class SteppedScheduler extends SimpleAsyncTaskScheduler {
   private record Alarm(Runnable task, Instant at, ScheduledFuture<?> future) {}
@@ -28,13 +29,14 @@ final class SteppedScheduler extends SimpleAsyncTaskScheduler {
     this.now = Instant.parse(now);
   }
 
-  /// Makes the regular call of the method's schedule.
+  /// Sets the clock to `time` and runs the method's periodic task.
   void callAt(String time) {
     now = Instant.parse(time);
     regular.run();
   }
 
-  /// Waits for a one-time task, which each term begins with, and runs it at its time.
+  /// Waits for the next one-shot task, advances the clock to its due time and runs it. Every
+  /// leadership term begins with such a task.
   Instant step() throws InterruptedException {
     while (true) {
       Alarm next =

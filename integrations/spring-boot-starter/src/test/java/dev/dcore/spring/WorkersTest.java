@@ -53,7 +53,8 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.SimpleTransactionStatus;
 
-/// Workers and subscribers in a context. `WorkerGroupTest` in the simulator has their timeouts.
+/// Checks workers and subscribers in an application context. The simulator's `WorkerGroupTest`
+/// covers their timeouts.
 @Tag("real-time")
 class WorkersTest {
   private static LocalCluster cluster;
@@ -77,7 +78,7 @@ class WorkersTest {
     cluster.close();
   }
 
-  /// What the handlers use.
+  /// A dependency of the handlers that records their calls and its own destruction.
   static final class Journal implements DisposableBean {
     final String name;
     final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
@@ -117,7 +118,7 @@ class WorkersTest {
         Stream.concat(Stream.of("name=" + name), Stream.of(properties)).toArray(String[]::new));
   }
 
-  /// Adds a job and a message, of which each application reads one.
+  /// Sends the text both as a job and as a topic message. Each application consumes one of the two.
   private void send(String text) throws Exception {
     var _ = queue.put(text).get();
     var _ = dcore.durableTopic(name, String.class).publish(text).get();
@@ -133,7 +134,8 @@ class WorkersTest {
         .toList();
   }
 
-  /// Lets the long job end only when the action waits.
+  /// Runs `action` during the long job, and lets the job finish only once the action blocks or
+  /// returns.
   private void duringTheLongJob(Runnable action) throws Exception {
     assertThat(journal.next()).isEqualTo("long");
     Thread thread =
@@ -260,7 +262,7 @@ class WorkersTest {
     }
   }
 
-  /// Like Spring Cloud's, it creates a bean only on demand.
+  /// Creates beans only on demand, like Spring Cloud's refresh scope.
   static class RefreshScope implements Scope {
     final Map<String, Object> instances = new ConcurrentHashMap<>();
     volatile Runnable destruction;
@@ -611,7 +613,7 @@ class WorkersTest {
     void book(String text, TextTransaction keys, KeptMessage message) throws Exception {
       keys.put(journal.name, keys.get(journal.name).orElse("") + text);
       if (text.equals("skipped")) {
-        // The reader is dismissed before the commit.
+        // Seeking evicts this subscriber before it can commit.
         dcore.durableTopic(journal.name, String.class).seek("ledger", message.number() + 1).get();
       }
     }

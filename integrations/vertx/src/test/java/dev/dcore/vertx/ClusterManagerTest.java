@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Members, consumers and locks, with all instances on one node.
+/// Checks membership, consumers and locks, with all Vert.x instances on one node.
 @Tag("real-time")
 class ClusterManagerTest {
   private static LocalCluster nodes;
@@ -320,7 +320,7 @@ class ClusterManagerTest {
     assertTrue(failed.getCause().getMessage().contains("needs Vert.x 5"), failed::toString);
   }
 
-  /// Loads the manager's classes again, without the types that Vert.x 4 lacks.
+  /// Reloads the manager's classes while hiding the types that Vert.x 4 lacks.
   private static final class WithoutVertx5 extends ClassLoader {
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
@@ -385,7 +385,7 @@ class ClusterManagerTest {
     }
   }
 
-  /// The long form has more consumers than a lease can have keys.
+  /// A soak run registers more consumers than the maximum number of keys per lease.
   @Test
   @Tag("soak")
   void manyConsumersReachALateInstanceAndEndWithTheirs() throws Exception {

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/// A watch that breaks while the cluster changes. Each member has one consumer, at its own name.
+/// Checks recovery from a watch that is down while the cluster changes. Each member has one
+/// consumer, whose address is the member's name.
 @Tag("real-time")
 @DcoreCluster(nodes = 1)
 class ClusterWatchTest {
@@ -75,7 +76,7 @@ class ClusterWatchTest {
     return lease;
   }
 
-  /// @return the last revision
+  /// Changes the membership and returns the last revision.
   private long change() {
     store.revokeLease(leaving).join();
     store.revokeLease(enter("passing")).join();

@@ -27,12 +27,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A program that has only the jar and its properties.
+/// Checks an application that configures the manager only through the class path and properties.
 @Tag("real-time")
 class DiscoveryTest {
   @TempDir Path directory;
 
-  /// Returns a class path with a `dcore.properties`, and without the manager of Vert.x's tests.
+  /// Returns a class loader that provides a `dcore.properties` and hides Vert.x's fake manager.
   private ClassLoader classPath(String... lines) throws IOException {
     Files.write(directory.resolve("dcore.properties"), List.of(lines));
     return new URLClassLoader(new URL[] {directory.toUri().toURL()}, getClass().getClassLoader()) {

@@ -35,8 +35,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Vert.x instances whose nodes are killed or cut off. The victim is a follower's instance with a
-/// short lease, and the others' leases outlast any test.
+/// Checks Vert.x instances whose nodes are killed or partitioned. The victim runs on a follower and
+/// has a short lease. The other instances' leases outlast any test.
 @Tag("real-time")
 @DcoreCluster(nodes = 3)
 class FaultsTest {
@@ -85,10 +85,10 @@ class FaultsTest {
     Promise<NodeInfo> info = Promise.promise();
     witness.getNodeInfo(dying.getNodeId(), info);
     assertEquals(ErrorCode.NOT_FOUND, ErrorCode.of(failure(info.future())));
-    // Two addresses of instances, and the consumer that has moved.
+    // The addresses of the two surviving instances, plus the consumer that failed over.
     var store = nodes.running().getFirst().keyValues();
     awaitEquals(3, () -> store.list("dcore/vertx/killed/live/record/").size());
-    // Its Vert.x has outlived the node, and stops what has moved.
+    // The victim's Vert.x has outlived its node, and undeploys the verticle that failed over.
     awaitEquals(0, () -> first.deploymentIDs().size());
   }
 
@@ -138,7 +138,8 @@ class FaultsTest {
     assertEquals(ErrorCode.TIMEOUT, ErrorCode.of(taken));
   }
 
-  /// Vert.x reads its map in each event, and stops its HA verticles only at the next one.
+  /// Vert.x reads its sync map while handling each event, and stops its HA verticles only when it
+  /// receives the next event.
   @Test
   void aListenerThatWaitsForTheStoreHearsOfItsOwnDepartureInTime(LocalCluster nodes)
       throws Exception {

@@ -7,7 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// A node listener that records each event with the member list that it sees meanwhile.
+/// A node listener that records each event with the member list visible during the callback.
 final class Heard implements NodeListener {
   private final Supplier<List<String>> members;
   private final List<Event> events = new CopyOnWriteArrayList<>();

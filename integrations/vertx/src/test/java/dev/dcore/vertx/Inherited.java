@@ -30,8 +30,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.Test;
 
-/// Vert.x's JUnit 4 suites with our cluster manager; [InheritedSuitesTest] runs them. All tests
-/// share one store. Each has a Vert.x cluster of its own, whose instances use the nodes in turn.
+/// Vert.x's own JUnit 4 suites, adapted to our cluster manager and run by [InheritedSuitesTest].
+/// All tests share one store. Each test has its own Vert.x cluster, whose instances are assigned to
+/// the nodes round-robin.
 public final class Inherited {
   private static final AtomicInteger MANAGERS = new AtomicInteger();
   private static volatile LocalCluster nodes;
@@ -74,8 +75,8 @@ public final class Inherited {
     }
   }
 
-  /// These tests send without waiting for a consumer's `completion()`, which is enough only for
-  /// Vert.x's fake manager. So a lookup does that waiting for them.
+  /// These tests send without waiting for the consumer's `completion()`, which works only with
+  /// Vert.x's fake manager. To compensate, lookups here wait for pending registrations.
   public static class Tracing extends ClusteredEventBusTracingTest {
     private final List<Future<Void>> registrations = new CopyOnWriteArrayList<>();
 
@@ -124,9 +125,9 @@ public final class Inherited {
       return manager();
     }
 
-    /// Vert.x's test ends as soon as the verticle runs again, but asserts that the rest of that
-    /// failover succeeds too, which closing the instance would prevent. The failover holds this
-    /// monitor until it is complete.
+    /// Waits for the failover to complete by taking the monitor that it holds. Vert.x's test
+    /// returns as soon as the verticle is running again, but also asserts that the rest of the
+    /// failover succeeds, which closing the instance would prevent.
     @Test
     @Override
     public void testFailureInFailover() throws Exception {
@@ -165,7 +166,7 @@ public final class Inherited {
     }
   }
 
-  /// The processes that it kills are clients of the nodes.
+  /// The external processes that this suite kills connect to the nodes as clients.
   public static class FaultTolerance extends FaultToleranceTest {
     @Override
     protected ClusterManager getClusterManager() {
@@ -190,7 +191,8 @@ public final class Inherited {
     }
   }
 
-  /// A process of [FaultTolerance]. It ends with the test's JVM, which holds its standard input.
+  /// Runs an external process for [FaultTolerance]. It exits when its standard input closes, so it
+  /// cannot outlive the test's JVM.
   public static void main(String[] arguments) throws Exception {
     Dcore client = DcoreClient.connect(Path.of(arguments[0]));
     DeploymentOptions options = new DeploymentOptions().setConfig(new JsonObject(arguments[2]));

@@ -26,7 +26,7 @@ import org.junit.runner.Request;
 import org.junit.runner.Result;
 
 /// Runs the [Inherited] suites: all of their tests in `soak`, and a sample in `check`.
-/// `-Ddcore.vertx.tests=REGEX` runs those whose `Suite.test` matches.
+/// `-Ddcore.vertx.tests=REGEX` selects tests by their `Suite.test` name.
 @Tag("real-time")
 @Tag("soak")
 class InheritedSuitesTest {
@@ -54,7 +54,7 @@ class InheritedSuitesTest {
           new Suite(Inherited.ComplexFailover.class, 0),
           new Suite(Inherited.FaultTolerance.class, 0));
 
-  /// They assert real time: 10 ms for a handover, and 500 ms for a request.
+  /// Tests that assert wall-clock limits: 10 ms for a lock handover, and 500 ms for a request.
   private static final List<String> TIMED =
       List.of("testReleaseTwice", "testLocalOnlyDoesNotApplyToReplies");
 

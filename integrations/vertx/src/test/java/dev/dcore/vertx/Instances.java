@@ -41,14 +41,14 @@ final class Instances implements AfterEachCallback {
     started.clear();
   }
 
-  /// Returns the id of the instance of each consumer of an address.
+  /// Returns the instance ID for each consumer registered at `address`.
   static List<String> consumers(ClusterManager manager, String address) {
     Promise<List<RegistrationInfo>> found = Promise.promise();
     manager.getRegistrations(address, found);
     return found.future().await().stream().map(RegistrationInfo::nodeId).toList();
   }
 
-  /// Waits for a future, and returns its failure, or null.
+  /// Waits for a future and returns its failure, or null if it succeeds.
   static Throwable failure(Future<?> future) {
     return future.<Throwable>transform(done -> Future.succeededFuture(done.cause())).await();
   }

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// What Vert.x's own tests of maps leave open.
+/// Checks map behaviour that Vert.x's own tests do not cover.
 @Tag("real-time")
 @DcoreCluster(nodes = 1)
 class MapsTest {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real-time")
 @Tag("soak")
 class OutsideProjectIT {
-  /// Vert.x, and the Netty and Jackson of its BOM.
+  /// The Vert.x version, followed by the Netty and Jackson versions in its BOM.
   private static final String VERSIONS = "5.2.3,4.2.20.Final,2.21.8";
 
   private static final String POM =
@@ -40,7 +40,8 @@ class OutsideProjectIT {
       </project>
       """;
 
-  /// The example encodes no record, and so loads no class of Jackson.
+  /// A second program that exercises Jackson, which the example never loads because it encodes no
+  /// records.
   private static final String ROUND_TRIP =
       """
       import dev.dcore.node.Codec;

@@ -61,7 +61,7 @@ class ValuesTest {
     }
   }
 
-  /// A JVM's filter can be set only once, so this one rejects nothing but the two classes here.
+  /// The JVM-wide filter can be set only once, so it rejects only the two classes of this test.
   @Test
   void theFilterOfTheJvmDecidesWhichClassesAreRead() {
     ObjectInputFilter.Config.setSerialFilter(

@@ -59,7 +59,7 @@ class BackupFormatTest {
     assertEquals("the backup has format 3, which needs a later release", refused.getMessage());
   }
 
-  /// The checksums are made right again, so that the changes reach the decoders behind them.
+  /// Recomputes the checksum after each mutation, so that the corrupt data reaches the decoders.
   @Test
   @Tag("soak")
   void anyContentIsReadOrRefusedInOneSentence() throws Exception {

@@ -38,7 +38,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Many callers of one lock or counter in one program, and what they cost the store.
+/// Checks many concurrent callers of one lock or counter within a program, and the load that they
+/// put on the store.
 @Tag("real-time")
 class CrowdTest {
   private static final int CROWD = 200;
@@ -189,7 +190,7 @@ class CrowdTest {
     assertEquals(CROWD, all(patient).size());
   }
 
-  /// A contender that missed its notice would look again only after half a minute.
+  /// A contender that missed its notification would not check again for 30 seconds.
   @Test
   void contendersForManyLocksShareAWatch() throws Exception {
     List<Grant> held = new ArrayList<>();
@@ -283,7 +284,7 @@ class CrowdTest {
     assertEquals(count, contenders.size());
   }
 
-  /// Callers that arrive one after the other.
+  /// Starts `CROWD` concurrent callers, one after another.
   private static <T> List<Future<T>> crowd(Callable<T> call) {
     List<Future<T>> calls = new ArrayList<>();
     for (int i = 0; i < CROWD; i++) {
@@ -292,7 +293,7 @@ class CrowdTest {
     return calls;
   }
 
-  /// Returns when the call waits or has ended.
+  /// Starts the call on a new thread, and returns once it blocks or completes.
   private static <T> Future<T> start(Callable<T> call) {
     FutureTask<T> task = new FutureTask<>(call);
     Thread thread = Thread.startVirtualThread(task);
@@ -327,7 +328,7 @@ class CrowdTest {
     return assertThrows(ExecutionException.class, call::get).getCause();
   }
 
-  /// Counts calls, and holds commands back until it is open.
+  /// Counts calls to the store, and delays commands until `open` completes.
   private final class Counted implements KvStore {
     private final AtomicInteger commands = new AtomicInteger();
     private final AtomicInteger watches = new AtomicInteger();
@@ -335,7 +336,7 @@ class CrowdTest {
     private final AtomicInteger searches = new AtomicInteger();
     private volatile CompletableFuture<Boolean> open = CompletableFuture.completedFuture(true);
 
-    /// Also returns when one of the calls has ended.
+    /// Waits until `count` watches have been opened or any of `calls` has completed.
     void awaitWatches(int count, Future<?>... calls) {
       while (watches.get() < count && Stream.of(calls).noneMatch(Future::isDone)) {
         LockSupport.parkNanos(50_000);

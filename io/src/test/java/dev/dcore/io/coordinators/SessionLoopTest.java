@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Which thread runs a step, and when.
+/// Checks on which thread, and in which order, the loop runs its steps.
 @Tag("real-time")
 class SessionLoopTest {
   private final MemoryStore store = new MemoryStore();
@@ -54,7 +54,7 @@ class SessionLoopTest {
     assertTrue(last.join());
   }
 
-  /// After a pause, a claim must not act before its session has noticed that it has expired.
+  /// After a pause, the session must detect its expiry before a claim can act.
   @Test
   void aStepDoesNotOvertakeATimerThatIsDue() {
     var timed =
@@ -79,7 +79,7 @@ class SessionLoopTest {
     assertEquals(List.of("timer"), before.join());
   }
 
-  /// The thread that waits for `ended` would take over the dependents that the loop has not run.
+  /// A thread that waits for `ended` can run dependent stages that the loop has not reached yet.
   @Test
   void aThreadThatWaitsForTheEndRunsNoActionOfTheLoop() throws InterruptedException {
     var runner =

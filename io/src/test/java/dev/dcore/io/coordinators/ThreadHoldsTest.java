@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The behaviour of the JDK's locks is tested in the simulator, by `JavaLocksTest`.
+/// Conformance to the JDK's lock contract is tested in the simulator, by `JavaLocksTest`.
 @Tag("real-time")
 @SuppressWarnings("LockNotBeforeTry") // The order of the calls is what is tested.
 class ThreadHoldsTest {

@@ -41,13 +41,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A zone with a few names, asked by the JDK's own DNS client and by hand.
+/// Queries a small zone with the JDK's DNS client and with handcrafted packets.
 @Tag("real-time")
 class DnsPortTest {
   private static final int MANY = 200;
   private static final long FUZZ_NANOS = 1_000_000_000L;
 
-  /// A query for SRV records of `web.test`, after its id.
+  /// A query for the SRV records of `web.test`, without the leading ID.
   private static final String QUERY = "01000001000000000000037765620474657374000021" + "0001";
 
   private static final InetSocketAddress ALL_ADDRESSES =
@@ -154,13 +154,14 @@ class DnsPortTest {
     assertEquals(MANY, look("many.test", "SRV").size());
     byte[] answer = ask("01000001000000000000046d616e7904746573740000210001");
     assertTrue((answer[2] & 2) != 0 && answer.length <= 512, "truncated");
-    // With EDNS a client says that it takes more: 65,535 bytes, and gets what no network splits.
+    // The client advertises 65,535 bytes with EDNS, but the reply is capped to avoid fragmentation.
     byte[] larger =
         ask("01000001000000000001046d616e790474657374000021000100" + "0029ffff000000000000");
     assertTrue((larger[2] & 2) != 0 && larger.length > 1_100 && larger.length <= 1_232);
   }
 
-  /// Two questions in one query, another kind of request, a later version of EDNS, half a query.
+  /// The cases are two questions in one query, an unsupported opcode, a later EDNS version and a
+  /// truncated query.
   @ParameterizedTest
   @CsvSource({
     "010000020000000000000377656204746573740000210001" + "0377656204746573740000210001, 1",
@@ -200,7 +201,7 @@ class DnsPortTest {
   @Test
   @Needs("linux")
   void aWildcardPortAnswersFromTheQueriedAddress() throws Exception {
-    // Only epoll learns of addresses that no interface lists.
+    // Only epoll can detect a destination address that no interface lists.
     List<InetAddress> listed =
         Epoll.isAvailable() ? List.of() : HOSTS.stream().map(InetAddress::ofLiteral).toList();
     assertAnswersFromEachHost(new DnsPort(ALL_ADDRESSES, listed));
@@ -213,7 +214,7 @@ class DnsPortTest {
     assertAnswersFromEachHost(LoopThread.onNio(() -> new DnsPort(ALL_ADDRESSES, listed)));
   }
 
-  /// About one pick in thirty hits one of the TCP ports.
+  /// About one in thirty randomly chosen ports collides with one of the occupied TCP ports.
   @Test
   void anyFreePortIsFreeForTcpToo() throws Exception {
     InetAddress loopback = InetAddress.getLoopbackAddress();
@@ -273,7 +274,7 @@ class DnsPortTest {
     }
   }
 
-  /// A response that is sent here gets none: else two servers could go on for ever.
+  /// Otherwise two servers could answer each other forever.
   @Test
   void aResponseIsNotAnswered() {
     String response = "81" + QUERY.substring(2, 10) + QUERY.substring(10);

@@ -28,14 +28,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A small server with clients of every kind.
+/// Checks a small HTTP server against well-behaved, slow and malformed clients.
 @Tag("real-time")
 class HttpPortTest {
   private static final int BODY_BYTES_MAX = 64 << 10;
   private static final Duration SHORT = Duration.ofMillis(300);
   private static final Duration NEVER = Duration.ofDays(1);
 
-  /// Bytes of an answer that does not fit the buffers of the system.
+  /// The size of a response that exceeds the operating system's socket buffers.
   private static final int HUGE_BYTES = 16 << 20;
 
   private static final String HEAD = " HTTP/1.1\r\nHost: here\r\n";
@@ -84,7 +84,7 @@ class HttpPortTest {
         tls);
   }
 
-  /// Says the method, the path and what came as body.
+  /// Serves the test routes. By default, echoes the method, path and body.
   private Answer answerTo(Request request)
       throws RequestRefused, IOException, InterruptedException {
     return switch (request.path()) {
@@ -200,7 +200,6 @@ class HttpPortTest {
     assertTrue(polite.send("x").rest().endsWith("PUT /e <x>"));
   }
 
-  /// A byte-order mark is a part of what was sent.
   @Test
   void aBodyIsReadWhileItsAnswerIsWritten() throws Exception {
     try (RawClient client =
@@ -250,7 +249,8 @@ class HttpPortTest {
     answers();
   }
 
-  /// A client that still sends does not read the answer, and a reset would take it away.
+  /// A client that is still sending has not read the response yet, and a TCP reset would discard
+  /// it.
   @Test
   void oversizedRequestsGetAnErrorInsteadOfAReset() throws Exception {
     String huge = "x".repeat(4 << 20);
@@ -319,7 +319,7 @@ class HttpPortTest {
         RawClient second = ask("GET /stream" + HEAD + "\r\n")) {
       first.until("begins\n");
       second.until("begins\n");
-      // Nor does one that was refused, and has yet to close its side, make room for the next.
+      // A rejected client that has not closed its socket must not free a slot for the next one.
       for (int i = 0; i < 4; i++) {
         assertStatus(503, "GET /" + HEAD + "\r\n");
       }
@@ -352,7 +352,7 @@ class HttpPortTest {
     }
   }
 
-  /// What all beginnings together may take is ten of the longest.
+  /// The total budget for incomplete request heads is ten times the maximum size of one.
   @Test
   void onlyTheOldestIncompleteRequestsAreEvicted() throws Exception {
     String beginning = "GET /" + "x".repeat(380_000);
@@ -378,7 +378,7 @@ class HttpPortTest {
     assertFalse(stalled.endsWith("0\r\n\r\n"), stalled);
   }
 
-  /// Its answer takes memory, of which there is only so much.
+  /// The unread response occupies the limited response memory.
   @Test
   void aStalledReaderDoesNotDelaySmallerResponses() throws Exception {
     start(limits(8, NEVER, HUGE_BYTES));
@@ -394,15 +394,15 @@ class HttpPortTest {
     start(new HttpLimits(8, NEVER, NEVER, Duration.ofSeconds(30), HUGE_BYTES, HUGE_BYTES));
     try (RawClient stuck = RawClient.connect(port.address(), 4 << 10)) {
       stuck.send("GET /huge" + HEAD + "\r\n").until("\r\n\r\n");
-      // The system's buffers have a tenth of the limit to fill. The request waits for a fifth, so
-      // it ends long before any stalled client is dropped.
+      // The socket buffers get a tenth of the stall timeout to fill up. The request waits for a
+      // fifth of it, so it completes long before a stalled client would time out.
       try (RawClient next = ask("GET /huge" + HEAD + LAST)) {
         assertEquals("HTTP/1.1 200 OK\r\n", next.until("\r\n"));
       }
     }
   }
 
-  /// A client would repeat the request after a 503.
+  /// A client would retry the request after a 503.
   @Test
   void aWriteWhoseResponseIsDroppedIsNotReportedAsRetryable() throws Exception {
     start(impatientWithStalls(HUGE_BYTES));
@@ -458,7 +458,7 @@ class HttpPortTest {
     return new HttpLimits(connections, wait, wait, wait, bytes, bytes);
   }
 
-  /// Only the wait for a stalled client is short.
+  /// Returns limits in which only the stall timeout is short.
   private static HttpLimits impatientWithStalls(long bytes) {
     return new HttpLimits(8, NEVER, NEVER, SHORT, bytes, bytes);
   }
@@ -493,7 +493,7 @@ class HttpPortTest {
     }
   }
 
-  /// Only these see what is sent in the clear.
+  /// Plaintext counts as safe from eavesdropping only for local clients.
   @ParameterizedTest
   @CsvSource({
     "127.0.0.1, 127.0.0.1, true",

@@ -9,14 +9,14 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/// A client that sends just the bytes it is told to, with a character for each.
+/// A client that sends and receives raw bytes, represented as one character per byte.
 record RawClient(Socket socket) implements AutoCloseable {
 
   static RawClient connect(InetSocketAddress to) throws IOException {
     return connect(to, 0);
   }
 
-  /// @param receiveBytes how much the system takes for a client that does not read, or 0
+  /// @param receiveBytes the size of the socket's receive buffer, or 0 for the default
   static RawClient connect(InetSocketAddress to, int receiveBytes) throws IOException {
     Socket socket = new Socket();
     if (receiveBytes > 0) {
@@ -27,7 +27,7 @@ record RawClient(Socket socket) implements AutoCloseable {
     return new RawClient(socket);
   }
 
-  /// All that comes after this was sent, until the server closes.
+  /// Sends `text` and returns everything received until the server closes the connection.
   static String ask(InetSocketAddress to, String text) throws IOException {
     try (RawClient client = connect(to)) {
       client.send(text);
@@ -44,7 +44,7 @@ record RawClient(Socket socket) implements AutoCloseable {
     return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
   }
 
-  /// What comes up to this text.
+  /// Reads up to and including `end`.
   String until(String end) throws IOException {
     InputStream in = socket.getInputStream();
     ByteArrayOutputStream read = new ByteArrayOutputStream();

@@ -24,7 +24,7 @@ class TargetTest {
     assertEquals("x<1>x<>x<a=b +>", said.toString());
   }
 
-  /// Whatever comes is a target or refused, and nothing else.
+  /// Random input must either parse or be rejected with a 400, and never throw anything else.
   @Test
   void anyTextIsATargetOrRefused() {
     Random random = new Random(7);

@@ -16,8 +16,8 @@ class AesGcmTest extends CryptoContract {
     return new AesGcm();
   }
 
-  /// As the Python package `cryptography` derives and seals it. Nodes of later releases have to
-  /// agree.
+  /// The expected bytes come from the Python package `cryptography`. Later releases must derive
+  /// keys and encrypt in the same way.
   @Test
   void encryptionMatchesAKnownVector() {
     byte[] key = new byte[Crypto.KEY_BYTES];

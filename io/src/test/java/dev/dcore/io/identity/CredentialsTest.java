@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Certificates and keys come as other programs write them.
+/// Checks that certificates and keys are read in the formats that other tools write.
 final class CredentialsTest {
   @TempDir private Path directory;
 
@@ -91,7 +91,7 @@ final class CredentialsTest {
     assertRefused("does not belong to " + directory.resolve("tls.crt"));
   }
 
-  /// As when the process is killed before it has written the next certificate.
+  /// Simulates a process that is killed before it has written the new certificate.
   @Test
   void certificateSurvivesAnInterruptedRenewal() throws IOException {
     Path own = directory.resolve("own");
@@ -111,7 +111,7 @@ final class CredentialsTest {
     assertEquals(node, Credentials.load(own).node());
   }
 
-  /// Cut off, empty, and absent.
+  /// Each file is truncated, then emptied, then deleted.
   @ParameterizedTest
   @CsvSource({
     "tls.crt, a certificate is truncated",
@@ -185,7 +185,8 @@ final class CredentialsTest {
     assertKeyIdentifiersMatch(issued(directory, directory.resolve("own")));
   }
 
-  /// The roots of 0.2 have no key identifier. Join tokens name the end of the chain.
+  /// Root certificates from release 0.2 have no key identifier. The original root must stay last in
+  /// the chain, because join tokens identify that certificate.
   @Test
   void rootWithoutAKeyIdentifierIsSignedAgainAndStillEndsAllChains() throws Exception {
     X509Certificate root = bareAuthority(Authority.newKeys(), "SHA256withECDSA");

@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Messages of machines that have no certificate yet, and their answers: the same mutations on
-/// every run.
+/// Fuzzes the enrolment requests of machines that have no certificate yet, and the replies. The
+/// mutations are the same on every run.
 class HostileEnrolmentTest {
   private static final int MUTATIONS = 20_000;
   private static final JoinToken TOKEN =
@@ -49,12 +49,12 @@ class HostileEnrolmentTest {
         assertEquals(
             request.token().equals(REQUEST.token()), Enrolment.refusal(request, secrets).isEmpty());
       } catch (MalformedFrame _) {
-        // The documented answer.
+        // This is the documented way to reject bad input.
       }
     }
   }
 
-  /// A request may have as many bytes as that.
+  /// Tokens of this size fit into a request.
   @Test
   void aVeryLongTokenIsRejectedNormally() {
     for (String secret : List.of("ab".repeat(500_000), "a".repeat(999_999), " ".repeat(999_999))) {
@@ -76,13 +76,13 @@ class HostileEnrolmentTest {
         Enrolment.Request request = Enrolment.Request.CODEC.decode(mutated(good, random));
         issued += Enrolment.issue(directory, request, Secrets.NONE).chain().isEmpty() ? 0 : 1;
       } catch (MalformedFrame | IOException _) {
-        // The documented answers.
+        // These are the documented ways to reject bad input.
       }
     }
     assertTrue(issued > 0, "some mutations change nothing that matters");
   }
 
-  /// Its holder could pass for that member, or for all.
+  /// The holder of such a certificate could impersonate that member, or any member.
   @Test
   void noCertificateIsForAnotherMember(@TempDir Path directory) throws Exception {
     Credentials.makeAuthority(directory, "dcore");
@@ -120,7 +120,7 @@ class HostileEnrolmentTest {
       try {
         Enrolment.accept(Enrolment.Reply.CODEC.decode(mutated(good, random)), keys, to);
       } catch (MalformedFrame | IOException _) {
-        // The documented answers.
+        // These are the documented ways to reject bad input.
       }
     }
     assertTrue(Files.exists(to), "some mutations change nothing that matters");

@@ -10,7 +10,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/// Looks which certificate a port shows.
+/// Fetches the certificate that a TLS port presents.
 public final class ServedCertificate implements X509TrustManager {
   private ServedCertificate() {}
 

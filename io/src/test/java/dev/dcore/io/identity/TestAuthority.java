@@ -11,7 +11,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 
-/// An authority that leaves no files, and certificates of it.
+/// A certificate authority for tests that leaves no files behind.
 public final class TestAuthority {
   public static final String CLUSTER = "test";
 
@@ -29,12 +29,12 @@ public final class TestAuthority {
     }
   }
 
-  /// For nodes of any id.
+  /// Issues credentials that are valid for any node ID.
   public Credentials credentials(String name) {
     return credentials(new Peer(CLUSTER, name, NodeId.NONE), Authority.VALID);
   }
 
-  /// @param valid negative for a certificate that has ended
+  /// @param valid the validity period; negative for an expired certificate
   public Credentials credentials(Peer node, Duration valid) {
     try {
       KeyPair keys = Authority.newKeys();

@@ -172,7 +172,7 @@ class CompactedLogTest {
           caller.interrupt();
           return base;
         };
-    // So slow that a compaction is under way when its caller wakes up.
+    // Throttled, so that the compaction is still running when its interrupted caller wakes up.
     KeyedLogConfig slow = new KeyedLogConfig(4 << 20, 8 << 20, interrupting);
     try (CompactedLog log = CompactedLog.open(directory.resolve("prices"), slow)) {
       List<KeyedRecord> large =

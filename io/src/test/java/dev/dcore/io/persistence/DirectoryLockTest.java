@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 
-/// One node to a directory, within a process and between processes.
+/// Checks that only one node can lock a directory, both within a process and across processes.
 @Tag("real-time")
 final class DirectoryLockTest {
   @TempDir private Path directory;
@@ -26,7 +26,7 @@ final class DirectoryLockTest {
 
     String pid = Long.toString(ProcessHandle.current().pid());
     assertTaken(path, "process " + pid);
-    // To refuse must not open and close the file, which would drop the system's lock on it.
+    // The failed attempt must not open and close the file, which would release the OS lock.
     String elsewhere = holderElsewhere(path);
     assertTrue(elsewhere.contains("in use by process " + pid), elsewhere);
     lock.release();
@@ -43,7 +43,7 @@ final class DirectoryLockTest {
     } finally {
       other.destroyForcibly().waitFor();
     }
-    // Killed, so that nothing was cleaned up: the system dropped the lock.
+    // The killed process could not clean up, but the OS has released its lock.
     DirectoryLock.requireFree(path);
     DirectoryLock.acquire(path).release();
   }
@@ -128,7 +128,7 @@ final class DirectoryLockTest {
         .start();
   }
 
-  /// Another process that takes the directory, and holds it until it is killed.
+  /// A child process that locks the directory and holds the lock until it is killed.
   static final class Holder {
     private Holder() {}
 

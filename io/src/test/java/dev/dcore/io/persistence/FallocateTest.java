@@ -16,8 +16,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// [FileDisk] falls back to writing zeros, so its contract would not notice a call that never
-/// works.
+/// Tests preallocation directly. [FileDisk] falls back to writing zeros, so its contract tests
+/// would pass even if the native call never worked.
 @Needs("linux")
 final class FallocateTest {
   @TempDir private Path directory;

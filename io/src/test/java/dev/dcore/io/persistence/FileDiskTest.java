@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Real files do what every disk does.
+/// Runs the disk contract on real files.
 final class FileDiskTest extends DiskContract {
   @TempDir private Path directory;
 
@@ -40,7 +40,7 @@ final class FileDiskTest extends DiskContract {
     return new RealDisk(directory);
   }
 
-  /// A log that misses its files would begin anew, over the old one.
+  /// If a listing omitted a log's files, the log would start empty and overwrite them.
   @Test
   void listingToleratesConcurrentDeletions() throws Exception {
     Files.writeString(directory.resolve("stays"), "x");
@@ -96,7 +96,7 @@ final class FileDiskTest extends DiskContract {
     disk.close(() -> {});
   }
 
-  /// Its threads would end otherwise, and what waits for them would never complete.
+  /// Otherwise the disk's threads would die, and pending operations would never complete.
   @Test
   void anyThrowableFailsOnlyItsOwnOperation() throws Exception {
     BlockingQueue<DiskEvent> events = new LinkedBlockingQueue<>();

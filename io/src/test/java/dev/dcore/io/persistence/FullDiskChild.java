@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletionException;
 
-/// Fills a small file system with a log, makes room, and goes on. Exits 1 with a stack trace when
-/// anything is not as it should be.
+/// Fills a small file system with a log, frees some space and resumes appending. Exits with status
+/// 1 and a stack trace if a check fails.
 final class FullDiskChild {
   private static final LogConfig CONFIG = LogConfig.DEFAULT.withSegmentBytes(2 << 20);
   private static final int BALLAST_BYTES = 8 << 20;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The log that the simulator crashes, on real files.
+/// Runs the keyed log on real files. The simulator covers crashes.
 @Tag("real-time")
 final class KeyedLogOnFilesTest {
   private static final int BATCHES = 6;
@@ -52,7 +52,7 @@ final class KeyedLogOnFilesTest {
     assertWhole(directory);
   }
 
-  /// A released commit ran the test above in that directory.
+  /// The stored directory was created by running the test above on a released commit.
   @Test
   void aLogFromAnEarlierReleaseIsReadIntact() throws Exception {
     assertWhole(StoredFiles.unpack(getClass(), "keyed-log", directory));
@@ -75,7 +75,7 @@ final class KeyedLogOnFilesTest {
     }
   }
 
-  /// All keys again; the last time every other one is deleted.
+  /// Returns a record for every key. The last batch deletes every second key.
   private static List<KeyedRecord> batch(int sequence) {
     List<KeyedRecord> records = new ArrayList<>();
     for (int key = 0; key < KEYS; key++) {
@@ -91,7 +91,7 @@ final class KeyedLogOnFilesTest {
     return records;
   }
 
-  /// The test's thread is the loop.
+  /// Drives a keyed log, using the test's thread as the event loop.
   private static final class OneProcess implements AutoCloseable {
 
     private final LinkedBlockingQueue<DiskEvent> completions = new LinkedBlockingQueue<>();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Logs of real processes that end as they should not.
+/// Checks the logs of real processes after kills, failed syncs and a full disk.
 @Tag("real-time")
 @Tag("soak")
 final class LogProcessesTest {
@@ -28,9 +28,9 @@ final class LogProcessesTest {
 
   @TempDir private Path directory;
 
-  /// What one process said.
+  /// The output of one writer process.
   ///
-  /// @param found the last sequence as it opened, or -1 when it did not come so far
+  /// @param found the last sequence recovered on opening the log, or -1 if the process died earlier
   private record Said(long found, long acknowledged) {}
 
   @Test
@@ -38,7 +38,7 @@ final class LogProcessesTest {
     long acknowledged = 0;
     int opened = 0;
     for (int kill = 1; kill <= KILLS; kill++) {
-      // From a kill as it starts to one after 200 records.
+      // The kill comes anywhere between startup and the 200th record.
       Said said = run(List.of(), kill % 10 == 2 ? -1 : kill * 37 % 200);
       assertTrue(
           said.found() < 0 || said.found() >= acknowledged,
@@ -81,7 +81,7 @@ final class LogProcessesTest {
     command.addAll(java());
     command.add(FullDiskChild.class.getName());
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    // Where its texts are installed, the system speaks German.
+    // Makes the OS report errors in German, if the translations are installed.
     builder.environment().putAll(Map.of("LC_ALL", "C.UTF-8", "LANGUAGE", "de"));
     Process child = builder.start();
     String said = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -90,7 +90,7 @@ final class LogProcessesTest {
     assertTrue(said.contains("all there"), said);
   }
 
-  /// Every record up to here, each as it was appended.
+  /// Asserts that the log contains every record up to `acknowledged`, unchanged.
   private void assertWhole(long acknowledged) throws InterruptedException {
     List<LogRecord> records = LogReading.all(directory, LogWriterChild.CONFIG);
     assertTrue(records.size() >= acknowledged, records.size() + " of " + acknowledged);
@@ -102,7 +102,7 @@ final class LogProcessesTest {
 
   /// Runs a writer and kills it.
   ///
-  /// @param acknowledgements it is killed when it has said so many; below 0, at once
+  /// @param acknowledgements how many acknowledgements to wait for; negative to kill immediately
   private Said run(List<String> under, int acknowledgements) throws IOException {
     List<String> command = new ArrayList<>(under);
     command.addAll(java());

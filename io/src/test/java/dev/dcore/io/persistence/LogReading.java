@@ -36,7 +36,7 @@ final class LogReading {
     this.files = new LogFiles(disk, 1, config.withDirectory(""), (_, effect) -> said.add(effect));
   }
 
-  /// @throws AssertionError when it is damaged
+  /// @throws AssertionError if the log is damaged
   static List<LogRecord> all(Path directory, LogConfig config) throws InterruptedException {
     LogReading reading = new LogReading(directory, config);
     try {

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletionException;
 
-/// A process that appends to a log as fast as it can, and writes to its standard output what it
-/// found and what is durable: the last sequence as it opened, and then each one acknowledged. It
-/// ends when it is killed, or when the log takes no more.
+/// A process that appends to a log as fast as it can. It writes the last recovered sequence to
+/// standard output, followed by each sequence that becomes durable. It runs until it is killed or
+/// the log rejects an append.
 final class LogWriterChild {
-  /// Small segments, so that each process comes by a rotation.
+  /// Small segments, so that each process goes through a segment rotation.
   static final LogConfig CONFIG = LogConfig.DEFAULT.withSegmentBytes(2 << 20);
 
   private static final int OUTSTANDING = 16;
@@ -40,7 +40,7 @@ final class LogWriterChild {
     }
   }
 
-  /// What a record holds: its sequence, and more of it the longer it is.
+  /// Returns a record's payload: its sequence number, repeated 1 to 64 times.
   static byte[] payload(long sequence) {
     ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * (1 + (int) (sequence % 64)));
     while (bytes.hasRemaining()) {

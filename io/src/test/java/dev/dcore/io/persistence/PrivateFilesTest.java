@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What other users of the machine can open.
+/// Checks that other users of the machine cannot open a node's files.
 final class PrivateFilesTest {
   private static final int ANOTHER_USER = 65_111;
 
@@ -73,7 +73,7 @@ final class PrivateFilesTest {
     assertEquals("new", Files.readString(file));
   }
 
-  /// Somebody may name a directory that holds other things too.
+  /// A user may choose a data directory that also contains other files.
   @Test
   @Needs("posix")
   void unrelatedFilesKeepTheirPermissions() throws IOException {

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Logs that programs wrote with a released commit open whole, and go on.
+/// Checks that logs written by a released commit are recovered in full and accept new appends.
 class ReleasedLogTest {
   private static final int RECORDS = 3_000;
   private static final LogConfig CONFIG = LogConfig.DEFAULT.withSegmentBytes(2 << 20);
@@ -25,7 +25,7 @@ class ReleasedLogTest {
     assertEquals(written(), readAndGoOn("log"));
   }
 
-  /// Its process was killed while it wrote more: of that, any part may be there.
+  /// The writer was killed while appending further records, any number of which may have survived.
   @Test
   void theLogOfAKilledProcessHoldsAllThatWasDurable() throws Exception {
     List<String> found = readAndGoOn("log-killed");
@@ -34,7 +34,7 @@ class ReleasedLogTest {
     assertEquals(written(), found.subList(0, written().size()));
   }
 
-  /// What the released commit was told to write, in each of the two directories.
+  /// Returns the records that the released commit wrote to both directories, using this code:
   ///
   /// ```java
   /// for (int i = 1; i <= 3_000; i++) log.append(i % 3, ("record " + i + " ".repeat(1_000)).getBytes(UTF_8));
@@ -51,7 +51,7 @@ class ReleasedLogTest {
     return lines;
   }
 
-  /// What the log held; one more record is there after another start.
+  /// Returns the log's original records, and checks that a new record survives reopening.
   private List<String> readAndGoOn(String name) throws Exception {
     Path home = StoredFiles.unpack(getClass(), name, directory);
     List<String> found;

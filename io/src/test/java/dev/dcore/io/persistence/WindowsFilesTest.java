@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
-/// The disk's contract, privacy and locks hold on a file system with Windows's rules.
+/// Checks the disk contract, file permissions and locks on a file system with Windows semantics.
 final class WindowsFilesTest extends DiskContract {
   private final WindowsLike windows = new WindowsLike();
   private final Path directory = windows.directory();

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The log as its users see it, on real files.
+/// Checks the log's public API on real files.
 final class WriteAheadLogTest {
   private static final LogConfig SMALL =
       new LogConfig("", 64 << 10, 4_096, 6_000, SyncPolicy.EVERY_APPEND);
@@ -74,7 +74,7 @@ final class WriteAheadLogTest {
     }
   }
 
-  /// With the flag set on its own thread, Java would close the log's file.
+  /// If the interrupt flag were set on the log's own thread, Java would close the log's file.
   @Test
   void callbacksMayBlockAppendAndSetTheInterruptFlag() throws IOException {
     try (WriteAheadLog log = WriteAheadLog.open(directory, SMALL)) {
@@ -94,7 +94,7 @@ final class WriteAheadLogTest {
     }
   }
 
-  /// One after another, so that a program can count what is durable without a lock.
+  /// Callbacks run sequentially, so that a program can count durable records without locking.
   @Test
   void callbacksRunInLogOrder() throws IOException {
     List<Integer> order = new ArrayList<>();
@@ -169,7 +169,7 @@ final class WriteAheadLogTest {
     try (WriteAheadLog log = WriteAheadLog.open(directory, SMALL)) {
       append(log, 0, 1);
     }
-    // The next life sets the length of the segment before its own, a moment after it has opened.
+    // Reopen once first, because the log sets the previous segment's length shortly after opening.
     WriteAheadLog.open(directory, SMALL).close();
     try (WriteAheadLog log = WriteAheadLog.open(directory, SMALL)) {
       try (RandomAccessFile file =
@@ -186,7 +186,8 @@ final class WriteAheadLogTest {
     }
   }
 
-  /// The log has dropped its first segments, by a record that is lost with the damage.
+  /// The log's first segments were dropped by a prefix truncation whose record is lost in the
+  /// damage.
   @ParameterizedTest
   @CsvSource({"1, bit", "1, header", "1, missing", "1, cut", "-1, bit", "-1, missing", "-1, cut"})
   void salvagedCopyHasTheRecordsBeforeTheDamageAndAcceptsAppends(int place, String damage)

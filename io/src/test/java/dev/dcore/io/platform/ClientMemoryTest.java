@@ -22,7 +22,7 @@ final class ClientMemoryTest {
   private final ClientMemory.StateGauge state = memory.stateGauge();
   private final List<Integer> evicted = new ArrayList<>();
 
-  /// Takes mebibytes until one is refused, and returns how many it got.
+  /// Claims one MiB at a time until a claim is refused, and returns the number granted.
   private int fill(Use use) {
     for (int count = 0; ; count++) {
       int number = count;

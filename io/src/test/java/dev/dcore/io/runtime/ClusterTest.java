@@ -31,13 +31,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Nodes of one process see each other come and go.
+/// Checks that nodes in one process detect each other's joins, failures and restarts.
 @Tag("real-time")
 final class ClusterTest {
   private static final Set<Object> FORGIVEN =
       Set.of(MemberEvent.Kind.SUSPECTED, MemberEvent.Kind.REFUTED, MemberEvent.Kind.UPDATED);
 
-  /// A suspicion lasts ten seconds, so that a member does not die of a few lost probes.
+  /// A suspicion lasts ten seconds, so that a few lost probes do not get a member declared dead.
   private static final SwimConfig PATIENT = TestNode.FAST.with(SuspicionConfig.fixed(100));
 
   @TempDir private Path directory;
@@ -71,7 +71,7 @@ final class ClusterTest {
         byte[] noise = new byte[random.nextInt(Transport.DATAGRAM_BYTES_MAX)];
         random.nextBytes(noise);
         if (noise.length > 4 && i % 2 == 0) {
-          // As long as it says, so that it is looked at more closely.
+          // A correct length prefix gets the noise further into the parser.
           ByteBuffer.wrap(noise).putInt(noise.length);
         }
         stranger.send(new DatagramPacket(noise, noise.length, target));
@@ -81,20 +81,20 @@ final class ClusterTest {
           }
         }
       }
-      // Twenty periods of probes: a member that no longer answers is suspected by then.
+      // Twenty probe periods are enough for an unresponsive member to become suspect.
       RealTime.pass(Duration.ofSeconds(2));
 
       assertTrue(
           RealTime.await(
               () -> n1.traces().stream().anyMatch(RuntimeTrace.FrameDropped.class::isInstance)));
       assertTrue(RealTime.await(() -> n1.seesAlive(2) && n2.seesAlive(2)));
-      // The noise may push a probe out of the socket's buffer; only that suspicion is forgiven.
+      // The noise may push a probe out of the socket buffer, so a passing suspicion is tolerated.
       assertEquals(
           List.of(),
           n1.deliveries().stream()
               .skip(before)
               .filter(delivery -> !(delivery instanceof Delivery.Members))
-              // The first stable view comes when it comes, and any other after a change of members.
+              // The first stable view may arrive at any time; later ones follow a member change.
               .filter(delivery -> !(delivery instanceof Delivery.StableViewChanged))
               .filter(delivery -> !FORGIVEN.contains(kind(delivery)))
               .toList());
@@ -119,7 +119,7 @@ final class ClusterTest {
     }
   }
 
-  /// Nobody chose a port, so the seed has to be where it was.
+  /// No port is configured, so the seed must reuse the port that it picked before.
   @Test
   void clusterReformsAfterAllNodesRestart() throws StartFailed {
     Address seed;

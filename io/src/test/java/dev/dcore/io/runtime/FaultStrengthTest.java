@@ -30,7 +30,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Faults are as strong as asked for. The clock of their loop moves only when the test moves it.
+/// Checks that injected faults have the configured magnitude. The test advances the loop's clock
+/// manually.
 final class FaultStrengthTest {
   private static final Address PEER = new Address("peer", 1);
 
@@ -85,7 +86,7 @@ final class FaultStrengthTest {
     assertEquals(0.8, network.sentMillis.size() / 50_000.0, 0.005);
   }
 
-  /// They are retransmitted after 200, 600 and 1,400 ms.
+  /// Frames are retransmitted after 200, 600 and 1,400 ms.
   @Test
   void framesOfACutStreamComeInOrderWithTheFirstRetransmissionAfterItIsHealed() {
     begin("partition one");
@@ -179,7 +180,7 @@ final class FaultStrengthTest {
     }
   }
 
-  /// Records what gets past the faults, and when.
+  /// Records the frames that get past the faults, and when they are sent.
   private final class Network implements NodeTransport {
     final List<Integer> sentMillis = new ArrayList<>();
 

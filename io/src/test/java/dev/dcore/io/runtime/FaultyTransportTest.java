@@ -8,8 +8,8 @@ import dev.dcore.kernel.contracts.TransportHarness;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 
-/// Slow links whose delays vary still do what every network does: no frame of a stream overtakes
-/// another.
+/// Runs the transport contract with injected delay and jitter, which must not reorder a stream's
+/// frames.
 @Tag("real-time")
 final class FaultyTransportTest extends TransportContract {
   @Override

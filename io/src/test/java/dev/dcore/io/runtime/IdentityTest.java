@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Who a node is survives its restarts, and damage to one of two slots.
+/// Checks that a node's identity survives restarts and damage to one of its two slots.
 @Tag("real-time")
 final class IdentityTest {
   private static final int SLOT_BYTES = SlotPair.HEADER_BYTES + NodeIdentity.BYTES + Long.BYTES;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class KeptMachineTest {
   @TempDir private Path directory;
 
-  /// And it is known as a node's own, so that a directory with it is closed to others as well.
+  /// The file must also be recognized as a node's file, so that its directory is made private too.
   @Test
   @Needs("posix")
   void theNameFileIsPrivate() throws IOException {

@@ -10,7 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 
-/// The loop's timer does what every alarm does.
+/// Runs the alarm contract on the event loop's timer.
 @Tag("real-time")
 final class LoopAlarmTest extends AlarmContract {
   @Override

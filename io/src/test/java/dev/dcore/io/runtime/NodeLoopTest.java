@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// How a node ends: when it is closed, when it leaves, and when it finds a bug in itself.
+/// Checks how a node shuts down when it is closed, leaves the cluster or hits an internal bug.
 @Tag("real-time")
 final class NodeLoopTest {
   @TempDir private Path directory;
@@ -165,7 +165,7 @@ final class NodeLoopTest {
   }
 
   private void assertNothingIsLeft(String name, Address address) throws IOException, StartFailed {
-    // A thread that has done its last may still be about to end.
+    // A thread may still be alive briefly after finishing its last task.
     assertTrue(RealTime.await(() -> Threads.named(name).isEmpty()), "a thread is left");
     InetAddress host = InetAddress.ofLiteral(address.host());
     new ServerSocket(address.port(), 1, host).close();

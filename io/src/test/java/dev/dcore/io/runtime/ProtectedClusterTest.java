@@ -36,12 +36,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Nodes with certificates are a cluster, whatever else reaches their ports.
+/// Checks that nodes with certificates form a cluster and reject unauthorized traffic.
 @Tag("real-time")
 final class ProtectedClusterTest {
   @TempDir private Path directory;
 
-  /// They have only a common name, and there is no key for datagrams yet.
+  /// The certificates have only a common name, and no datagram key exists yet.
   @Test
   void certificatesOfAnotherAuthorityMakeACluster() throws StartFailed, IOException {
     Path ec = CertificateFiles.write(directory.resolve("1"), "ec.crt", "ec-sec1.key");
@@ -50,11 +50,11 @@ final class ProtectedClusterTest {
         TestNode n2 = TestNode.start(rsa, "rsa", directory, n1.address())) {
       assertTrue(RealTime.await(() -> n1.seesAlive(2) && n2.seesAlive(2)));
       assertTrue(RealTime.await(() -> key(ec) != null && Arrays.equals(key(ec), key(rsa))));
-      // Both loops take what was sent before there was a key.
+      // Let both loops drain the datagrams that were sent before the key existed.
       assertTrue(RealTime.await(() -> n1.seesAlive(2) && n2.seesAlive(2)));
       String refusal = "it is not encrypted";
       Map<String, Long> before = Map.copyOf(n2.loop().refused());
-      // Some periods of probes.
+      // Wait for several probe periods.
       RealTime.pass(Duration.ofMillis(500));
       assertEquals(before.get(refusal), n2.loop().refused().get(refusal));
     }
@@ -68,7 +68,7 @@ final class ProtectedClusterTest {
       assertTrue(RealTime.await(() -> n1.seesAlive(2) && n2.seesAlive(2)));
       Map<String, Long> refused = Map.copyOf(n2.loop().refused());
       Files.writeString(own.resolve("node.pem"), "broken");
-      // Longer than some looks take.
+      // Wait until the node has polled its certificate files several times.
       RealTime.pass(Duration.ofMillis(500));
       assertTrue(RealTime.await(() -> n1.seesAlive(2)));
 
@@ -115,7 +115,7 @@ final class ProtectedClusterTest {
   void certificateOfAnotherNodeIsRefusedAtTheStart() throws IOException {
     Path own = issue("n1");
 
-    // The second has the name, and a directory without the id.
+    // The second case has the right name, but its directory lacks the node ID.
     Map.of("n2", directory, "n1", directory.resolve("emptied"))
         .forEach(
             (name, in) -> {
@@ -150,7 +150,7 @@ final class ProtectedClusterTest {
         failed::getMessage);
   }
 
-  /// Another certificate each time.
+  /// Issues a new certificate on each call, and returns the credentials directory.
   private Path issue(String name) throws IOException {
     Path authority = directory.resolve("authority");
     if (!Files.exists(authority)) {

@@ -8,7 +8,7 @@ import dev.dcore.kernel.runtime.RuntimeTrace.FrameDropped;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// Reasons are counted by kind, however many names and numbers come.
+/// Checks that refusals are counted by kind of reason, ignoring names and numbers.
 final class RefusedTest {
   private final Refused refused = new Refused(Tracer.NONE);
 

@@ -69,7 +69,7 @@ final class SeedWatchTest {
         SeedWatch.poll(inFile(file), NAMES));
   }
 
-  /// A mark of UTF-8, a comment of another encoding, and line ends of Windows; then UTF-16.
+  /// Covers a UTF-8 byte order mark, a Latin-1 comment and CRLF line endings, and then UTF-16.
   @Test
   void aFileIsReadAsEditorsSaveIt() throws IOException {
     Path file = directory.resolve("seeds");
@@ -123,7 +123,7 @@ final class SeedWatchTest {
     assertTrue(RealTime.await(() -> Threads.named("watching").isEmpty()));
   }
 
-  /// The file comes later than the node, and names it a member to join.
+  /// The seed file is created after the node has started, and lists a member to join.
   @Test
   void aNodeWaitsForItsFileAndJoins() throws Exception {
     Path file = directory.resolve("seeds");
@@ -135,7 +135,7 @@ final class SeedWatchTest {
     }
   }
 
-  /// Nobody is named but the node itself: it is the first.
+  /// The seed file lists no other node, so this node bootstraps the cluster.
   @Test
   void aNodeThatIsItsOnlySeedBeginsACluster() throws Exception {
     Path file = write("");
@@ -148,7 +148,7 @@ final class SeedWatchTest {
     return new SeedSources(List.of(), List.of(file), List.of());
   }
 
-  /// Atomically, or a watch could read an empty file in between.
+  /// Replaces the seed file atomically, so that the watcher never sees it empty.
   private Path write(String text) throws IOException {
     Path next = Files.writeString(directory.resolve("next"), text);
     return Files.move(next, directory.resolve("seeds"), StandardCopyOption.ATOMIC_MOVE);

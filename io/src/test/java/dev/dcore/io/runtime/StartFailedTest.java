@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A node that cannot start says why in one sentence, and leaves nothing behind.
+/// Checks that a node that cannot start gives a one-sentence reason and leaves nothing behind.
 @Tag("real-time")
 final class StartFailedTest {
   @TempDir private Path directory;
@@ -35,7 +35,7 @@ final class StartFailedTest {
   @Test
   void udpPortInUse() throws IOException {
     InetAddress host = InetAddress.getLoopbackAddress();
-    // A number that is free for TCP, or that would be refused first.
+    // The port must be free for TCP, or the TCP bind would fail first.
     try (ServerSocket free = new ServerSocket(0, 1, host);
         DatagramSocket taken = new DatagramSocket(free.getLocalPort(), host)) {
       InetSocketAddress bind = new InetSocketAddress(host, taken.getLocalPort());
@@ -94,7 +94,7 @@ final class StartFailedTest {
 
   @Test
   void addressOfAnotherMachine() {
-    // RFC 5737: for documentation, so nobody's.
+    // RFC 5737 reserves this address for documentation, so no machine has it.
     assertSentence(start(new InetSocketAddress("192.0.2.1", 7000)), "cannot listen on TCP port");
   }
 

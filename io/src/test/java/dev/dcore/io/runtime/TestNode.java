@@ -24,9 +24,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// A node on loopback that remembers what it was told.
+/// A node on loopback that records its deliveries and trace events.
 final class TestNode implements AutoCloseable {
-  /// Ten times as fast as the defaults, so that a death takes two seconds.
+  /// Ten times as fast as the defaults, so that a failure is detected in two seconds.
   static final SwimConfig FAST = SwimConfig.DEFAULT.faster(10).with(SuspicionConfig.fixed(8));
 
   private static final InetSocketAddress ANY_PORT =
@@ -34,7 +34,7 @@ final class TestNode implements AutoCloseable {
 
   private static final Outlet NOBODY = delivery -> {};
 
-  /// Time after which changed certificates count.
+  /// How often the node polls for changed certificates.
   private static final Duration LOOK_PERIOD = Duration.ofMillis(100);
 
   private final Queue<Delivery> deliveries = new ConcurrentLinkedQueue<>();
@@ -100,7 +100,7 @@ final class TestNode implements AutoCloseable {
         swim, TransportKind.TCP, null, name, directory, seeds(seeds), ANY_PORT, null, NOBODY);
   }
 
-  /// A node with a certificate.
+  /// Starts a node with a certificate.
   static TestNode start(Path credentials, String name, Path directory, Address... seeds)
       throws StartFailed {
     return new TestNode(
@@ -115,15 +115,15 @@ final class TestNode implements AutoCloseable {
         NOBODY);
   }
 
-  /// Begins a cluster.
+  /// Starts the first node of a new cluster.
   ///
-  /// @param outlet is told what the node remembers
+  /// @param outlet receives each delivery after it has been recorded
   static TestNode start(String name, Path directory, Outlet outlet) throws StartFailed {
     return new TestNode(
         FAST, TransportKind.TCP, null, name, directory, SeedSources.NONE, ANY_PORT, null, outlet);
   }
 
-  /// Begins a cluster.
+  /// Starts the first node of a new cluster.
   static TestNode start(
       String name, Path directory, InetSocketAddress bind, @Nullable Address advertise)
       throws StartFailed {
@@ -139,7 +139,7 @@ final class TestNode implements AutoCloseable {
     return loop.address();
   }
 
-  /// Whether this node is up and sees exactly so many alive, itself included.
+  /// Whether this node is up and sees exactly `count` live members, including itself.
   boolean seesAlive(int count) {
     return phase() == Phase.UP && members().stream().filter(Member::alive).count() == count;
   }
@@ -172,7 +172,7 @@ final class TestNode implements AutoCloseable {
     return phase;
   }
 
-  /// Why it failed, or empty.
+  /// Returns the reason for the node's failure, or an empty string if it has not failed.
   String failure() {
     return deliveries.stream()
         .filter(Delivery.Failed.class::isInstance)
@@ -189,7 +189,7 @@ final class TestNode implements AutoCloseable {
     return List.copyOf(traces);
   }
 
-  /// What it found in its directory, or null while it has not.
+  /// Returns the boot event with the node's stored identity, or null if it has not booted yet.
   RuntimeTrace.Booted booted() {
     return traces.stream()
         .filter(RuntimeTrace.Booted.class::isInstance)
@@ -198,7 +198,7 @@ final class TestNode implements AutoCloseable {
         .orElse(null);
   }
 
-  /// Ends it as a crash would; closing it once more does nothing.
+  /// Stops the node without leaving the cluster, as a crash would. A later `close()` has no effect.
   void stop() {
     loop.close();
   }

@@ -2,11 +2,11 @@ package dev.dcore.io.runtime;
 
 import java.util.List;
 
-/// The threads of this process that a node made.
+/// Finds the threads that a node has created in this process.
 final class Threads {
   private Threads() {}
 
-  /// Those of the node of this name.
+  /// Returns the names of the given node's live threads.
   static List<String> named(String node) {
     return Thread.getAllStackTraces().keySet().stream()
         .map(Thread::getName)

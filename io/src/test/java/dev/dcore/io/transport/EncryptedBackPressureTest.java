@@ -4,7 +4,7 @@ import dev.dcore.kernel.contracts.BackPressureContract;
 import dev.dcore.kernel.contracts.TransportHarness;
 import org.junit.jupiter.api.Tag;
 
-/// A stalled consumer slows its sender through encryption too.
+/// Runs the backpressure contract on encrypted streams.
 @Tag("real-time")
 final class EncryptedBackPressureTest extends BackPressureContract {
   @Override

@@ -4,7 +4,7 @@ import dev.dcore.kernel.contracts.BackPressureContract;
 import dev.dcore.kernel.contracts.TransportHarness;
 import org.junit.jupiter.api.Tag;
 
-/// A stalled consumer slows its sender through encrypted WebSockets too.
+/// Runs the backpressure contract on encrypted WebSockets.
 @Tag("real-time")
 final class EncryptedWebSocketBackPressureTest extends BackPressureContract {
   @Override

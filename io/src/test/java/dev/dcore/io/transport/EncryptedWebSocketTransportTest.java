@@ -4,7 +4,7 @@ import dev.dcore.kernel.contracts.TransportContract;
 import dev.dcore.kernel.contracts.TransportHarness;
 import org.junit.jupiter.api.Tag;
 
-/// Encrypted WebSockets do what plain ones do.
+/// Runs the transport contract on encrypted WebSockets.
 @Tag("real-time")
 final class EncryptedWebSocketTransportTest extends TransportContract {
   @Override

@@ -15,7 +15,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/// Handshakes of a crowd leave the loop half of its time.
+/// Checks that a flood of handshakes uses at most half of the event loop's time.
 final class HandshakePaceTest {
   private static final Duration STEP = Duration.ofMillis(3);
   private static final String LAST = "finished";
@@ -49,7 +49,8 @@ final class HandshakePaceTest {
     assertTrue(crowd.getLast().config().isAutoRead());
   }
 
-  /// Three callers come for each step, and the oldest are closed as the transport closes them.
+  /// Three clients connect per handshake step. At the limit, the oldest is closed, as in the real
+  /// transport.
   @Test
   void handshakesFinishWhileMoreCallersComeThanAreServed() {
     Queue<EmbeddedChannel> open = new ArrayDeque<>();

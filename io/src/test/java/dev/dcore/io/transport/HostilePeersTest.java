@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Whatever a stranger sends, it costs the stranger's connection and nothing else.
+/// Checks that bad input from a peer affects only that peer's connection.
 @Tag("real-time")
 final class HostilePeersTest {
   private final RealNetwork net = new RealNetwork(NettyTransport::bind);
@@ -57,7 +57,7 @@ final class HostilePeersTest {
       try (Socket stranger = connect()) {
         byte[] garbage = new byte[4_096];
         new Random(seed).nextBytes(garbage);
-        // A first byte of 1 or more is a length above the bound.
+        // A nonzero first byte makes the length prefix exceed the limit.
         garbage[0] |= 0x40;
         stranger.getOutputStream().write(garbage);
         assertClosed(stranger);
@@ -146,7 +146,7 @@ final class HostilePeersTest {
   void silentConnectionsCannotLockPeersOut() throws IOException {
     List<Socket> strangers = new ArrayList<>();
     try {
-      // The friend has one.
+      // The friend already has a stream open, so these exceed the limit by one.
       for (int i = 0; i < NettyTransport.INBOUND_STREAMS_MAX; i++) {
         strangers.add(connect());
       }
@@ -194,7 +194,7 @@ final class HostilePeersTest {
     assertFriendIsUnharmed();
   }
 
-  /// A stream that was open before still carries frames, and it is the same one.
+  /// Asserts that the friend's original stream is still open and delivers frames.
   private void assertFriendIsUnharmed() {
     long number = victim.frameCount() + 1_000L;
     friend.onLoop(port -> port.sendStream(victim.address(), 1, TestFrames.frame(number, 100)));
@@ -220,7 +220,7 @@ final class HostilePeersTest {
     try {
       return socket.getInputStream().read() < 0;
     } catch (SocketException e) {
-      // Reset, since it was closed with bytes unread.
+      // The peer closed with unread bytes, which causes a reset.
       return true;
     }
   }

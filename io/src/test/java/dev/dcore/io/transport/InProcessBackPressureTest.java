@@ -4,7 +4,7 @@ import dev.dcore.kernel.contracts.BackPressureContract;
 import dev.dcore.kernel.contracts.TransportHarness;
 import org.junit.jupiter.api.Tag;
 
-/// A stalled consumer slows its sender without sockets too.
+/// Runs the backpressure contract on the in-process transport.
 @Tag("real-time")
 final class InProcessBackPressureTest extends BackPressureContract {
   @Override

@@ -4,7 +4,7 @@ import dev.dcore.kernel.contracts.TransportContract;
 import dev.dcore.kernel.contracts.TransportHarness;
 import org.junit.jupiter.api.Tag;
 
-/// Nodes of one process do without a network what others do with one.
+/// Runs the transport contract on the in-process transport.
 @Tag("real-time")
 final class InProcessTransportTest extends TransportContract {
   @Override

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The owner of a loop learns of the failures that Netty would only log.
+/// Checks that a loop's owner is notified of failures that Netty would only log.
 final class LoopThreadTest {
   private final LoopThread thread = LoopThread.start("failing");
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();

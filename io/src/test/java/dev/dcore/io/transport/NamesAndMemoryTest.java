@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What only the real network has: names to look up, and native memory.
+/// Checks aspects specific to the real network: name resolution and native memory.
 @Tag("real-time")
 final class NamesAndMemoryTest {
   private final RealNetwork net = new RealNetwork(NettyTransport::bind);
@@ -43,7 +43,7 @@ final class NamesAndMemoryTest {
     a.onLoop(port -> port.sendStream(byName, 1, TestFrames.frame(1, 100)));
 
     assertTrue(net.await(() -> b.frameCount() == 1));
-    // By now the name is known, so that a datagram goes out at once.
+    // The name is resolved by now, so the datagram is sent immediately.
     a.onLoop(port -> port.sendDatagram(byName, TestFrames.frame(2, 100)));
     assertTrue(net.await(() -> !b.events(DatagramReceived.class).isEmpty()));
   }
@@ -76,7 +76,7 @@ final class NamesAndMemoryTest {
     assertTrue(reason.contains("reaches only IPv4 addresses, not ::1"), reason);
   }
 
-  /// Not every system has all of 127.0.0.0/8.
+  /// Not every operating system treats all of 127.0.0.0/8 as loopback.
   @Test
   @Needs("linux")
   void streamsComeFromWhereTheNodeListens() {
@@ -89,7 +89,7 @@ final class NamesAndMemoryTest {
     assertEquals("127.0.0.2", b.events(StreamReceived.class).getFirst().from().host());
   }
 
-  /// Also one that names an interface of another machine.
+  /// Includes IPv6 addresses scoped to an interface that this machine does not have.
   @ParameterizedTest
   @ValueSource(strings = {"no-such-host.invalid", "fe80::1%nope", "fe80::1%", "::1%nope"})
   void hostThatIsNotKnownClosesTheStreamAndSaysSo(String host) {

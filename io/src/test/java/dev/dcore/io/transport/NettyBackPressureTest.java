@@ -4,7 +4,7 @@ import dev.dcore.kernel.contracts.BackPressureContract;
 import dev.dcore.kernel.contracts.TransportHarness;
 import org.junit.jupiter.api.Tag;
 
-/// A stalled consumer slows its sender over real sockets too.
+/// Runs the backpressure contract on real sockets.
 @Tag("real-time")
 final class NettyBackPressureTest extends BackPressureContract {
   @Override

@@ -4,7 +4,7 @@ import dev.dcore.kernel.contracts.TransportContract;
 import dev.dcore.kernel.contracts.TransportHarness;
 import org.junit.jupiter.api.Tag;
 
-/// The real network does what every network does.
+/// Runs the transport contract on real sockets.
 @Tag("real-time")
 final class NettyTransportTest extends TransportContract {
   @Override

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// The real network does what every network does, also without epoll.
+/// Runs the transport contract on NIO sockets instead of epoll.
 @Tag("real-time")
 @ExtendWith(OnNio.class)
 final class NioTransportTest extends TransportContract {

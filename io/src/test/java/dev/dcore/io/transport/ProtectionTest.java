@@ -16,7 +16,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Nodes begin to encrypt while they talk.
+/// Checks enabling encryption while nodes are exchanging frames.
 @Tag("real-time")
 final class ProtectionTest {
   private static final int FRAMES = 200;

@@ -29,7 +29,7 @@ import java.util.Scanner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// Loopback, with an event loop for each endpoint.
+/// A transport harness on loopback, with an event loop for each endpoint.
 public final class RealNetwork extends RealWorld implements TransportHarness {
   private static final Encryption ENCRYPTION =
       encryption(new TestAuthority().credentials("endpoint"), Secrets.NONE);
@@ -42,7 +42,7 @@ public final class RealNetwork extends RealWorld implements TransportHarness {
     this.binder = binder;
   }
 
-  /// Endpoints that encrypt their streams, each with the same certificate.
+  /// Returns a network whose endpoints encrypt their streams, all with the same certificate.
   static RealNetwork encrypted(NodeTransport.Binder binder) {
     return new RealNetwork(
         (thread, where) -> {
@@ -64,7 +64,7 @@ public final class RealNetwork extends RealWorld implements TransportHarness {
     return open(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
   }
 
-  /// Waits for the port, which the system may have given to an outgoing connection.
+  /// Retries until the port is free, because the OS may have assigned it to an outgoing connection.
   @Override
   public TransportEndpoint reopen(Address address) {
     long end = System.nanoTime() + PATIENCE.toNanos();
@@ -86,7 +86,7 @@ public final class RealNetwork extends RealWorld implements TransportHarness {
     EventLoop loop = thread.loop();
     try {
       NodeTransport transport = binder.bind(thread, where);
-      // A stream that is not open in time loses its frames, and only a node sends them again.
+      // A connect timeout drops the stream's frames, and there is no node here to resend them.
       if (transport instanceof NettyTransport netty) {
         netty.connectTimeout(PATIENCE);
         netty.handshakeTimeout(PATIENCE);
@@ -115,7 +115,7 @@ public final class RealNetwork extends RealWorld implements TransportHarness {
     return new Address(InetAddress.getLoopbackAddress().getHostAddress(), Ports.free());
   }
 
-  /// Whether any endpoint refused a peer for a reason that begins so.
+  /// Whether any endpoint refused a peer with a message that starts with `reason`.
   boolean refused(String reason) {
     return refusals.stream().anyMatch(each -> each.startsWith(reason));
   }
@@ -124,13 +124,14 @@ public final class RealNetwork extends RealWorld implements TransportHarness {
     return List.copyOf(refusals);
   }
 
-  /// What the system's two socket buffers may hold, where it says so.
+  /// Returns the combined maximum size of the OS send and receive buffers, or an upper bound if the
+  /// OS does not report it.
   @Override
   public long uncountedBytes() {
     return largest("/proc/sys/net/ipv4/tcp_wmem") + largest("/proc/sys/net/ipv4/tcp_rmem");
   }
 
-  /// What the buffers of all transports of this process take outside of the heap.
+  /// Returns the off-heap memory used by the buffers of all transports in this process.
   static long nativeBytes() {
     return ((PooledByteBufAllocator) Sockets.ALLOCATOR).metric().usedDirectMemory();
   }
@@ -155,7 +156,7 @@ public final class RealNetwork extends RealWorld implements TransportHarness {
     try (Scanner smallestDefaultLargest = new Scanner(Path.of(limits), StandardCharsets.US_ASCII)) {
       return smallestDefaultLargest.tokens().mapToLong(Long::parseLong).max().orElseThrow();
     } catch (IOException e) {
-      // Not Linux, where buffers are smaller than this.
+      // This is not Linux. Other systems' buffers are smaller than this bound.
       return 8L << 20;
     }
   }

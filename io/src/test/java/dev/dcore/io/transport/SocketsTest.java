@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("real-time")
 final class SocketsTest {
-  /// About one of thirty ports that are free for TCP is then taken for UDP.
+  /// Enough UDP sockets to occupy about one in thirty of the free TCP port numbers.
   private static final int TAKEN = 900;
 
   private static final int BINDS = 300;

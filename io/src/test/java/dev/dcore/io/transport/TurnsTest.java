@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Test;
 final class TurnsTest {
   private static final int STREAMS = 3;
 
-  /// Each step is one of: a stream asks for a turn, or nothing more happens there.
+  /// In each step, either one of the streams requests a turn, or the current task ends.
   private static final int CHOICES = STREAMS + 1;
 
   private static final int STEPS = 7;
 
-  /// All that streams can do in so many steps, before the loop runs and within their own turns and
-  /// each other's: whatever the order, each gets a turn after it last asked.
+  /// Enumerates all sequences of `STEPS` steps, with requests made both outside the loop and during
+  /// any stream's turn. Each stream must get a turn after its last request.
   @Test
   void noStreamWaitsForEverWhateverTheOrder() {
     int orders = (int) Math.pow(CHOICES, STEPS);
@@ -43,7 +43,7 @@ final class TurnsTest {
     assertEquals(1, served[0]);
   }
 
-  /// One order of events, as the digits of a number.
+  /// One sequence of steps, encoded as the digits of a number in base `CHOICES`.
   private static final class Story {
     private final int order;
     private final Deque<Runnable> loop = new ArrayDeque<>();
@@ -80,7 +80,7 @@ final class TurnsTest {
           Arrays.toString(new boolean[STREAMS]), Arrays.toString(owed), "in order " + order);
     }
 
-    /// Streams ask until the digits say that it is enough for now.
+    /// Requests a turn for each digit's stream, up to the digit that ends the current task.
     private void act() {
       while (left > 0) {
         int choice = left % CHOICES;

@@ -39,8 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A peer that the node does not trust costs it a little memory for a moment, and no other member
-/// anything.
+/// Checks that an untrusted peer uses only a little of a node's memory, briefly, and does not
+/// affect other members.
 @Tag("real-time")
 final class UntrustedPeersTest {
   private static final TestAuthority AUTHORITY = new TestAuthority();
@@ -219,14 +219,15 @@ final class UntrustedPeersTest {
       assertTrue(toPlain.endsWith(FirstByte.ONLY_ENCRYPTED), toPlain);
       String toEncrypted = encrypted.events(StreamClosed.class).getFirst().reason();
       assertTrue(toEncrypted.contains("node without encryption"), toEncrypted);
-      // The peer is told first.
+      // The peer is notified before the refusal is recorded.
       assertTrue(both.await(() -> both.refused("the stream is not encrypted")));
     } finally {
       both.close();
     }
   }
 
-  /// Also while trust changes, as it does when another machine joins.
+  /// The reply must arrive even if the trust settings change meanwhile, as when another machine
+  /// joins.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void machineWithoutACertificateIsAnswered(boolean webSockets, @TempDir Path directory) {
@@ -294,7 +295,7 @@ final class UntrustedPeersTest {
     endpoint.onLoop(port -> ((NodeTransport) port).protect(encryption));
   }
 
-  /// A stream that was open before still carries frames, and it is the same one.
+  /// Asserts that the friend's original stream is still open and delivers frames.
   private void assertFriendIsUnharmed() {
     long number = victim.frameCount() + 1_000L;
     friend.onLoop(port -> port.sendStream(victim.address(), 1, TestFrames.frame(number, 100)));

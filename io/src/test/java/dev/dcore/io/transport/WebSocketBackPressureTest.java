@@ -4,7 +4,7 @@ import dev.dcore.kernel.contracts.BackPressureContract;
 import dev.dcore.kernel.contracts.TransportHarness;
 import org.junit.jupiter.api.Tag;
 
-/// A stalled consumer slows its sender over a WebSocket too.
+/// Runs the backpressure contract on WebSockets.
 @Tag("real-time")
 final class WebSocketBackPressureTest extends BackPressureContract {
   @Override

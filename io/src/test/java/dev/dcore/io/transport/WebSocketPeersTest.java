@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Nodes with WebSockets meet others than their like.
+/// Checks how the WebSocket transport handles other kinds of peers, such as TCP nodes, browsers and
+/// proxies.
 @Tag("real-time")
 final class WebSocketPeersTest {
   private static final String UPGRADE =
@@ -73,7 +74,7 @@ final class WebSocketPeersTest {
     assertEquals(0, node.eventCount());
   }
 
-  /// A message of no kind, an empty one, and a frame that is too long.
+  /// The cases are an unknown message type, an empty message and an oversized frame.
   @ParameterizedTest
   @ValueSource(strings = {"07", "", "00ffffffff"})
   void messageThatNoNodeSendsClosesItsConnection(String message) throws IOException {
@@ -81,7 +82,7 @@ final class WebSocketPeersTest {
     try (Socket stranger = new Socket(node.address().host(), node.address().port())) {
       stranger.getOutputStream().write(UPGRADE.getBytes(US_ASCII));
       byte[] content = HexFormat.of().parseHex(message);
-      // Masked with zeros.
+      // The masking key is all zeros.
       byte[] head = {(byte) 0x82, (byte) (0x80 | content.length), 0, 0, 0, 0};
       stranger.getOutputStream().write(head);
       stranger.getOutputStream().write(content);

@@ -4,7 +4,7 @@ import dev.dcore.kernel.contracts.TransportContract;
 import dev.dcore.kernel.contracts.TransportHarness;
 import org.junit.jupiter.api.Tag;
 
-/// Messages of a WebSocket carry what sockets of their own do.
+/// Runs the transport contract on WebSockets.
 @Tag("real-time")
 final class WebSocketTransportTest extends TransportContract {
   @Override

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// The arithmetic, the limits and the encoding of what members exchange.
+/// Checks the arithmetic, limits and encoding of the aggregation tables that members exchange.
 class TableTest {
   private static Table table(String name, Map<String, String> tags, double... values) {
     Series series = Series.of(Summary.of(values), -5, Metadata.of(tags));

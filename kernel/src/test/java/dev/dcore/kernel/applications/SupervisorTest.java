@@ -130,8 +130,8 @@ class SupervisorTest {
     }
   }
 
-  /// Whatever fails in whatever order: nothing runs without what it needs, and in the end all run
-  /// or none does.
+  /// Under random failures, no application may run without its dependencies. Once the failures
+  /// stop, all applications must eventually run.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
   void neverRunsWithoutItsDependencies(long seed) {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
-/// Reports what is stored as text, so that it also sees the fields that its version lacks.
+/// Reports stored values as raw text, so that fields unknown to the running version are included.
 @Component
 public class Auditor {
   private final Dcore dcore;

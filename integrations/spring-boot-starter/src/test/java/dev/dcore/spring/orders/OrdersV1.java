@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
-/// The first version.
+/// Version 1 of the application.
 @Component("orders")
 public class OrdersV1 {
   private static final int VERSION = 1;

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The application's customers, operators and external systems. No fault affects them.
+/// The application's customers, operators and external systems. They are not subject to faults.
 public interface Outside {
   /// The discount that version 2 adds to the setting.
   int DISCOUNT = 7;
@@ -25,10 +25,10 @@ public interface Outside {
   /// Reports that the order's job, its message and its account are stored.
   void onPlaced(int order);
 
-  /// Reports an order as a worker or a subscriber has read it.
+  /// Reports an order as it was received by a worker or subscriber.
   void onReceived(int version, int order, @Nullable String coupon);
 
-  /// Returns a limit to set, which is higher than all before, or 0 for none.
+  /// Returns a limit to set that is higher than all earlier limits, or 0 for none.
   int nextLimit(int version);
 
   void onLimitSet(int limit);
@@ -37,7 +37,7 @@ public interface Outside {
 
   void onTick(Instant tick);
 
-  /// Reports a tick whose run the store shows as begun, but not as ended.
+  /// Reports a tick whose run is recorded in the store as started but not finished.
   void onUnfinished(Instant tick);
 
   void onSweep(String instance, long fencingToken);
@@ -45,6 +45,6 @@ public interface Outside {
   /// Returns the number of orders to audit, or 0 if no audit is due.
   int ordersToAudit();
 
-  /// @param stored the text of the values by their keys
+  /// @param stored the stored values as text, by key
   void onAudit(Map<String, String> stored);
 }
