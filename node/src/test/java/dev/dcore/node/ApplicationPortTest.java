@@ -19,7 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// An application's HTTP port, as a real client sees it.
+/// Tests an application's HTTP port with a real client.
 @Tag("real-time")
 class ApplicationPortTest {
   private static String get(String address, String path, String... headers) throws Exception {

@@ -6,14 +6,13 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 
-/// What real nodes promise to say soon, but not at each moment: views and replicas converge only
-/// eventually.
+/// Polls for a condition on real nodes, whose views and replicas converge only eventually.
 public final class Awaited {
   private static final Duration PAUSE = Duration.ofMillis(10);
 
   private Awaited() {}
 
-  /// @return the first value that is wanted, or else the last one, for an assertion to show
+  /// @return the first value that matches, or on timeout the last value, for an assertion to report
   public static <T> T value(Callable<T> look, Predicate<T> wanted) throws Exception {
     long end = System.nanoTime() + PATIENCE.toNanos();
     T value = look.call();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Nodes of one cluster coordinate by each coordinator that needs no other servers.
+/// Tests each coordinator that needs no external servers, on the nodes of one cluster.
 @Tag("real-time")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CoordinatorsTest {
@@ -83,7 +83,7 @@ class CoordinatorsTest {
     }
   }
 
-  /// With compare-and-set, two programs would overtake each other and write more often.
+  /// With compare-and-set, concurrent programs would conflict and have to repeat their writes.
   @Test
   void aCounterAddsInOneCommand() throws Exception {
     LinearizableStore one = cluster.node(1).coordination(Coordinators.raft());

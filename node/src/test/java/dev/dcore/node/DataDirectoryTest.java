@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A directory holds a store of the node's own or a replica, and stays what it is.
+/// A data directory holds either a standalone store or a replica, and never switches between them.
 @Tag("real-time")
 class DataDirectoryTest {
   private static final byte[] KEY = "key".getBytes(StandardCharsets.UTF_8);
@@ -51,7 +51,7 @@ class DataDirectoryTest {
     }
   }
 
-  /// Release 0.1 did not keep the voters.
+  /// Simulates a directory from release 0.1, which did not persist the voters.
   @Test
   void aStandaloneStoreDoesNotOverwriteAReplica() throws Exception {
     try (Node node = builder().voters().start().awaitUp(PATIENCE)) {

@@ -45,8 +45,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/// What a program can rely on from a [Dcore], whether it is a member or a client. What waits for a
-/// timeout is in the simulator's `RedeliveryTest`.
+/// The contract of [Dcore], for both members and clients. Tests that wait for a timeout are in the
+/// simulator's `RedeliveryTest`.
 abstract class DcoreContract {
   record Mail(String to) {}
 
@@ -54,16 +54,16 @@ abstract class DcoreContract {
 
   record Price(String item, int cents) {}
 
-  /// One of three programs, each at or in the agent of this number.
+  /// Returns the member or the client for the agent with this number, from 1 to 3.
   abstract Dcore at(int agent);
 
-  /// A further program, for the test to close.
+  /// Returns a new instance, which the test must close.
   abstract Dcore another() throws Exception;
 
-  /// For what only a member can set up.
+  /// Returns a member, for setup that a client cannot do.
   abstract Node member();
 
-  /// Gives a member the handlers that these tests ask.
+  /// Registers the request handlers that these tests call.
   static void answerAt(Node node) {
     node.messages().on(Price.class, (price, _) -> price.cents() / Math.min(1, price.cents()) * 2);
     node.resources()
@@ -81,7 +81,7 @@ abstract class DcoreContract {
             });
   }
 
-  /// Both sides share the cluster.
+  /// Prefixes the name, because the member tests and the client tests share one cluster.
   private String own(String name) {
     return getClass().getSimpleName() + "-" + name;
   }
@@ -275,7 +275,7 @@ abstract class DcoreContract {
         GroupFailed.class, ErrorCode.LIMIT_EXCEEDED, () -> keys.put("k", "v".repeat(600 << 10)));
   }
 
-  /// Half of a surrogate pair would be stored as a question mark, and so name something else.
+  /// A lone surrogate would be stored as a question mark, which would produce a different name.
   @Test
   void textThatUtf8CannotEncodeIsRefused() throws Exception {
     String whole = own("\uD83D\uDE00");

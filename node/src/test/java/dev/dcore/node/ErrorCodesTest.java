@@ -49,8 +49,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/// Failures of a real cluster have the codes of `docs/reference/errors.md`. All calls go to a
-/// follower, so the leader's refusals cross the network.
+/// Checks that failures in a real cluster have the codes listed in `docs/reference/errors.md`. All
+/// calls go to a follower, so the leader's errors cross the network.
 @Tag("real-time")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -60,7 +60,7 @@ class ErrorCodesTest {
   private static final StoreLimits SMALL =
       new StoreLimits(100, VALUE_BYTES_MAX, 2 * VALUE_BYTES_MAX, 8, VALUE_BYTES_MAX / 2);
 
-  /// A legal value or job that the store has no room for.
+  /// A value or job that is within the size limit but does not fit in the store.
   private static final String LARGE = "x".repeat(VALUE_BYTES_MAX - 100);
 
   /// A row of the manual's table.
@@ -204,7 +204,7 @@ class ErrorCodesTest {
         ErrorCode.TIMEOUT, new AdminClient.Refused(409, "a new voter did not catch up").code());
   }
 
-  /// It ends the cluster.
+  /// Runs last, because it kills a majority of the cluster.
   @Test
   @Order(Integer.MAX_VALUE)
   void aReadWithoutAMajorityMayBeRetried() {

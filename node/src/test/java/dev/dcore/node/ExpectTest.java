@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Nodes that begin a group when so many have found each other.
+/// Tests nodes that bootstrap a group once the expected number of nodes have found each other.
 @Tag("real-time")
 final class ExpectTest {
 

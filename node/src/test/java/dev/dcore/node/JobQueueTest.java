@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The queues of a node that is alone. [DcoreContract] has the rest.
+/// Tests queues on a standalone node. The other queue tests are in [DcoreContract].
 @Tag("real-time")
 class JobQueueTest {
   @Test

@@ -59,7 +59,7 @@ class JsonRecordsTest {
 
   record Opened(Open open) {}
 
-  /// Names that getters of beans have too.
+  /// Its component names look like JavaBean getters.
   record Beans(boolean isActive, String getName, int URL) {}
 
   record Exact(BigDecimal price, BigInteger small, BigInteger large) {}
@@ -164,7 +164,7 @@ class JsonRecordsTest {
     assertEquals(message, Codec.JSON_RECORDS.decode(bytes, message.getClass()));
   }
 
-  /// The admin API shares the mapper, and writes each of these fields differently.
+  /// The admin API uses the same mapper, but serializes each of these fields differently.
   @Test
   void theStoredBytesDoNotChange() throws IOException {
     Stored stored =
@@ -186,7 +186,7 @@ class JsonRecordsTest {
             .getMessage());
   }
 
-  /// Else the receiver refuses them, and a reliable message becomes a dead letter.
+  /// Otherwise the receiver would reject them, and a reliable message would become a dead letter.
   @Test
   void theSenderRefusesUnsupportedValues() {
     assertEquals(
@@ -213,7 +213,7 @@ class JsonRecordsTest {
         assertThrows(IOException.class, () -> codec.decode(newer, Shape.class)).getMessage());
   }
 
-  /// Jackson's default limit is lower than that of a message.
+  /// Jackson's default limit on string length is lower than the message size limit.
   @Test
   void aVeryLongTextIsReadBack() throws IOException {
     byte[] bytes = Codec.JSON_RECORDS.encode("x".repeat(20_000_001));

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Durable topics across restarts and restores of one node. [DcoreContract] has the rest.
+/// Tests durable topics across restarts and restores of one node. The other topic tests are in
+/// [DcoreContract].
 @Tag("real-time")
 class KeptTopicTest {
   private static <T> T next(BlockingQueue<T> seen) throws InterruptedException {
@@ -91,7 +92,7 @@ class KeptTopicTest {
     }
   }
 
-  /// The second restore skips only as many numbers as the clock has ticked since the first.
+  /// The second restore skips only one number per clock tick since the first restore.
   @Test
   void aPageNamesTheFirstMessageAfterEachRestore(@TempDir Path directory) throws Exception {
     Path home = directory.resolve("alone");

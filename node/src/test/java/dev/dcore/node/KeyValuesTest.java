@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What takes several commands, on a group of one node.
+/// Tests key-value operations that take several commands, on a single-node group.
 @Tag("real-time")
 class KeyValuesTest {
   private static final int KEYS = 2 * KvMutation.PART_KEYS + 100;

@@ -59,7 +59,7 @@ class KeyWatchTest {
     }
   }
 
-  /// Until it has heard of each write, or the watch has ended.
+  /// Counts changes until every write has been seen or the watch closes.
   private static int changes(KeyWatch watch) throws InterruptedException {
     int changes = 0;
     while (changes < WRITES && !watch.isClosed()) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The store of three nodes in this program, by its plainest methods.
+/// Tests the basic store operations on a cluster of three nodes in this JVM.
 @Tag("real-time")
 class LocalClusterTest {
   private static LocalCluster cluster;
@@ -56,7 +56,7 @@ class LocalClusterTest {
   void aListenerGetsEverySampledTraceOfABurst() throws Exception {
     int writes = 500;
     LinkedBlockingQueue<WriteTrace> told = new LinkedBlockingQueue<>();
-    // A follower may not have a write yet when it is traced.
+    // Use the leader, because a follower may not have a write yet when it is traced.
     Node leader = cluster.node(cluster.leader());
     try (Subscription _ = leader.writeTraces().subscribe(1, told::add)) {
       KeyValues keys = leader.keyValues().bytes();

@@ -31,12 +31,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// State machines of a user's own beside keys and values.
+/// Tests user-defined state machines that run alongside the key-value store.
 @Tag("real-time")
 class NamedMachineTest {
   private static final byte[] ALL = {};
 
-  /// Keeps each command as a key; an answer has all of them.
+  /// Stores each command as a key, and answers with all stored keys.
   static class Words implements StateMachine {
     @Override
     public byte[] apply(byte[] command, StateWriter state) {
@@ -69,7 +69,7 @@ class NamedMachineTest {
     return Node.builder().name(name).dataDirectory(directory.resolve(name));
   }
 
-  /// The command of `dcore` knows none of them.
+  /// The `dcore` command does not know any user-defined state machines.
   @Test
   void theBackupOfAClosedReplicaSaysWhenItLacksAMachine() throws Exception {
     Path home = directory.resolve("a");
@@ -107,7 +107,7 @@ class NamedMachineTest {
     assertTrue(String.valueOf(failed.getMessage()).contains(why), failed::toString);
   }
 
-  /// Its companion tells how long the question is, and what the state has.
+  /// A machine whose companion answers with the question's length and the stored words.
   static final class Asked extends Words {
     @Override
     public Companion companion() {
@@ -184,7 +184,7 @@ class NamedMachineTest {
     }
   }
 
-  /// Only the log has the command, and the node that reads it does not know what it says.
+  /// The command is only in the log, and the restarted node lacks the machine to replay it.
   @Test
   void aCommandForAMissingMachineStopsTheReplica() throws Exception {
     try (Node node = builder("n1").stateMachine("one", new Words()).start()) {

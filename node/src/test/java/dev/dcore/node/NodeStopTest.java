@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The order in which a node stops.
+/// Tests the order of the steps in a node's shutdown.
 @Tag("real-time")
 class NodeStopTest {
   @TempDir private Path directory;
@@ -173,7 +173,7 @@ class NodeStopTest {
   @Test
   void aWriteOfAChannelThatACrashCutsShortIsIndeterminate() throws Exception {
     try (Node node = start(PATIENCE)) {
-      // This stands for a write that is under way: the loop takes it, and never answers.
+      // Simulates a write in flight: the event loop accepts it but never answers.
       long number = node.messages().reliable("sales").send("n2", "first").get();
       CompletableFuture<?> sent = Parts.bus(node).write(new Courier.Await(number));
       node.halt();
@@ -209,7 +209,7 @@ class NodeStopTest {
     return queue;
   }
 
-  /// All jobs that are left; a worker has to get each of them.
+  /// Restarts the node and returns the remaining jobs. Asserts that a worker can take them all.
   private List<String> waitingAfterRestart() throws Exception {
     try (Node node = start(PATIENCE)) {
       JobQueue<String> queue = node.queue("jobs", String.class);
@@ -232,7 +232,7 @@ class NodeStopTest {
     node.whenDown().get();
   }
 
-  /// A program that asks for an orderly stop on a signal.
+  /// A program whose node shuts down gracefully on a signal.
   static final class Signalled {
     private Signalled() {}
 

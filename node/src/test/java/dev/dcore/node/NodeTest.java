@@ -178,7 +178,7 @@ class NodeTest {
       assertEquals(List.of("", "a"), topology.places().stream().map(Topology.Place::zone).toList());
       assertEquals(1, topology.roundTrips().size());
 
-      // A path counts as broken from a ping that was answered late until the next one.
+      // After a late reply to a ping, a path counts as broken until the next ping.
       Reachability reachability =
           Awaited.value(
               () -> second.cluster().reachability().get(PATIENCE_SECONDS, TimeUnit.SECONDS),
@@ -204,7 +204,7 @@ class NodeTest {
       assertTrue(first.cluster().awaitMembers(2, PATIENCE));
       assertTrue(second.cluster().awaitMembers(2, PATIENCE));
 
-      // Before either watch was polled.
+      // The event is sent before either watch is polled.
       first
           .cluster()
           .sendEvent("deploy", "v2".getBytes(UTF_8))
@@ -329,7 +329,7 @@ class NodeTest {
                 });
     assertTrue(started.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
     starter.interrupt();
-    // A start that is over before its thread has seen the interrupt rightly succeeds.
+    // Wait until the thread has seen the interrupt. Otherwise the start could validly succeed.
     boolean _ =
         Awaited.value(() -> starter.isAlive() && starter.isInterrupted(), unseen -> !unseen);
     held.release(Integer.MAX_VALUE / 2);

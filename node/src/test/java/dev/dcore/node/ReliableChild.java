@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
-/// A process that [ReliableKillsTest] kills. For each number on its standard input, it sends a
-/// burst that begins there. It prints each number that it has sent durably, or has handled.
+/// The child process that [ReliableKillsTest] kills. For each number on standard input, it sends a
+/// burst of the numbers that follow. It prints each number that it has durably sent or handled.
 final class ReliableChild {
   static final String CHANNEL = "numbers";
   static final int BURST = 200;
@@ -31,7 +31,7 @@ final class ReliableChild {
     node.halt();
   }
 
-  /// Keeps each number under the next free key.
+  /// Starts a node that stores each received number under the next free key.
   static Node start(String name, Path directory, LongConsumer handled, String... seeds)
       throws Exception {
     Node node =

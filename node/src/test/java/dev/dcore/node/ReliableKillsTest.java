@@ -21,16 +21,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A reliable transfer between processes of which one after the other is killed.
+/// Tests reliable delivery between two processes that are killed in turn.
 @Tag("real-time")
 @Tag("soak")
 class ReliableKillsTest {
-  /// Before both are killed in the end.
+  /// The number of kills before the last round, which kills both processes.
   private static final int KILLS = Soak.size("dcore.kills", 2, 100);
 
   @TempDir private Path directory;
 
-  /// Numbers that a sender was told are durable. It may have sent others too.
+  /// The numbers confirmed to the sender as durable. It may have sent others too.
   private final NavigableSet<Long> kept = new ConcurrentSkipListSet<>();
 
   private final NavigableSet<Long> handled = new ConcurrentSkipListSet<>();
@@ -52,7 +52,7 @@ class ReliableKillsTest {
       Process receiver = start("receiver", handled);
       Process sender = start("sender", kept);
       for (int kill = 0; kill <= KILLS; kill++) {
-        // The transfer has recovered, and the kill comes in the middle of the next burst.
+        // Wait for delivery to recover, then kill in the middle of the next burst.
         await(handled, burst(sender) + ReliableChild.BURST);
         long middle = burst(sender) + 1 + (kill + 1) * 53 % (ReliableChild.BURST / 2);
         if (kill == KILLS) {
@@ -72,7 +72,7 @@ class ReliableKillsTest {
     }
   }
 
-  /// @return the number before the burst
+  /// @return the number that precedes the burst's first number
   private long burst(Process sender) throws IOException {
     long before = last;
     last += ReliableChild.BURST;
@@ -88,7 +88,7 @@ class ReliableKillsTest {
     }
   }
 
-  /// @param said gets the numbers that it prints
+  /// @param said collects the numbers that the child prints
   private Process start(String name, Set<Long> said) throws IOException {
     Process child =
         new ProcessBuilder(
@@ -105,7 +105,7 @@ class ReliableKillsTest {
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     children.add(child);
-    // A line is one write to a pipe, so a kill tears none.
+    // Each line is a single write to the pipe, so a kill cannot leave a partial line.
     Thread.ofPlatform()
         .daemon()
         .start(() -> child.inputReader().lines().map(Long::valueOf).forEach(said::add));

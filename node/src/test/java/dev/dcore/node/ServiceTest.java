@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A service of a user's own on real nodes.
+/// Tests a user-defined service on real nodes.
 @Tag("real-time")
 class ServiceTest {
   @TempDir private Path directory;

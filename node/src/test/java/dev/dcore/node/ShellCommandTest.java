@@ -53,7 +53,7 @@ class ShellCommandTest {
     }
   }
 
-  /// @return the process that the command says it has started
+  /// @return the child process whose id the command prints
   private static ProcessHandle child(ShellCommand command) throws InterruptedException {
     while (!command.output().contains("\n")) {
       assertFalse(command.await(Duration.ofMillis(20)));

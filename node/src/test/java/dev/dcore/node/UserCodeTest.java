@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Bugs in users' code that would fail a simulated run. The simulator's `UserCodeTest` has the
-/// rest.
+/// Tests bugs in user code that would fail a simulated run. The other cases are in the simulator's
+/// `UserCodeTest`.
 @Tag("real-time")
 class UserCodeTest {
   @TempDir private Path directory;
@@ -45,7 +45,8 @@ class UserCodeTest {
     }
   }
 
-  /// Code that no caller asked for stops the node, which says whose bug it was.
+  /// A failure in user code that runs outside any request stops the node. The error names the
+  /// faulty method.
   @Test
   void nodeNamesTheMethodThatFailed() throws Exception {
     assertRefused(

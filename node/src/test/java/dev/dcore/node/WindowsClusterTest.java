@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A cluster's whole life under Windows's rules for files. On Windows it uses the real ones.
+/// Runs a cluster's whole lifecycle under Windows file semantics. On Windows it uses the real file
+/// system.
 @Tag("real-time")
 final class WindowsClusterTest {
   private final WindowsLike windows = new WindowsLike();

@@ -13,23 +13,24 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 
-/// Runs many seeds and adds up what happened in them: a fault that never happens tests nothing.
+/// Runs many seeds and counts the faults that occurred, because a fault that never fires tests
+/// nothing.
 ///
-/// All seeds must pass, but only the fixed ones count towards the totals, so that the totals do not
-/// depend on the day. The totals are always checked, except in the replay of a single seed.
+/// All seeds must pass, but only the fixed seeds are counted, so that the totals do not vary from
+/// day to day. The totals are always checked, except when a single seed is replayed.
 public final class Campaign {
   private final boolean replays = Long.getLong(ParallelSeeds.SEED_PROPERTY) != null;
   private final Map<String, Integer> happened = new TreeMap<>();
   private int runs;
 
-  /// Runs a scenario, which must find no violation.
+  /// Runs a scenario, which must report no violations.
   ///
-  /// @param replay the command that runs one seed again, up to the seed
+  /// @param replay the replay command, to which the seed is appended
   public Campaign scenario(int seeds, String replay, LongFunction<ScenarioResult> scenario) {
     return run(seeds, replay, seed -> counts(scenario.apply(seed)));
   }
 
-  /// As [#scenario], for a run that makes its own assertions and returns how often what happened.
+  /// Like [#scenario], for a run that makes its own assertions and returns its event counts.
   public Campaign run(int seeds, String replay, LongFunction<Map<String, Integer>> run) {
     List<Long> chosen = ParallelSeeds.chosen(1, seeds);
     ParallelSeeds.check(
@@ -44,14 +45,14 @@ public final class Campaign {
     return this;
   }
 
-  /// The command that runs one seed of a test again, up to the seed.
+  /// Returns the replay command for a test, to which the seed must be appended.
   public static String replayOf(Class<?> test) {
     return "./dcore test -pl sim -Dtest=" + test.getSimpleName() + " -Ddcore.seed=";
   }
 
-  /// Asserts that each kind of fault happened, and that each buggify point fired.
+  /// Asserts that every kind of fault occurred and that every buggify point fired.
   ///
-  /// @param exempt what these runs need not have
+  /// @param exempt the faults and points that need not occur in these runs
   public void assertEveryFaultHappened(String... exempt) {
     if (replays) {
       return;
@@ -65,10 +66,10 @@ public final class Campaign {
     assertEquals(List.of(), never, "these never happened in " + runs + " runs");
   }
 
-  /// Stable views need not agree at the end of a run in which a majority is lost. A checker that
-  /// finds this too often checks nothing.
+  /// Asserts that enough runs required the stable views to agree. A run that loses its majority is
+  /// exempt from that check, so too many such runs would make the check vacuous.
   ///
-  /// @param share of the runs in which they must have had to agree
+  /// @param share the minimum fraction of runs that must require agreement
   public void assertStableViewsHadToAgree(double share) {
     int agreed = happened.getOrDefault(MembershipScenario.MUST_AGREE, 0);
     assertTrue(

@@ -9,10 +9,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/// Checks that a run has left nothing in memory.
+/// Checks that a finished run leaks no memory.
 ///
-/// The JVM holds a thread, and with it the whole run, until that thread and the JVM's service
-/// thread have run once more after `join`. A collection stops both, so they need pauses in between.
+/// After `join`, the JVM still references a thread, and through it the whole run, until both that
+/// thread and the JVM's service thread have been scheduled again. A garbage collection suspends
+/// both threads, so this class sleeps between collections.
 public final class Garbage {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
 

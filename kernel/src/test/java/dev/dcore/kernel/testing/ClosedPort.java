@@ -5,8 +5,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 
-/// A TCP port of loopback that refuses connections. It is bound, so no other program can listen on
-/// it.
+/// A loopback TCP port that refuses connections. It is bound, so no other program can listen on it.
 public final class ClosedPort implements AutoCloseable {
   private final Socket socket = new Socket();
 
@@ -14,7 +13,7 @@ public final class ClosedPort implements AutoCloseable {
     socket.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
   }
 
-  /// `HOST:PORT`.
+  /// Returns the address as `HOST:PORT`.
   public String endpoint() {
     return "127.0.0.1:" + socket.getLocalPort();
   }

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/// A test or a class of tests that needs other programs, or a kind of system. If one is missing,
-/// the test is skipped before its setup begins, or fails where [Programs] are required.
+/// Marks a test or test class that needs external programs or a particular operating system. If one
+/// is missing, the test is skipped before its setup, or fails if [Programs] are required.
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @Inherited
@@ -22,7 +22,7 @@ public @interface Needs {
   /// Names from the first column of `programs.txt`, or `linux` or `posix`.
   String[] value();
 
-  /// Looks for the programs.
+  /// Disables the test if a program is missing.
   final class Condition implements ExecutionCondition {
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {

@@ -9,7 +9,7 @@ public final class Patience {
   public static final int PATIENCE_MILLIS = 1_000 * PATIENCE_SECONDS;
   public static final Duration PATIENCE = Duration.ofSeconds(PATIENCE_SECONDS);
 
-  /// For a whole Maven build, or a program that computes about as long.
+  /// The limit for a full Maven build, or for a program that runs about as long.
   public static final Duration BUILD_PATIENCE = Duration.ofMinutes(10);
 
   private Patience() {}

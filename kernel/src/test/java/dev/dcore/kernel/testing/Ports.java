@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
-/// Ports of loopback for a server that binds them later, or more than once.
+/// Allocates loopback ports for servers that bind them later, or more than once.
 ///
-/// Neither `dcore up` nor the system assigns ports of this range, so they stay free meanwhile.
+/// Neither `dcore up` nor the OS assigns ports in this range, so they stay free in the meantime.
 public final class Ports {
   private static final int FIRST = 10_000;
   private static final int COUNT = 10_000;
@@ -27,7 +27,7 @@ public final class Ports {
           new ServerSocket(FIRST + last, 1, InetAddress.getLoopbackAddress())) {
         return socket.getLocalPort();
       } catch (IOException _) {
-        // Another program has it.
+        // The port is in use. Try the next one.
       }
     }
   }

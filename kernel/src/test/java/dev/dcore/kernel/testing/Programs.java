@@ -16,13 +16,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.condition.OS;
 
-/// Finds the programs of `programs.txt`. A test that lacks one is skipped, unless they are
-/// required: `CI=true` requires them, and so does `DCORE_LEAVE_NOTHING_OUT`, which `./dcore check
-/// --install` sets. A program from conda-forge is never required, nor is any on another system than
-/// Linux.
+/// Finds the programs listed in `programs.txt`. A test whose program is missing is skipped, unless
+/// programs are required by `CI=true` or by `DCORE_LEAVE_NOTHING_OUT`, which `./dcore check
+/// --install` sets. Programs are required only on Linux, and never if they come from conda-forge.
 ///
-/// Two further names stand for systems: `linux`, and `posix` for a shell, signals, links and file
-/// modes, which Windows lacks.
+/// Two more names denote operating systems: `linux`, and `posix` for tests that need a shell,
+/// signals, links or file modes, which Windows lacks.
 public final class Programs {
   private record Row(String name, String command, String source) {
     String absence() {
@@ -50,18 +49,18 @@ public final class Programs {
     return new Programs(System.getenv(), OS.current());
   }
 
-  /// Where the program is. If it is missing, the calling test is skipped or fails.
+  /// Returns the program's path. If it is missing, the calling test is skipped or fails.
   public static Path path(String name) {
     assume(name);
     return ofThisMachine().find(row(name)).orElseThrow();
   }
 
-  /// As [Needs], for code that many tests call.
+  /// The equivalent of [Needs] for helpers that many tests call.
   public static void assume(String name) {
     missing(name).ifPresent(Assumptions::abort);
   }
 
-  /// Why a test has to do without these programs; empty if all are installed.
+  /// Returns the reason to skip a test that needs these programs, or empty if all are installed.
   ///
   /// @throws AssertionError if one is missing and programs are required
   public static Optional<String> missing(String... names) {

@@ -3,11 +3,11 @@ package dev.dcore.kernel.testing;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Where the sources are, for tests that read them.
+/// Locates the project's root directory, for tests that read the sources.
 public final class ProjectRoot {
   private ProjectRoot() {}
 
-  /// Tests run in their module's directory, or in the root itself.
+  /// Searches upwards, because tests run either in their module's directory or in the root.
   public static Path find() {
     Path directory = Path.of("").toAbsolutePath();
     while (directory != null && !Files.isDirectory(directory.resolve("kernel/src/main/java"))) {

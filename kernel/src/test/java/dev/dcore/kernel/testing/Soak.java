@@ -1,6 +1,7 @@
 package dev.dcore.kernel.testing;
 
-/// The two forms of a test with the tag `soak`: short in `./dcore check`, long in `./dcore soak`.
+/// Scales the tests tagged `soak`, which have a short form for `./dcore check` and a long form for
+/// `./dcore soak`.
 public final class Soak {
   /// Whether this is the long form.
   public static final boolean ON = Boolean.getBoolean("dcore.soak");
@@ -11,9 +12,9 @@ public final class Soak {
 
   private Soak() {}
 
-  /// How much of something a test does.
+  /// Returns the workload size, such as an iteration count, for the current form.
   ///
-  /// @param property the system property that overrides both forms
+  /// @param property the system property that overrides both sizes
   public static int size(String property, int inCheck, int inSoak) {
     return Integer.getInteger(property, ON ? inSoak : inCheck);
   }

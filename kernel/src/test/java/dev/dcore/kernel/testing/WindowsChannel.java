@@ -9,8 +9,8 @@ import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
 import java.util.List;
 
-/// An open file of [WindowsLike]. Each channel acts like a process of its own: it cannot lock, read
-/// or write the bytes that another channel has locked.
+/// An open file in [WindowsLike]. Each channel acts like a separate process: it cannot lock, read
+/// or write bytes that another channel has locked.
 final class WindowsChannel extends FileChannel {
   private final FileChannel inner;
   private final String name;
@@ -18,8 +18,8 @@ final class WindowsChannel extends FileChannel {
   private final List<WindowsChannel> all;
   private volatile FileLock held;
 
-  /// @param key identifies the file through renames
-  /// @param all the open channels, which this one leaves when it is closed
+  /// @param key identifies the file across renames
+  /// @param all the list of open channels, from which this channel removes itself on close
   WindowsChannel(FileChannel inner, String name, Object key, List<WindowsChannel> all) {
     this.inner = inner;
     this.name = name;
@@ -111,7 +111,7 @@ final class WindowsChannel extends FileChannel {
 
   @Override
   public void force(boolean metadata) throws IOException {
-    // Windows would silently not sync a channel that cannot write. Here that throws.
+    // Windows silently skips the sync of a read-only channel. This empty write throws instead.
     inner.write(ByteBuffer.allocate(0));
   }
 

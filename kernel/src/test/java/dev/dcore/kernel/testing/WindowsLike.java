@@ -80,7 +80,7 @@ public final class WindowsLike extends FileSystem {
     return channels.stream().map(WindowsChannel::toString).toList();
   }
 
-  /// Gets a permit for each move that was refused because a file was open.
+  /// Returns a semaphore that gains a permit whenever a move fails because a file is open.
   public Semaphore refusedMoves() {
     return refusedMoves;
   }
@@ -161,7 +161,7 @@ public final class WindowsLike extends FileSystem {
         : path;
   }
 
-  /// A path of Jimfs that names this file system as its own.
+  /// Wraps a Jimfs path so that `getFileSystem` returns this file system.
   private record Wrapped(WindowsLike system, Path path) implements InvocationHandler {
     @Override
     public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
@@ -205,7 +205,7 @@ public final class WindowsLike extends FileSystem {
     public void close() {}
   }
 
-  /// Synchronized, so that no file is opened between a check and its move.
+  /// Its methods are synchronized so that no file can be opened between a check and the move.
   private final class Provider extends FileSystemProvider {
     @Override
     public synchronized FileChannel newFileChannel(

@@ -1,7 +1,7 @@
-/// What the tests of all modules share: [Needs] for programs that a machine may lack, [Soak] for
-/// the short and the long form of a test, [Patience] for deadlines in real time, and [Ports].
+/// Test utilities shared by all modules: [Needs] for programs that may not be installed, [Soak] for
+/// the short and long forms of a test, [Patience] for real-time deadlines, and [Ports].
 ///
-/// Invariant: this package never skips a test when the gate was told to leave nothing out.
+/// Invariant: this package never skips a test when the run is configured to leave nothing out.
 @NullMarked
 package dev.dcore.kernel.testing;
 

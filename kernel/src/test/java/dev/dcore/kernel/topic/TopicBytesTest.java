@@ -4,7 +4,7 @@ import dev.dcore.kernel.wire.Golden;
 import dev.dcore.kernel.wire.TopicSamples;
 import org.junit.jupiter.api.Test;
 
-/// What is in a log and in a state is read for ever.
+/// Pins the encoding of topic messages, because logs and stored state must stay readable forever.
 class TopicBytesTest {
   @Test
   void everyMessageHasASampleWhoseBytesArePinned() throws Exception {

@@ -113,7 +113,7 @@ class TopicMachineTest {
     for (int i = 1; i <= 50; i++) {
       long _ = publish(i, "a", "b");
     }
-    // Of a publisher whose clock is late.
+    // This publisher's clock is behind.
     var _ = topics.apply(51, new TopicCommand.Publish("t", 7_000, List.of(new byte[1])));
     for (int second = 0; second <= 50; second++) {
       assertEquals(Math.max(1, second * 2 - 1), find(second * 1_000L));

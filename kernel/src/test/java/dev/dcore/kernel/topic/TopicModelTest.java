@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Random commands, also of readers whose time is over, beside a model that has the messages in a
-/// list.
+/// Compares the topic machine with a list-based model under random commands, including commands
+/// from readers whose lease has expired.
 class TopicModelTest {
   private static final int RUNS = 10;
   private static final int COMMANDS = 2_000;

@@ -21,13 +21,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// All records that the kernel reads, those of services too, found by their schemas: whatever their
-/// fields hold, a decoder refuses them with its one error, or what it read is written and read
-/// again as the same.
+/// Finds the schema of every record that the kernel reads, including the services' records, and
+/// feeds it random field values. The decoder must either throw `MalformedFrame` or return a value
+/// that survives a round trip.
 class EveryRecordTest {
   private static final int DRAWS = 300;
 
-  /// Some schemas hold themselves.
+  /// Limits nesting, because some schemas are recursive.
   private static final int DEPTH_MAX = 4;
 
   private static final List<Long> NUMBERS =
@@ -138,7 +138,7 @@ class EveryRecordTest {
     return field.get(of);
   }
 
-  /// The schemas in constants of the kernel's classes.
+  /// Returns the schemas held in static fields of the kernel's classes.
   private static Map<String, RecordCodec<?>> codecs() throws Exception {
     String self = RecordCodec.class.getName().replace('.', '/') + ".class";
     Path file = Path.of(RecordCodec.class.getClassLoader().getResource(self).toURI());

@@ -38,7 +38,7 @@ class FrameTest {
     assertSameFrame(FRAME, Frame.ofStreamFrame(Golden.read("frame-stream")));
   }
 
-  /// The tag is not covered: it authenticates what the checksum only checks.
+  /// The checksum does not cover the tag, which is there for authentication.
   @Test
   void everySingleBitFlipOutsideTheTagIsDetected() {
     byte[] datagram = datagram(FRAME);
@@ -64,7 +64,7 @@ class FrameTest {
     }
   }
 
-  /// Each with a checksum that holds, so that the field itself is what is refused.
+  /// The checksum is recomputed, so that the frame is rejected for the changed field itself.
   @ParameterizedTest
   @CsvSource({
     "0, magic byte does not match",

@@ -2,16 +2,16 @@ package dev.dcore.kernel.transport;
 
 import dev.dcore.kernel.base.Slice;
 
-/// Frames of any body, for tests.
+/// Builds test frames with arbitrary bodies.
 public final class Frames {
   private Frames() {}
 
-  /// The same frame with its body in an array that has room for the rest of a datagram.
+  /// Copies the frame, leaving room around its body for a datagram's header and tag.
   public static Frame datagram(Frame frame) {
     return withRoom(frame, Frame.DATAGRAM_HEADER_BYTES, Frame.TAG_BYTES);
   }
 
-  /// The same for a stream.
+  /// Copies the frame, leaving room before its body for a stream frame's header.
   public static Frame onStream(Frame frame) {
     return withRoom(frame, Frame.HEADER_BYTES, 0);
   }

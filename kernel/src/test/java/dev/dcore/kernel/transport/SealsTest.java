@@ -27,7 +27,7 @@ class SealsTest {
   private static final int WINDOW = 1 << 10;
   private static final String AGAIN = "it was received before";
 
-  /// Shows which key sealed what, and encrypts nothing.
+  /// A fake cipher that encrypts nothing. Its tag identifies the key and the sender.
   private static final Crypto MARKS =
       (key, sender) -> {
         long mark = Mix.combine(key[0], sender.high()) + sender.low();
@@ -106,7 +106,7 @@ class SealsTest {
     receiver.ofDatagram(before);
   }
 
-  /// Of two nodes with copies of one directory neither may take the other's place in the window.
+  /// Two nodes started from copies of one data directory must not share a replay window.
   @Test
   void anotherStartWithTheSameBootNumberHasItsOwnWindow() throws Exception {
     Seals twin = seals(3L << 60, ring(1, false, 1));
@@ -124,7 +124,7 @@ class SealsTest {
     }
   }
 
-  /// They come before anything is known of the sender, so they must not stop the node.
+  /// The counter is read before the sender is authenticated, so no value may crash the node.
   @Test
   void anyForgedCounterIsRefusedWithoutACrash() {
     for (long counter :
@@ -155,13 +155,13 @@ class SealsTest {
         Frame _ = receiver.ofDatagram(bytes);
         taken++;
       } catch (MalformedFrame _) {
-        // The one documented answer.
+        // This is the only documented error.
       }
     }
     assertTrue(taken > 0, "some are as good as the first one");
   }
 
-  /// Else a stranger could shut out a member, by a counter far ahead.
+  /// Otherwise an attacker could lock a member out by forging a much higher counter.
   @Test
   void aForgedDatagramDoesNotChangeTheWindow() throws Exception {
     byte[] datagram = next(sender);

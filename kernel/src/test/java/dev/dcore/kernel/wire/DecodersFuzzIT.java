@@ -8,11 +8,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Looks for bytes that make a decoder break its promise, guided by the code they reach.
+/// Uses coverage-guided fuzzing to find input that makes a decoder violate its contract.
 ///
-/// The search is not repeatable, so only `soak` runs it. It has a JVM of its own, since Jazzer
-/// rewrites classes. It writes what it finds to `DecodersFuzzITInputs` among the test resources:
-/// commit that with the fix, and [HostileBytesTest] replays it in every `check`.
+/// The search is not deterministic, so only `soak` runs it. It needs its own JVM because Jazzer
+/// rewrites classes. Failing inputs are saved to `DecodersFuzzITInputs` in the test resources.
+/// Commit them with the fix, and [HostileBytesTest] will replay them in every `check`.
 @Tag("slow")
 @Tag("soak")
 @Tag("soak-only")

@@ -10,16 +10,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A body taken apart into its fields, to be put together again otherwise.
+/// Splits an encoded message body into its fields and reassembles it with changes.
 public final class Fields {
-  /// @param shape of what it holds, or null when that is no record
+  /// @param shape the shape of the nested record, or null if the value is not a record
   private record Field(int tag, byte[] value, @Nullable Shape shape) {
     int number() {
       return WireFormat.getTagFieldNumber(tag);
     }
   }
 
-  /// Something to add between the fields of every record, at every level.
+  /// Writes extra data between the fields of every record, at every nesting level.
   @FunctionalInterface
   public interface Extra {
     void write(CodedOutputStream out) throws IOException;
@@ -27,7 +27,7 @@ public final class Fields {
 
   private Fields() {}
 
-  /// The same body, with this before, between and after all fields of all records in it.
+  /// Returns the body with `extra` inserted before, between and after the fields of every record.
   static byte[] withEverywhere(byte[] body, Shape shape, Extra extra) {
     return build(
         out -> {
@@ -43,18 +43,18 @@ public final class Fields {
         });
   }
 
-  /// What to write for one occurrence of a field.
+  /// Chooses the replacement for each occurrence of a field.
   interface Redraw {
-    /// How often a nested record or its like is there instead.
+    /// Returns how many times to write a field that holds a nested record.
     int times(int tag);
 
-    /// The value of a field that holds no record.
+    /// Returns the new value of a field that does not hold a record.
     ///
-    /// @param record whose field it is
+    /// @param record the name of the enclosing record
     byte[] value(String record, int tag, byte[] value);
   }
 
-  /// The same body with other values, at every level.
+  /// Returns the body with its values replaced by `redraw`, at every nesting level.
   static byte[] redrawn(byte[] body, Shape shape, Redraw redraw) {
     return build(
         out -> {
@@ -73,12 +73,13 @@ public final class Fields {
         });
   }
 
-  /// What one body without one of its fields is.
+  /// A body with one field removed.
   ///
-  /// @param record whose field it is
+  /// @param record the name of the record that lacks the field
   record Lacking(String record, int field, byte[] body) {}
 
-  /// The bodies that lack one field of one record each: every occurrence of its number there.
+  /// For each field of each record, returns the body with all occurrences of that field removed
+  /// from that record.
   static List<Lacking> withoutEach(byte[] body, Shape shape) {
     List<Lacking> all = new ArrayList<>();
     List<Field> fields = parse(body, shape);

@@ -12,11 +12,11 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// Bytes that the wire format promised once, one file each under `src/test/resources/golden`, 32
-/// hexadecimal digits a line.
+/// Golden files that pin the wire format. Each sample has a file under `src/test/resources/golden`,
+/// with 32 hexadecimal digits per line.
 ///
-/// `-Ddcore.golden=rewrite` writes what the code writes now. A change of an existing file breaks
-/// every cluster with two versions in it: rewrite for new messages only.
+/// `-Ddcore.golden=rewrite` regenerates the files. Use it only for new messages: a change to an
+/// existing file breaks every mixed-version cluster.
 public final class Golden {
   private static final Path DIRECTORY =
       Path.of(System.getProperty("basedir", ""), "src", "test", "resources", "golden");
@@ -36,9 +36,10 @@ public final class Golden {
         name + ".hex differs; a new message is added with -Ddcore.golden=rewrite");
   }
 
-  /// Checks that each message of a family has a sample, and the bytes of all samples.
+  /// Checks that each message type of a family has a sample, and that each sample matches its
+  /// golden file.
   ///
-  /// @param samples by their names after the prefix
+  /// @param samples the samples, keyed by file name without the prefix
   public static <M> void check(
       String prefix, MessageTable.Typed<M> codec, Map<String, M> samples, Class<M> family)
       throws Exception {

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Bytes from outside are hostile: the same mutations of good inputs on every run. The search that
-/// learns from the code is [DecodersFuzzIT].
+/// Feeds the decoders mutations of valid input. The mutations are the same on every run;
+/// [DecodersFuzzIT] does the coverage-guided search.
 @Tag("slow")
 class HostileBytesTest {
   private static final int MUTATIONS = Soak.size("dcore.mutations", 500, 10_000);
@@ -33,11 +33,12 @@ class HostileBytesTest {
           System.getProperty("basedir", ""),
           "src/test/resources/dev/dcore/kernel/wire/DecodersFuzzITInputs");
 
-  /// What the smallest element of a list costs, over its bytes, garbage included: a tag takes five
-  /// bytes, and its record, its texts, its place in the list and what was read of it 500.
+  /// Bytes allocated per input byte, including garbage. The worst case is the smallest list
+  /// element: a tag takes five bytes on the wire, but 500 for its record, strings, list slot and
+  /// parsed data.
   private static final int ALLOCATED_PER_BYTE_MAX = 128;
 
-  /// The decoder's own objects and its error, whatever the input.
+  /// A fixed allowance for the decoder's own objects and its exception.
   private static final int ALLOCATED_BASE = 8 << 10;
 
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -77,7 +78,7 @@ class HostileBytesTest {
     }
   }
 
-  /// What a few bytes can claim to be: huge lengths, at every level that a decoder goes to.
+  /// A few bytes can declare a huge length, both at the top level and in a nested record.
   @ParameterizedTest
   @MethodSource("decoders")
   void hugeLengthsCostLittle(HostileDecoder<?> decoder) {
@@ -115,7 +116,7 @@ class HostileBytesTest {
     }
   }
 
-  /// The densest inputs that are legal for each list there is.
+  /// Tries the densest valid input for every list.
   @ParameterizedTest
   @MethodSource("decoders")
   void theSmallestElementsOfAllListsCostLittle(HostileDecoder<?> decoder) {
@@ -160,7 +161,7 @@ class HostileBytesTest {
   private static void assertCostsLittle(HostileDecoder<?> decoder, byte[] bytes) {
     long bound = (long) ALLOCATED_PER_BYTE_MAX * bytes.length + ALLOCATED_BASE;
     long first = allocatedBy(decoder, bytes);
-    // The second time nothing is loaded or linked any more.
+    // The first run may include class loading and linking, so measure again if it is too high.
     long allocated = first <= bound ? first : allocatedBy(decoder, bytes);
     assertTrue(
         allocated <= bound,
@@ -172,7 +173,7 @@ class HostileBytesTest {
     try {
       Object _ = decoder.decoder().decode(bytes);
     } catch (MalformedFrame e) {
-      // Refused: what that cost counts too.
+      // Allocations for rejected input count too.
     }
     return THREADS.getCurrentThreadAllocatedBytes() - before;
   }
@@ -203,7 +204,7 @@ class HostileBytesTest {
     return changed;
   }
 
-  /// The bytes up to one place, and then from another place on.
+  /// Returns the bytes before `to`, followed by the bytes starting at `from`.
   private static byte[] spliced(byte[] bytes, int to, int from) {
     byte[] joined = Arrays.copyOf(bytes, to + bytes.length - from);
     System.arraycopy(bytes, from, joined, to, bytes.length - from);

@@ -34,19 +34,19 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// One decoder of bytes from outside. For any bytes at all it refuses them with its documented
-/// error, or what it read is written, and read again as the same.
+/// A decoder of untrusted bytes. For any input, it must either throw its documented error or return
+/// a value that survives a round trip.
 ///
-/// @param decoder its one call, its documented error made a [MalformedFrame]
-/// @param encoder of what it read, or nothing where there is none
-/// @param good bytes that it accepts, to begin with
+/// @param decoder decodes the input, translating the documented error to [MalformedFrame]
+/// @param encoder encodes a decoded value; returns no bytes if the format has no encoder
+/// @param good a valid input to use as a seed
 record HostileDecoder<T>(
     String name, Sample.Decoder<T> decoder, Function<T, byte[]> encoder, byte[] good) {
-  /// A fuzzer's first byte chooses by the place in this list.
+  /// The first byte of a fuzzer input is an index into this list.
   static final List<HostileDecoder<?>> ALL = all();
 
   /// @return whether the bytes were accepted
-  /// @throws AssertionError when they made the decoder break its promise
+  /// @throws AssertionError if the decoder violates its contract
   boolean accepts(byte[] bytes) {
     byte[] once;
     try {
@@ -69,7 +69,8 @@ record HostileDecoder<T>(
     return name;
   }
 
-  /// As [#accepts], by the decoder that the first byte chooses, so that one search covers all.
+  /// Calls [#accepts] on the decoder that the first byte selects, so that one fuzzer run covers all
+  /// decoders.
   static void decodeChosen(byte[] input) {
     if (input.length > 0) {
       HostileDecoder<?> decoder = ALL.get((input[0] & 0xFF) % ALL.size());
@@ -77,7 +78,7 @@ record HostileDecoder<T>(
     }
   }
 
-  /// Each decoder's good bytes behind the byte that chooses it.
+  /// Returns each decoder's valid input, prefixed with the byte that selects the decoder.
   static Stream<byte[]> seeds() {
     return IntStream.range(0, ALL.size())
         .mapToObj(
@@ -178,7 +179,7 @@ record HostileDecoder<T>(
     return answer;
   }
 
-  /// What a node makes of them on its loop is part of it.
+  /// Also builds the keyring, as a node does on its event loop after decoding.
   private static Secrets secrets(byte[] bytes) throws MalformedFrame {
     Secrets secrets = Secrets.decode(bytes);
     Keyring _ = secrets.keyring(Protection.COMPLETE);

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The promise of the wire format: what was written once is read for ever, and what a newer version
-/// adds is skipped.
+/// Checks wire compatibility: old messages stay readable forever, and fields added by a newer
+/// version are skipped.
 class MessageBytesTest {
   private static final int UNKNOWN_FIELD = 31;
   private static final int LARGEST_FIELD = (1 << 29) - 1;
@@ -71,7 +71,7 @@ class MessageBytesTest {
     assertArrayEquals(golden, sample.canonical(golden));
   }
 
-  /// What has bytes in it compares by its own encoding, above.
+  /// Omits messages that contain byte arrays. The test above compares those by their encoding.
   static List<Sample<?>> comparable() {
     return Samples.all().stream().filter(sample -> !hasBytes(sample.message())).toList();
   }
@@ -106,7 +106,8 @@ class MessageBytesTest {
     }
   }
 
-  /// A known number under another type is another field: no version of ours changes a type.
+  /// A known field number with a different wire type counts as an unknown field, because no version
+  /// ever changes a field's type.
   @ParameterizedTest
   @MethodSource("samples")
   void aKnownNumberWithAnotherTypeIsSkipped(Sample<?> sample) throws Exception {
@@ -126,8 +127,8 @@ class MessageBytesTest {
     }
   }
 
-  /// The fields without which a record is refused; all others default to zero, empty or none, and
-  /// may be left out by a later version.
+  /// Pins the required fields. All other fields default to zero, empty or none, so a later version
+  /// may omit them.
   @Test
   void theFieldsThatMustBeThereArePinned() {
     TreeSet<String> required = new TreeSet<>();
@@ -201,7 +202,7 @@ class MessageBytesTest {
         List.copyOf(required));
   }
 
-  /// As it was written before a refusal named the seed.
+  /// Decodes the older format, in which a refusal did not name the seed.
   @Test
   void aRefusedJoinOfAnOlderVersion() throws Exception {
     assertEquals(

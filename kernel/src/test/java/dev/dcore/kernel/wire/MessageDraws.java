@@ -10,19 +10,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Bodies of messages whose fields hold drawn, extreme and overheard values: well-formed bytes, of
-/// which a decoder refuses some, and a protocol has to bear all others. One field of a message is
-/// drawn anew at a time, some, or all.
+/// Generates well-formed message bodies whose fields hold random, extreme or observed values. The
+/// decoder rejects some of them, and the protocols must tolerate the rest. Each draw randomizes
+/// one, some or all fields.
 ///
-/// What was overheard of a field is what gets past the guards of a protocol: the terms, views and
-/// members that there are.
+/// Values observed in real traffic, such as existing terms, views and members, let a message get
+/// past a protocol's validation.
 public final class MessageDraws {
   private static final int HEARD_MAX = 64;
 
-  /// More than a datagram carries.
+  /// Longer than a datagram can carry.
   private static final int TEXT_MAX = 2_000;
 
-  /// More than most lists have, and few enough for a frame.
+  /// Longer than most lists, but short enough to fit in a frame.
   private static final int TIMES_MAX = 1_000;
 
   private static final List<Long> NUMBERS =
@@ -61,19 +61,19 @@ public final class MessageDraws {
         .forEach(sample -> samples.putIfAbsent(sample.type(), sample));
   }
 
-  /// The codes of all messages of all protocols.
+  /// Returns the type codes of the messages of all protocols.
   public List<Integer> types() {
     return List.copyOf(samples.keySet());
   }
 
-  /// Remembers what the fields of a message of the running cluster hold.
+  /// Records the field values of a message from the running cluster.
   ///
-  /// @param body legal
+  /// @param body a valid message body
   public void hear(int type, byte[] body) {
     Fields.redrawn(body, shape(type), new Listening());
   }
 
-  /// Another body for a message of this type.
+  /// Draws a new body for a message of this type.
   public byte[] next(int type) {
     double share = choice.chance(0.5) ? 0.15 : choice.chance(0.5) ? 0.5 : 1;
     return Fields.redrawn(sample(type).bytes(), shape(type), new Drawing(share));
@@ -114,7 +114,7 @@ public final class MessageDraws {
   }
 
   private final class Drawing implements Fields.Redraw {
-    /// Of the fields, that do not hold what they held before.
+    /// The fraction of fields that get a random value.
     private final double share;
 
     private boolean longList;
@@ -158,7 +158,7 @@ public final class MessageDraws {
           : choice.bits() >>> choice.below(Long.SIZE);
     }
 
-    /// Texts, ids, and what is packed into bytes look alike here.
+    /// Draws a string, an id or raw bytes, since the wire type does not distinguish them.
     private byte[] bytes(int length) {
       if (length == 16 && choice.chance(0.8)) {
         return ByteBuffer.allocate(length).putLong(choice.bits()).putLong(choice.bits()).array();

@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// One sample of every command, question and answer of queues.
+/// One sample of every queue command, question and answer.
 public final class QueueSamples {
   private static final long SECOND = 1_000_000_000;
   private static final byte[] BODY = {'j', 0, 'b'};

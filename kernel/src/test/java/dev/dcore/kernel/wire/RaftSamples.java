@@ -9,7 +9,7 @@ import dev.dcore.kernel.consensus.RaftMessages;
 import java.util.List;
 import java.util.Map;
 
-/// One sample of every message of consensus.
+/// One sample of every Raft message.
 final class RaftSamples {
   private static final Shape VOTER = new Shape("voter", Map.of());
   private static final Shape CONFIGURATION = new Shape("configuration", Map.of(1, VOTER, 2, VOTER));

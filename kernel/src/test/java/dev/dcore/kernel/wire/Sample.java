@@ -5,10 +5,10 @@ import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.util.function.Function;
 
-/// One message that uses every field of its type, with the codec that owns it.
+/// A message with every field set, together with its codec.
 ///
-/// @param name of its golden file
-/// @param type the code of its frame, or 0 for a record that travels in a body
+/// @param name the name of its golden file
+/// @param type its frame type code, or 0 for a record that is embedded in a message body
 public record Sample<M>(
     String name,
     int type,
@@ -16,7 +16,7 @@ public record Sample<M>(
     M message,
     Function<M, byte[]> encoder,
     Decoder<M> decoder) {
-  /// A decoder of bodies.
+  /// Decodes a message body.
   @FunctionalInterface
   public interface Decoder<M> {
     M decode(byte[] body) throws MalformedFrame;
@@ -40,7 +40,7 @@ public record Sample<M>(
     return decoder.decode(body);
   }
 
-  /// What these bytes say, in this version's own bytes.
+  /// Decodes the body and re-encodes it as this version would.
   byte[] canonical(byte[] body) throws MalformedFrame {
     return encoder.apply(decoder.decode(body));
   }

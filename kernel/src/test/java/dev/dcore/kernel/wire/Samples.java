@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// One sample of every message type and of every record that travels in a body.
+/// One sample of every message type and of every record that is embedded in a message body.
 public final class Samples {
   static final NodeId N1 = new NodeId(0x0123456789abcdefL, 0x0011223344556677L);
   static final NodeId N2 = new NodeId(0xfedcba9876543210L, 0x8899aabbccddeeffL);
@@ -72,7 +72,7 @@ public final class Samples {
           List.of(ACCUSATION, new Accusation(N1, Incarnation.ofBoot(2), Verdict.LEFT, N2)),
           List.of(DOUBT));
 
-  /// Of parts that a binary16 holds exactly.
+  /// Every component is exactly representable as a binary16 float.
   private static final Coordinate COORDINATE = new Coordinate(1.5, -40, 0.25, 0.5, -0.125, 0.75);
 
   private static final PeerReport REPORT =

@@ -2,10 +2,10 @@ package dev.dcore.kernel.wire;
 
 import java.util.Map;
 
-/// Which fields of a record hold nested records: what the bytes alone do not say, since a text and
-/// a record look alike.
+/// Describes which fields of a record hold nested records. The bytes alone do not show this,
+/// because strings and records have the same wire type.
 ///
-/// @param name of the record, for messages of failed tests
+/// @param name the record's name, for failure messages
 public record Shape(String name, Map<Integer, Shape> nested) {
   static final Shape ADDRESS = new Shape("address", Map.of());
   static final Shape TAG = new Shape("tag", Map.of());

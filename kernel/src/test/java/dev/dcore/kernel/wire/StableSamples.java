@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// One sample of every message of the stable view, and of a view.
+/// One sample of every stable view message, plus a sample view.
 final class StableSamples {
   private static final long LINEAGE = 0x2_1234_5678L;
   private static final Shape NEWCOMER = new Shape("newcomer", Map.of());

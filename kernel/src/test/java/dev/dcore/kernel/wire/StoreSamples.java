@@ -32,7 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// One of each message of a replicated store, by the name of its golden file.
+/// One sample of each replicated store message, keyed by the name of its golden file.
 public final class StoreSamples {
   private static final byte[] KEY = {'k', 'e', 'y'};
   private static final byte[] VALUE = {'v', 0, 'v'};
@@ -185,7 +185,7 @@ public final class StoreSamples {
     queries()
         .forEach((name, query) -> all.add(typed("kv query " + name, KvMessages.QUERIES, query)));
     Map<String, KvAnswer> answers = answers();
-    // What these have not, the others have not either.
+    // The other answers would add no coverage.
     answers.keySet().retainAll(List.of("found", "decided", "leases", "failed"));
     answers.forEach(
         (name, answer) -> all.add(typed("kv answer " + name, KvMessages.ANSWERS, answer)));

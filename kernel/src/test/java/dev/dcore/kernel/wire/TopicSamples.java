@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// One sample of every command, question and answer of topics.
+/// One sample of every topic command, question and answer.
 public final class TopicSamples {
   private static final long SECOND = 1_000_000_000;
   private static final long MILLIS = 1_700_000_000_000L;

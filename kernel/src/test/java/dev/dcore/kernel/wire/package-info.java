@@ -1,5 +1,5 @@
-/// What all wire formats promise together: golden bytes, unknown fields, hostile bytes. Start with
-/// [MessageBytesTest]; [Samples] has one message of every type.
+/// Tests that apply to all wire formats: golden files, unknown fields and malformed input. Start
+/// with [MessageBytesTest]; [Samples] has one message of every type.
 @NullMarked
 package dev.dcore.kernel.wire;
 

@@ -28,10 +28,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Clients that go, stop reading, or bring much: the agent answers the others.
+/// The agent keeps serving when clients disconnect, stop reading or send large requests.
 @Tag("real-time")
 class AdminClientsTest {
-  /// Several times the streams that an agent serves at once.
+  /// Several times the agent's limit on concurrent streams.
   private static final int ABANDONED = Soak.size("dcore.abandoned", 2_000, 10_000);
 
   private static final String OK = "HTTP/1.1 200";
@@ -83,7 +83,7 @@ class AdminClientsTest {
 
   @Test
   void unreadBackupDownloadsAreLimited() throws Exception {
-    // More than the system takes for a client that does not read.
+    // Make the backup larger than the socket buffers of a client that does not read.
     byte[] value = new byte[AdminServer.VALUE_BYTES_MAX];
     new Random(7).nextBytes(value);
     KeyValues keys = agent.node().keyValues().bytes();
@@ -164,7 +164,7 @@ class AdminClientsTest {
     }
   }
 
-  /// @param body with a character for each byte
+  /// @param body one character per byte
   private static Socket open(String request, String body) throws IOException {
     Socket client = new Socket(admin.getAddress(), admin.getPort());
     client.setSoTimeout(PATIENCE_MILLIS);

@@ -71,7 +71,7 @@ class AdminServerTest {
     assertEquals(401, ask("GET", "/v1/members").status());
   }
 
-  /// Its token would count here only.
+  /// A granted token would be valid only on this agent.
   @Test
   void anAgentWithoutCredentialsGrantsNothing() throws Exception {
     Answer answer = ask("POST", "/v1/access?name=alice&role=read");
@@ -267,7 +267,7 @@ class AdminServerTest {
     assertEquals(413, connection.getResponseCode());
   }
 
-  /// An agent without voters has a store of its own.
+  /// An agent without voters uses a standalone store.
   @Test
   void keysAndValuesAreAnyBytes() throws Exception {
     assertEquals(200, put("/v1/kv?key=bin", new byte[] {-1}));
@@ -308,7 +308,7 @@ class AdminServerTest {
     assertEquals(404, ask("GET", "/v1/kv?key=a/1").status());
   }
 
-  /// Else `tll=1000` would store the key for ever.
+  /// Otherwise the typo `tll=1000` would store the key forever.
   @Test
   void anUnknownParameterIsRefused() throws Exception {
     assertEquals(400, put("/v1/kv?key=k&tll=1000", new byte[1]));
@@ -322,7 +322,7 @@ class AdminServerTest {
     assertEquals(400, ask("GET", "/v1/kv?key=").status());
   }
 
-  /// Of whatever size: a client that still sends does not read the answer.
+  /// This must work for any size, although a client does not read the response while it is sending.
   @Test
   void aValueThatIsTooLargeIsRefused() throws Exception {
     assertEquals(413, put("/v1/kv?key=k", new byte[AdminServer.VALUE_BYTES_MAX + 1]));

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/// Following an agent's log.
+/// Tests tailing an agent's log.
 final class AgentLogTest {
   @Test
   void aRotationIsFollowedWhereFilesHaveNoKeys() throws Exception {

@@ -19,7 +19,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What a client without an authority does before it sends its token to another machine.
+/// Tests the check that a client without a certificate authority makes before it sends its token to
+/// another machine.
 @Tag("real-time")
 final class ClearTokenTest {
   private final List<String> received = new CopyOnWriteArrayList<>();

@@ -21,7 +21,8 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/// A program on loopback that records the tokens it gets, and has an agent answer its challenges.
+/// A fake agent on loopback that records the tokens it receives and relays challenges to a real
+/// agent.
 final class Impostor implements RequestHandler, AutoCloseable {
   private final BlockingQueue<String> tokens = new LinkedBlockingQueue<>();
   private final AdminClient agent;
@@ -34,7 +35,7 @@ final class Impostor implements RequestHandler, AutoCloseable {
     port.serve(this, null);
   }
 
-  /// Of an agent that has listened here.
+  /// Returns the facts of an agent that supposedly listened on this port.
   AgentFacts facts(long pid) {
     String admin = "127.0.0.1:" + port.address().getPort();
     return new AgentFacts("n1", "dcore", "127.0.0.1:1", admin, pid, Instant.EPOCH);

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The health checks of an agent whose seed never answers. Its admin API has an address of this
-/// machine other than loopback, so the test's requests count as those of another machine.
+/// Tests the health checks of an agent whose seed never answers. Its admin API listens on a
+/// non-loopback address of this machine, so the test's requests are treated as remote.
 @Tag("real-time")
 final class ProbeTest {
   private static final HttpClient CLIENT = HttpClient.newHttpClient();

@@ -40,7 +40,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The server, the client, the OpenAPI document and the manual agree with the declarations.
+/// Checks that the server, the client, the OpenAPI document and the manual match the route
+/// declarations.
 @Tag("real-time")
 final class DeclaredRoutesTest {
   private static final Path PAGE = Path.of("../docs/reference/http-api.md");
@@ -48,7 +49,7 @@ final class DeclaredRoutesTest {
   private static final String REWRITE =
       "./dcore test -pl node -Dtest=DeclaredRoutesTest -Ddcore.golden=rewrite";
 
-  /// The rest of the page is generated.
+  /// Everything on the page after this marker is generated.
   private static final String GENERATED = REWRITE + "`. -->\n";
 
   record Echo(
@@ -144,7 +145,8 @@ final class DeclaredRoutesTest {
     assertEquals(shipped.size(), Set.copyOf(names).size());
   }
 
-  /// OpenAPI 3.0.3 gives `nullable` a meaning only beside a type, and linters reject it otherwise.
+  /// In OpenAPI 3.0.3, `nullable` applies only together with `type`, and linters reject it
+  /// otherwise.
   @Test
   void everyNullableSchemaHasAType() throws IOException {
     JsonObject schemas = document.object("components").object("schemas");
@@ -194,7 +196,7 @@ final class DeclaredRoutesTest {
             got.text()));
   }
 
-  /// After a 503 a client repeats a write at another agent.
+  /// This matters because a client retries a write on another agent after a 503.
   @ParameterizedTest
   @CsvSource({
     "not taken, 503 UNAVAILABLE",
@@ -214,12 +216,12 @@ final class DeclaredRoutesTest {
     return refused.status() + " " + refused.code();
   }
 
-  /// Release 0.2 takes every value but `true` as false in these parameters.
+  /// For these parameters, release 0.2 treats every value except `true` as false.
   @ParameterizedTest
   @ValueSource(strings = {"", "0", "1", "False"})
   void releasedFlagsTakeAnyValue(String value) throws IOException {
     assertEquals("e", client.post("/v1/event?name=e&coalesced=" + value).text("sent"));
-    // This agent allows no faults and has no group, which it says only of a well-formed request.
+    // Only a well-formed request gets the 409 for disabled faults or for a missing group.
     for (String target :
         List.of("/v1/chaos?fault=pause+n1&force=", "/v1/quorum?policy=none&force=")) {
       var refused = assertThrows(AdminClient.Refused.class, () -> client.post(target + value));

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// Writes the reference of `docs/reference/http-api.md` from the OpenAPI document: a table for each
-/// feature, with a row for each operation.
+/// Generates the reference section of `docs/reference/http-api.md` from the OpenAPI document, with
+/// one table per feature and one row per operation.
 final class ReferencePage {
   private static final String COLUMNS =
       "| operation | role | or [right](../operation/access.md) | description |\n|---|---|---|---|\n";
@@ -55,7 +55,7 @@ final class ReferencePage {
     return operation.list("security").isEmpty() ? "none" : operation.exact("x-role") + ", local";
   }
 
-  /// Those that a request must have in its query.
+  /// Lists the required query parameters.
   private static String parameters(JsonObject operation) throws IOException {
     List<String> names = new ArrayList<>();
     for (JsonObject parameter : operation.list("parameters")) {

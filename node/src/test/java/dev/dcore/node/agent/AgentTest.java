@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// An agent that did not start keeps nothing: the same process can start it again.
+/// An agent that fails to start releases its resources, so the same process can start it again.
 @Tag("real-time")
 class AgentTest {
   @TempDir private Path directory;
@@ -74,7 +74,8 @@ class AgentTest {
     start(directory).close();
   }
 
-  /// It has no keys, so the agent must not look for resources or services in it.
+  /// Such a machine has no key-value store, so the agent must not query it for resources or
+  /// services.
   @Test
   void aStateMachineWithoutANameGetsOnlyTheProgramsRequests() throws Exception {
     List<Integer> lengths = new CopyOnWriteArrayList<>();

@@ -14,7 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A client may have Netty from another dependency, and so get as far as a builder.
+/// A client-only program may get Netty from another dependency, which is enough to create a node
+/// builder.
 class MemberLibraryTest {
   @Test
   void anOptionSaysWhichLibraryItLacks() throws Exception {

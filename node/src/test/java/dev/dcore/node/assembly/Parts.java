@@ -6,7 +6,7 @@ import dev.dcore.node.members.Reports;
 import dev.dcore.node.messaging.MessageBus;
 import dev.dcore.node.topics.Topics;
 
-/// The parts of a node that tests reach below its API.
+/// Gives tests access to a node's internal components.
 public final class Parts {
   private Parts() {}
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Clients repeat a write after a refusal, so only an agent's own answer may count as one.
+/// Clients retry a refused write, so only a response from the agent itself may count as a refusal.
 class ResponseTest {
   private static IOException throughProxy(int status, String body) throws IOException {
     InputStream in =
@@ -40,7 +40,7 @@ class ResponseTest {
     assertEquals(ErrorCode.UNAVAILABLE, assertInstanceOf(Refused.class, failure).code());
   }
 
-  /// The chunks split the two bytes of the letter.
+  /// In the chunked case, a chunk boundary splits the two-byte character.
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What a client does when the key of its registration is gone.
+/// Tests how a client reacts when its registration key is deleted.
 @Tag("real-time")
 class EphemeralRegistrationsTest {
   private static final Registration WEB = registration("client");
@@ -45,9 +45,9 @@ class EphemeralRegistrationsTest {
     return StoreCalls.await(granted, KvAnswer.Granted.class).lease();
   }
 
-  /// Reviews in a session, and executes what the duty writes.
+  /// Runs the duty's review in the session of this lease, and applies its writes.
   ///
-  /// @return the number of its writes
+  /// @return the number of writes
   private int review(long lease) {
     AtomicInteger written = new AtomicInteger();
     duty.review(

@@ -58,7 +58,7 @@ class DcoreClientTest {
         assertTrue(one.node().cluster().awaitMembers(2, PATIENCE));
         assertTrue(two.node().cluster().awaitMembers(2, PATIENCE));
         useAll(client, two);
-        // Each agent has a store of its own, in which a lock would exclude nobody.
+        // Each agent has a standalone store, so a lock would give no mutual exclusion.
         assertThrows(IllegalStateException.class, client::locks);
         // Settings need no consensus.
         var _ = client.configuration().set("limit", new byte[] {'7'});
@@ -69,9 +69,9 @@ class DcoreClientTest {
     }
   }
 
-  /// While another test starts a process, the child holds copies of this JVM's sockets until it
-  /// executes its program. A closed port accepts connections for that long, and then resets them; a
-  /// request that was sent there is not repeated.
+  /// Waits until the port refuses connections. When another test starts a process, the child holds
+  /// copies of this JVM's sockets until it calls `exec`. During that time a closed port still
+  /// accepts connections and later resets them, and a request sent there is not retried.
   private static void awaitRefusal(Address closed) throws IOException, InterruptedException {
     long end = System.nanoTime() + PATIENCE.toNanos();
     while (true) {

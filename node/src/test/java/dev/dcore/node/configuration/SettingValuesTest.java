@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/// Values as people type them or save them in files.
+/// Tests the parsing of setting values as people type them or save them in files.
 class SettingValuesTest {
   enum Level {
     INFO,

@@ -48,7 +48,7 @@ class LoopFutureTest {
     }
   }
 
-  /// Also when the one that waits leaves just when the answer comes.
+  /// Covers the race in which the waiter times out just as the response arrives.
   @Test
   void aResponseIsNotLostWhenItsWaiterGivesUp() throws Exception {
     for (int i = 0; i < 2_000; i++) {

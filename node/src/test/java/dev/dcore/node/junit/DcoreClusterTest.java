@@ -31,7 +31,7 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
-/// The extension as a user's test has it.
+/// Uses the JUnit extension the way a user's test would.
 @Tag("real-time")
 @DcoreCluster(settings = DcoreClusterTest.Quiet.class)
 class DcoreClusterTest {
@@ -84,7 +84,7 @@ class DcoreClusterTest {
     assertEquals(1, cluster.nodes().size());
   }
 
-  /// Only for the test below, whichever engine finds it otherwise.
+  /// Runs only when the test below launches it, even if another engine discovers it.
   @EnabledIf("dev.dcore.node.junit.DcoreClusterTest#within")
   @DcoreCluster(settings = Quiet.class)
   @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

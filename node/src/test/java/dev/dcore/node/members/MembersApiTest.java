@@ -27,7 +27,7 @@ class MembersApiTest {
     }
   }
 
-  /// Agents of 0.2 speak only that version, and do not send the field.
+  /// Agents of release 0.2 support only protocol version 1 and do not send the field.
   @Test
   void theFirstProtocolIsNotSent() {
     Member member = member(new ProtocolRange(1, 1), -1);

@@ -18,12 +18,12 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Senders, and a loop that has not come for their messages yet.
+/// Tests senders whose queued messages the event loop has not collected yet.
 @Tag("real-time")
 class SendQueueTest implements NodeContext.Loop {
   private final List<RuntimeInput.Consulted> calls = new ArrayList<>();
 
-  /// Runs where a sender may be preempted: after it has queued its message, before the loop knows.
+  /// Simulates preemption of a sender between queueing its message and notifying the loop.
   private Runnable onPreemption = () -> {};
 
   private final NodeContext context =
@@ -31,7 +31,7 @@ class SendQueueTest implements NodeContext.Loop {
   private final SendQueue queue =
       new SendQueue(new MessageBus(context, new Payloads(Codec.JSON_RECORDS)));
 
-  /// Otherwise a stop that follows the second post could reach the loop before its message.
+  /// Otherwise a stop requested after the second post could reach the loop before that message.
   @Test
   void aSenderDoesNotRelyOnAnotherThatHasYetToCallTheLoop() {
     onPreemption =

@@ -41,13 +41,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Two agents with a store of their own, one of which leaves in the end.
+/// Tests the metrics and health checks of two agents with a replicated store. One agent is halted
+/// near the end.
 @Tag("real-time")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MonitoringTest {
   private static final Pattern TYPE = Pattern.compile("# TYPE (\\w+) (\\w+)");
 
-  /// What is Micrometer's own.
+  /// Matches Micrometer's built-in metrics.
   private static final Pattern OF_THE_PROCESS = Pattern.compile("(jvm|process|system)_.*");
 
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
@@ -92,7 +93,7 @@ class MonitoringTest {
     return CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
   }
 
-  /// Types of all series with samples, by name.
+  /// Scrapes both agents and returns the type of every series that has samples, by name.
   private static Map<String, String> printed() throws Exception {
     Map<String, String> types = new TreeMap<>();
     for (Agent each : Set.of(first, second)) {
@@ -129,7 +130,7 @@ class MonitoringTest {
       byte[] _ = stranger.getInputStream().readAllBytes(); // Until it is refused.
     }
     Map<String, String> printed = printed();
-    // Counting has begun with that question, perhaps after all events of the start.
+    // Counting began with that scrape, so it may have missed all the startup events.
     Group group = first.node().group().orElseThrow();
     first.node().keyValues().bytes().put(new byte[] {1}, new byte[] {1}).join();
     var _ =
@@ -145,7 +146,7 @@ class MonitoringTest {
     long _ = first.node().crdts().counter("visits").add(1);
     var _ = first.node().aggregates().publish("load", () -> 1);
     long until = System.nanoTime() + PATIENCE.toNanos();
-    // The first probes, the leader's first answers, and the log's first entry.
+    // Wait for the first probes, the leader's first replies and the first log entry.
     while (!printed.equals(listed()) && System.nanoTime() < until) {
       first.node().keyValues().bytes().put(new byte[] {1}, new byte[] {1}).join();
       Thread.sleep(100);
@@ -205,8 +206,8 @@ class MonitoringTest {
     return registry.get("dcore.members").tag("state", "alive").gauge().value();
   }
 
-  /// An agent that stands still for a second, or whose store elects a leader, says that it is not
-  /// well.
+  /// Polls until the check passes. An agent reports itself unhealthy if it stalls for a second, or
+  /// while its store is electing a leader.
   private static HttpResponse<String> whenWell(Agent agent, String path) throws Exception {
     return Awaited.value(() -> get(agent, path), answer -> answer.statusCode() == 200);
   }
@@ -260,7 +261,7 @@ class MonitoringTest {
         List.of(), metrics.lines().filter(line -> line.matches("(?i).*madeup.*")).toList());
   }
 
-  /// `-Ddcore.golden=rewrite` writes it anew.
+  /// `-Ddcore.golden=rewrite` regenerates the table of metrics.
   @Test
   void thePageHasTheTable() throws IOException {
     StringBuilder table =
@@ -283,7 +284,7 @@ class MonitoringTest {
     assertSection("metrics", table.toString());
   }
 
-  /// As [#thePageHasTheTable].
+  /// `-Ddcore.golden=rewrite` regenerates the table of alerts.
   @Test
   void thePageHasTheAlerts() throws IOException {
     StringBuilder table =

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(60)
 @Needs("posix")
 class GuardedProcessTest {
-  /// Ends before the scripts do by themselves, after a minute.
+  /// Shorter than the minute after which the scripts exit on their own.
   private static final Duration GRACE = Duration.ofSeconds(50);
 
   private static final String CLEANS_UP =

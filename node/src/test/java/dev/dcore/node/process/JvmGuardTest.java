@@ -13,11 +13,12 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The guard of Windows, which runs on any system. The commands are JVMs, which any system has too.
+/// Tests the process guard for Windows, which can run on any OS. The guarded commands are JVMs, so
+/// they are portable too.
 @Tag("real-time")
 class JvmGuardTest {
-  /// With an argument it starts a child that sleeps, prints the child's id, and exits with 7 when
-  /// its input ends.
+  /// With an argument, this program starts a sleeping child, prints the child's pid, and exits with
+  /// code 7 when its standard input closes.
   static final class Command {
     public static void main(String[] arguments) throws Exception {
       if (arguments.length == 0) {

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The calls of a worker whose queue has two jobs. It is closed while it runs the second.
+/// Checks the sequence of calls made by a worker whose queue has two jobs. The worker is closed
+/// while it runs the second job.
 @Tag("real-time")
 class BusyWorkerTest implements JobPort, Worker.Runner<RuntimeException> {
   private final List<String> calls = new ArrayList<>();
@@ -30,7 +31,7 @@ class BusyWorkerTest implements JobPort, Worker.Runner<RuntimeException> {
           this,
           new Retry(countingThreads(), _ -> calls.add("report"), null));
 
-  /// Answered only by the poll that follows it.
+  /// Stays incomplete until the poll that follows the first acknowledgement.
   private final CompletableFuture<Boolean> firstAck = new CompletableFuture<>();
 
   private Runnable onPoll = () -> firstAck.complete(true);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// One job, with a clock that the test moves and extensions that the test answers.
+/// Runs a worker on one job. The test advances the clock and answers the lease extensions.
 @Tag("real-time")
 class WorkerTest implements JobPort, Worker.Runner<IOException> {
   private static final Duration TIME = Duration.ofMillis(600);
@@ -81,7 +81,7 @@ class WorkerTest implements JobPort, Worker.Runner<IOException> {
     assertEquals("given back", next(said));
   }
 
-  /// Waits take real time, and all else reads the test's clock.
+  /// Returns a scheduler whose `nanoTime` reads the test's clock. Waits still take real time.
   private Scheduler withMovedClock() {
     return (Scheduler)
         Proxy.newProxyInstance(

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// An agent behind a real nginx.
+/// Tests an agent behind a real nginx proxy.
 @Tag("real-time")
 @Needs("nginx")
 class BehindNginxTest {
@@ -84,7 +84,7 @@ class BehindNginxTest {
                 "/usr/sbin/nginx", "-e", "stderr", "-p", directory + "/", "-c", "nginx.conf")
             .redirectError(directory.resolve("nginx.log").toFile())
             .start();
-    // It writes this file when it listens.
+    // nginx writes its pid file once it is listening.
     long end = System.nanoTime() + PATIENCE.toNanos();
     while (!Files.exists(directory.resolve("pid"))) {
       assertTrue(

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Both ends of a brief watch, on a store in memory.
+/// Tests the client and agent sides of a brief watch against an in-memory store.
 @Tag("real-time")
 class BriefWatchTest {
   private static final byte[] KEY = Bytes.utf8("k");

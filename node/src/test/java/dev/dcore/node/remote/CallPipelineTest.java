@@ -30,11 +30,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A client of two scripted agents; it begins with the first.
+/// Tests a client against two scripted agents. The client initially uses the first.
 @Tag("real-time")
 @Timeout(PATIENCE_SECONDS)
 class CallPipelineTest {
-  /// On the [StoppedClock].
+  /// Measured on the [StoppedClock].
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
 
   private static final int WAITING_MAX = CallPipeline.IN_FLIGHT_MAX;
@@ -81,7 +81,8 @@ class CallPipelineTest {
     assertEquals(1, first.streams.get());
   }
 
-  /// A caller writes a lone call itself if it is small; the sending thread writes the others.
+  /// The calling thread writes a call itself if the call is small and the only one. The sender
+  /// thread writes all other calls.
   @Test
   void callsKeepTheirOrderWhicheverThreadWritesThem() throws Exception {
     String large = "x".repeat(10_000);
@@ -113,7 +114,7 @@ class CallPipelineTest {
     first.echo(held.getLast());
     var _ = next(first, "waits 0");
     first.close();
-    // Only the window was at risk.
+    // Only the calls in flight have an unknown outcome. The queued calls fail over.
     assertEquals(ErrorCode.INDETERMINATE, code(waiting.getFirst()));
     for (int i = 1; i < WAITING_MAX; i++) {
       second.echo(next(second, "waits " + i));

@@ -53,16 +53,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// An agent whose keys are at a coordinator that the test controls.
+/// Tests an agent whose keys are stored in a scripted coordinator.
 @Tag("real-time")
 class CallStreamTest {
-  /// The coordinator closes while it writes this key.
+  /// A write of this key fails as if the coordinator had closed during the write.
   private static final byte[] CLOSING = Bytes.utf8("closing");
 
-  /// Its reads are answered when [#RELEASED] is done.
+  /// Reads of this key are answered only when [#RELEASED] completes.
   private static final byte[] HELD = Bytes.utf8("held");
 
-  /// Its reads are answered at once.
+  /// Reads of this key immediately return a large answer.
   private static final byte[] LARGE = Bytes.utf8("large");
 
   private static final KvAnswer.Found LARGE_ANSWER =
@@ -165,8 +165,8 @@ class CallStreamTest {
     }
   }
 
-  /// If the first client had all of the agent's room, the second would be served only when the
-  /// agent has disconnected the first.
+  /// If the stalled client could take all of the agent's buffer space, the other client would be
+  /// served only after the agent had disconnected the stalled one.
   @Test
   void aClientThatStopsReadingDelaysNoOther() throws Exception {
     int count = 200;
@@ -222,7 +222,7 @@ class CallStreamTest {
     }
   }
 
-  /// The coordinator lets no wait end before the read has its answer.
+  /// The coordinator keeps every watch call waiting until the read has been answered.
   @Test
   void callsThatWaitForANoticeDelayNoOtherCall() throws Exception {
     int waiting = 32;
@@ -243,8 +243,8 @@ class CallStreamTest {
     }
   }
 
-  /// Has no notices. The agent ends a watch before it answers the call, so blocking there keeps the
-  /// call waiting beyond [BriefWatch#WAIT].
+  /// A watch that never delivers a notice. The agent ends a watch before it answers the call, so
+  /// blocking in `end` keeps the call waiting beyond [BriefWatch#WAIT].
   private static final class HeldWatch implements KvStore.Batches<KvUpdate> {
     @Override
     public long position() {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The test is the agent, so it sees each connection and decides how it ends.
+/// The test plays the agent, so it sees each connection and controls how it ends.
 @Tag("real-time")
 class ConnectionsTest {
   private static final String ANSWER =
@@ -116,7 +116,7 @@ class ConnectionsTest {
     }
   }
 
-  /// The agent's end of a connection that has carried a request.
+  /// Serves one request on a new connection and returns the agent's socket.
   private Socket used() throws Exception {
     Future<?> first = write();
     Socket socket = agent.accept();
@@ -136,7 +136,7 @@ class ConnectionsTest {
     var lines =
         new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
     while (!lines.readLine().isEmpty()) {
-      // The request has no body.
+      // Skip the headers. The request has no body.
     }
     socket.getOutputStream().write(answer.getBytes(StandardCharsets.UTF_8));
   }

@@ -21,10 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Which agent gets a call after the first has failed it.
+/// Tests which agent gets a call after it has failed on the first agent.
 @Tag("real-time")
 class FailoverTest {
-  /// On the [StoppedClock].
+  /// Measured on the [StoppedClock].
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
 
   private static final String PATH = "/call";
@@ -150,7 +150,7 @@ class FailoverTest {
     assertThrows(IllegalStateException.class, () -> outcome(true));
   }
 
-  /// Who answered, or the failure's code.
+  /// Makes a call and returns the name of the agent that answered, or the error code.
   private String outcome(boolean idempotent) {
     try {
       return failover.ask(idempotent, CALL_TIMEOUT, FailoverTest::call);

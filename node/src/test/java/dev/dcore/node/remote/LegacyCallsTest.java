@@ -49,7 +49,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A client of an agent that answers as those of release 0.2 do, and holds all commands at first.
+/// Tests a client against a fake agent of release 0.2, which blocks all commands until the test
+/// releases them.
 @Tag("real-time")
 @Timeout(PATIENCE_SECONDS)
 class LegacyCallsTest {

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The ports of a client at real agents.
+/// Tests the client's implementations of the store interfaces against real agents.
 @Tag("real-time")
 class RemoteFeatureTest {
   @TempDir private static Path directory;

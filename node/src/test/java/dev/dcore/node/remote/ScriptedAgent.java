@@ -24,9 +24,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A server whose test sees each call, and decides when and how it ends.
+/// A fake agent that lets the test see each call and decide when and how it completes.
 final class ScriptedAgent implements RequestHandler, AutoCloseable {
-  /// By path; any other is a 404.
+  /// Handlers by path. Any other path returns 404.
   final Map<String, Routes.Handler> routes = new ConcurrentHashMap<>();
 
   final BlockingQueue<Numbered> calls = new LinkedBlockingQueue<>();
@@ -105,7 +105,7 @@ final class ScriptedAgent implements RequestHandler, AutoCloseable {
     }
   }
 
-  /// As a crash.
+  /// Simulates a crash.
   @Override
   public void close() {
     if (!closed) {

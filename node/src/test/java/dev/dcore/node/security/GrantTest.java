@@ -18,7 +18,7 @@ class GrantTest {
     assertEquals(grant, Grant.parse("alice", grant.value()));
   }
 
-  /// They accept only a line of three words.
+  /// Released agents accept only a line of exactly three words.
   @Test
   void releasedAgentsIgnoreRightsByName() {
     List<Scope> scopes = List.of(Scope.parse("queues:a b+ü="));

@@ -73,7 +73,7 @@ class GroupRoutesTest {
         assertFalse(admin.get("/v1/group").flag("diskFull"));
 
         cluster.begin("disk " + node.name() + " --full");
-        // The log continues until its preallocated segments are used up.
+        // The log accepts writes until its preallocated segments are used up.
         Group group = node.group().orElseThrow();
         byte[] value = new byte[256 << 10];
         for (int puts = 0; group.status().join().stopped().isEmpty(); puts++) {

@@ -20,7 +20,7 @@ class RetryTest {
   private final List<String> said = new ArrayList<>();
   private final Retry endless = new Retry(Scheduler.SYSTEM, said::add, null);
 
-  /// Fails with each of these, and then succeeds.
+  /// Returns a call that fails with each code in turn and then succeeds.
   private static Retry.Call<String> failing(ErrorCode... codes) {
     Queue<ErrorCode> left = new ArrayDeque<>(List.of(codes));
     return () -> {

@@ -158,7 +158,7 @@ class TextWatchTest {
     return new KeyChange.Snapshot(new TreeMap<>(all));
   }
 
-  /// A store in memory whose reads and watches a test can disturb.
+  /// An in-memory store that lets a test inject faults into reads and watches.
   private static final class Disturbed implements KvStore {
     final Queue<Runnable> beforeReads = new ConcurrentLinkedQueue<>();
     final Queue<ErrorCode> failures = new ConcurrentLinkedQueue<>();

@@ -16,7 +16,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A reader whose store is out of reach, or has given the subscriber to another one.
+/// Tests a reader whose store is unreachable or has assigned the subscriber to another reader.
 @Tag("real-time")
 class TopicFollowerTest {
   private static final Duration LEASE = Duration.ofMillis(150);
@@ -26,7 +26,7 @@ class TopicFollowerTest {
 
   private final Thread reads = Thread.currentThread();
 
-  /// Has pages of three messages until a handler was called.
+  /// Returns pages of three messages until the handler has been called.
   private class Source implements TopicPort {
     @Override
     public Page follow(Progress progress, Duration lease, Duration wait) {
@@ -66,7 +66,7 @@ class TopicFollowerTest {
     }
   }
 
-  /// @param age of the store's confirmation
+  /// @param age the time since the store confirmed the lease
   private static Page page(Duration age, int messages) {
     return new Page(
         7,
@@ -82,7 +82,7 @@ class TopicFollowerTest {
     throw new IllegalStateException("the node is stopped");
   }
 
-  /// The handler ignores its interrupt, as many do.
+  /// Reads with a handler that swallows its interrupt, as many handlers do.
   private void read(Source source) throws DcoreException {
     TopicFollower.Handler handler =
         message -> {

@@ -20,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The guarantees of aggregation.
+/// Tests the guarantees of cluster-wide aggregation.
 class AggregateScenarioTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
@@ -30,7 +30,7 @@ class AggregateScenarioTest {
         .scenario(4, "./dcore sim aggregate --nodes 6 --seed ", seed -> run(seed, 6, false));
   }
 
-  /// Its short form is the test above.
+  /// The long form of the test above.
   @Test
   @Tag("slow")
   @Tag("soak")

@@ -11,8 +11,8 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// What is counted as a fault has happened: a campaign that asks whether each kind fired is worth
-/// no more than this.
+/// Checks that a fault is counted only if it really happened. Campaigns rely on these counts to
+/// assert that every kind of fault fired.
 final class FaultScheduleTest {
   private static final long END_NANOS = Duration.ofSeconds(400).toNanos();
   private static final long SLOT_NANOS = Duration.ofSeconds(1).toNanos();
@@ -26,7 +26,8 @@ final class FaultScheduleTest {
     assertEquals(0, fired(kind, 1).get(kind));
   }
 
-  /// With two nodes most small sides are empty, and every second pair is one node.
+  /// With two nodes many draws cut nothing: the smaller side is usually empty, and half of the
+  /// pairs name the same node twice.
   @ParameterizedTest
   @EnumSource(
       value = FaultKind.class,

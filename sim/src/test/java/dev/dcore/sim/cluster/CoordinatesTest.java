@@ -20,23 +20,25 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 
-/// Whole nodes find their places on a network that has some: three zones in a plane, from a
-/// twentieth of a second to three twentieths of a second apart there and back, and half a
-/// millisecond within. What seeds give to links otherwise is no space, and nothing to find.
+/// Checks that full nodes learn accurate network coordinates. The network has three zones in a
+/// plane, with round trips of 50 to 150 ms between zones and about 0.5 ms within a zone. The
+/// simulator's default random link latencies have no geometry that could be learned.
 @Tag("soak")
 final class CoordinatesTest {
   private static final int NODES = 30;
   private static final int ZONES = 3;
 
-  /// Each probes one other a second: five minutes are ten rounds through the cluster.
+  /// Each node probes one peer per second, so five minutes give ten rounds through the cluster.
   private static final Duration LEARNING = Duration.ofMinutes(5);
 
-  /// Over all pairs; between zones, where an estimate is worth something, it is smaller.
+  /// The bound over all pairs. The bound between zones, where estimates are most useful, is
+  /// tighter.
   private static final double MEDIAN_ERROR_MAX = 0.15;
 
   private static final double MEDIAN_ERROR_BETWEEN_ZONES_MAX = 0.08;
 
-  /// One way, in milliseconds; a round trip is twice that and what links add.
+  /// Distances are one-way latencies in milliseconds. A round trip takes twice the distance, plus
+  /// the link latency.
   private static final double[][] CENTRES = {{0, 0}, {25, 0}, {60, 45}};
 
   private static final double LINK_MILLIS = 0.15;
@@ -119,7 +121,7 @@ final class CoordinatesTest {
     return (long) (StrictMath.sqrt(dx * dx + dy * dy) * NANOS_PER_MILLI);
   }
 
-  /// Within half a millisecond of the zone's centre.
+  /// Returns one coordinate of a node, within half a millisecond of its zone's centre.
   private static double place(long seed, int node, int axis) {
     double off = (Mix.combine(Mix.combine(seed, node), axis) >>> 11) * 0x1.0p-53 - 0.5;
     return CENTRES[node % ZONES][axis] + off;

@@ -23,12 +23,12 @@ import java.util.BitSet;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/// A machine is cloned, so two nodes have one identity. If the original is up, the copy stops and
-/// says why; if not, the copy takes its place.
+/// A machine is cloned, so two nodes share one identity. If the original is up, the copy stops and
+/// reports why. Otherwise the copy replaces the original.
 @Tag("soak")
 final class CopiedDirectoryPropertyTest {
 
-  /// What the nodes of one run said.
+  /// Collects the failures that the nodes report.
   private static final class Heard implements Observer {
     private final List<String> failed = new ArrayList<>();
 
@@ -55,7 +55,7 @@ final class CopiedDirectoryPropertyTest {
     }
     simulation.runFor(Duration.ofSeconds(5).toNanos());
     copy.disk().load(original.disk().image());
-    // So the copy has a lower, the same or a higher boot number.
+    // These restarts leave the copy with a lower, equal or higher boot number than the original.
     for (int i = choice.below(3); i > 0; i--) {
       original.kill();
       original.start();
@@ -75,8 +75,8 @@ final class CopiedDirectoryPropertyTest {
     assertFalse(copy.running() && copy.phase() == Phase.UP);
   }
 
-  /// The original and its copy each boot once more, and so claim an equal incarnation. Only n3
-  /// hears the original, and only n2 hears the copy, before any of them suspects another.
+  /// The original and its copy each boot once more, so both claim the same incarnation. Only n3
+  /// hears from the original, and only n2 from the copy, before any node suspects another.
   @Seeds(60)
   void aCopyReplacesItsDeadOriginalEverywhere(long seed) {
     Simulation simulation = new Simulation(seed, RunChoices.plain(), false);

@@ -37,19 +37,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Every message of membership, events, requests and the stable view, with drawn and with extreme
-/// values, at a cluster that runs: no node stops, and the cluster goes on as it was.
+/// Sends a running cluster every type of membership, event, request and stable view message, with
+/// random and extreme field values. No node may stop, and the cluster must keep working.
 @Tag("soak")
 final class ForgedMessagesPropertyTest {
   private static final int NODES = 4;
   private static final int EACH = 12;
 
-  /// Consensus has messages of its own from here on.
+  /// Higher type codes belong to consensus.
   private static final int LAST_TYPE = 95;
 
   private static final long PACE_NANOS = Duration.ofMillis(20).toNanos();
 
-  /// One that nobody let in.
+  /// The sender has never joined the cluster.
   @Seeds(4)
   void strangersChangeNothing(long seed) {
     Run run = new Run(seed);
@@ -61,14 +61,14 @@ final class ForgedMessagesPropertyTest {
     run.assertWorks();
   }
 
-  /// One that was let in.
+  /// The sender uses the identity of a real member.
   @Seeds(4)
   void membersStopNoOther(long seed) {
     forgedByAMember(seed).assertWorks();
   }
 
-  /// Members are trusted not to lie, so this is no guarantee, and the seeds are fixed: a forged
-  /// profile stays if its incarnation is the very one that the owner has.
+  /// This is not a guarantee, because members are trusted not to lie. The seeds are fixed because a
+  /// forged profile persists if its incarnation happens to equal the owner's.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
   void whatAMemberForgedIsRefuted(long seed) {
@@ -89,7 +89,7 @@ final class ForgedMessagesPropertyTest {
     return run;
   }
 
-  /// Its incarnation is of no boot, which the stable view cannot hold.
+  /// The forged incarnation has no boot number, which the stable view cannot represent.
   @Seeds(4)
   void aMemberThatNeverBootedStopsNoOther(long seed) {
     Run run = new Run(seed);

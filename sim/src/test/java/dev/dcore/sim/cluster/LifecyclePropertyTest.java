@@ -37,7 +37,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 
-/// How nodes come, go and come back, under the checker's eyes.
+/// Tests how nodes join, leave and restart while the membership checker observes them.
 @Tag("soak")
 final class LifecyclePropertyTest {
   private static final int NODES = 8;
@@ -128,7 +128,7 @@ final class LifecyclePropertyTest {
     world.assertHealthy();
   }
 
-  /// The others remember it.
+  /// The node with the damaged snapshot rejoins because the other nodes remember it.
   @Seeds(8)
   void aDamagedSnapshotIsIgnoredAndSaid(long seed) {
     World world = new World(seed);
@@ -157,7 +157,7 @@ final class LifecyclePropertyTest {
     world.assertHealthy();
   }
 
-  /// It remembers others and waits a moment for them, but not for ever.
+  /// The node waits briefly for the members that it remembers, and then comes up without them.
   @Seeds(8)
   void theLastOneComesUpAlone(long seed) {
     World world = new World(seed);
@@ -174,7 +174,8 @@ final class LifecyclePropertyTest {
     assertEquals(Phase.UP, nodes.getFirst().phase());
   }
 
-  /// It lets others in while it waits for seeds that are gone for good, and then they do so for it.
+  /// A node admits newcomers while it waits for seeds that are permanently gone. It then completes
+  /// its own join through those newcomers.
   @Seeds(8)
   void aNodeThatWaitsForLostSeedsIsUpWithThoseThatComeThroughIt(long seed) {
     World world = new World(seed);
@@ -194,7 +195,7 @@ final class LifecyclePropertyTest {
     world.assertHealthy();
   }
 
-  /// Seeds that name the other cluster, and an address that it used before.
+  /// One node has seeds in the other cluster, and another reuses an address of the other cluster.
   @Seeds(8)
   void twoClustersNeverMergeByAccident(long seed) {
     World world = new World(seed);
@@ -219,15 +220,15 @@ final class LifecyclePropertyTest {
     assertEquals(List.of(), world.checker.violations());
   }
 
-  /// Both have the shipped label and the same names. A node of each comes back where one of the
-  /// other cluster was, is looked for there by the others of that one, and was told a seed that is
-  /// not of its cluster any more.
+  /// Both clusters have the default label and the same node names. One node of each restarts at the
+  /// other's address, where the wrong cluster tries to reach it. Each also has a seed that belongs
+  /// to the wrong cluster.
   @Seeds(8)
   void twoClustersThatGetEachOthersAddressesStayTwo(long seed) {
     World world = new World(seed);
     List<SimProcess> blue = cluster(world, "b");
     List<SimProcess> red = cluster(world, "r");
-    // Another start has other draws, and so another id.
+    // A second start draws different random numbers, and therefore a different id.
     for (SimProcess node : red) {
       node.start();
       node.kill();
@@ -256,7 +257,7 @@ final class LifecyclePropertyTest {
     assertTrue(world.detail.contains("it belongs to another cluster"), world.detail);
   }
 
-  /// Also when some cannot reach the others at first.
+  /// This holds even if the network is partitioned at first.
   @Seeds(20)
   void thoseThatStartTogetherWithEachOtherAsSeedsAreOneCluster(long seed) {
     World world = new World(seed);
@@ -266,7 +267,7 @@ final class LifecyclePropertyTest {
     for (int i = 0; i < NODES; i++) {
       List<String> seeds = new ArrayList<>(names);
       Collections.rotate(seeds, choice.below(NODES));
-      // Some know only the next, which closes a ring.
+      // Some nodes have only their successor in a ring as a seed.
       nodes.add(
           world.simulation.add(
               named(
@@ -288,7 +289,7 @@ final class LifecyclePropertyTest {
     world.assertHealthy();
   }
 
-  /// A seed has let others in, and loses its power before it was let in itself.
+  /// A seed admits other nodes and then loses power before its own join has completed.
   @Seeds(20)
   void thoseThatAreStartedAgainWhileAllStartAreOfTheirCluster(long seed) {
     World world = new World(seed);
@@ -317,7 +318,7 @@ final class LifecyclePropertyTest {
     }
   }
 
-  /// Their directories say to which members they belong, and not to which cluster.
+  /// The data directories of an older release record the members, but not the cluster's id.
   @Seeds(8)
   void membersOfAnOlderReleaseAreOneClusterAgain(long seed) {
     World world = new World(seed);
@@ -414,7 +415,7 @@ final class LifecyclePropertyTest {
     assertFalse(world.members(first).stream().anyMatch(member -> member.name().equals("new")));
   }
 
-  /// It slept through the death and the restart of all others, and still believes the dead alive.
+  /// One node is paused while n5 dies and the rest restart, so it still believes that n5 is alive.
   @Seeds(12)
   void aLateClaimDoesNotBringTheDeadBackAfterARestartOfAll(long seed) {
     World world = new World(seed);
@@ -447,7 +448,7 @@ final class LifecyclePropertyTest {
     assertEquals(List.of(), world.checker.violations());
   }
 
-  /// All lose their power soon after somebody has come, somebody has left and somebody has died.
+  /// All nodes lose power shortly after one member has joined, one has left and one has died.
   @Seeds(8)
   void afterARestartOfAllTheDeadAndTheLeftAreStillListedAndExplained(long seed) {
     World world = new World(seed);
@@ -480,7 +481,7 @@ final class LifecyclePropertyTest {
     world.assertHealthy();
   }
 
-  /// Also at those who probe a suspect themselves when they hear of it, while others confirm.
+  /// This includes nodes that probe the suspect themselves while confirmations from others arrive.
   @Seeds(8)
   void evidenceIsInTheOrderOfTime(long seed) {
     World world = new World(seed);
@@ -500,7 +501,7 @@ final class LifecyclePropertyTest {
     }
   }
 
-  /// One of them heard of the death late, and forgets it with the others.
+  /// A node that learns of the death late still forgets the member when the other nodes do.
   @Seeds(8)
   void theDeadAndTheLeftAreForgottenByAllAndComeBackAsNew(long seed) {
     World world = new World(seed);
@@ -548,7 +549,8 @@ final class LifecyclePropertyTest {
     world.assertHealthy();
   }
 
-  /// It has seen all others die, and nobody else lists those that it then holds for late claims.
+  /// The isolated node has seen all others die, so after its restart it takes their claims for
+  /// stale. No other member is left to confirm that they are alive.
   @Seeds(8)
   void aNodeThatRestartsWhileCutOffBelievesAgainInThoseThatItSawDie(long seed) {
     World world = new World(seed);
@@ -578,7 +580,8 @@ final class LifecyclePropertyTest {
     world.assertHealthy();
   }
 
-  /// A name was given anew while its bearer was cut off; after the heal all agree on whose it is.
+  /// A name is reused while its owner is partitioned away. After the partition heals, all nodes
+  /// agree on who owns the name.
   @Seeds(12)
   void ofTwoLivingNodesOfOneNameTheOneWithTheLowerIdStays(long seed) {
     World world = new World(seed);
@@ -592,7 +595,7 @@ final class LifecyclePropertyTest {
     world.pass(60);
     SimProcess second =
         world.simulation.add(config("test", "n4", Simulation.address("twin"), List.of("n1")));
-    // Another start has other draws, and so another id.
+    // A second start draws different random numbers, and therefore a different id.
     second.start();
     second.kill();
     second.disk().wipe();

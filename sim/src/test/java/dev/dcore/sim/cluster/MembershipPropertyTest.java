@@ -4,14 +4,14 @@ import dev.dcore.sim.Campaign;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The guarantees of membership, each seed under its own subset of all kinds of faults.
+/// Checks the membership guarantees. Each seed enables its own subset of the fault kinds.
 @Tag("slow")
 @Tag("soak")
 final class MembershipPropertyTest {
   private static final int NODES = 50;
   private static final int SEEDS = 40;
 
-  /// Of 200 seeds all had to agree; a twentieth is left for faults to come.
+  /// Agreement was required in all of 200 measured seeds. The 5% margin allows for future faults.
   private static final double MUST_AGREE_SHARE = 0.95;
 
   @Test

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 
-/// Of three members of a stable view one is frozen, and another comes back with an empty disk.
+/// In a stable view of three members, one is paused and another restarts with an empty disk.
 @Tag("soak")
 final class ReplacedMemberTest {
   @Seeds(3)
@@ -22,7 +22,8 @@ final class ReplacedMemberTest {
     freezeAndWipe(seed, SimProcess::resume);
   }
 
-  /// Only one process of the view is left, and the wiped node can never say that it is gone.
+  /// Only one process of the view survives, and the wiped node can never confirm that its old
+  /// process is gone.
   @Seeds(3)
   void aLineageBeginsWhenTheFrozenOneIsRestarted(long seed) {
     freezeAndWipe(

@@ -9,14 +9,14 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What many nodes hide: of few, one fault takes a majority, all seeds, or everybody that could
-/// confirm a suspicion.
+/// Covers cases that large clusters hide. In a small cluster, one fault can take out a majority,
+/// all seeds, or every node that could confirm a suspicion.
 @Tag("slow")
 final class SmallClustersPropertyTest {
   private static final int SEEDS = 40;
   private static final String SWARM = "./dcore sim membership --swarm --nodes ";
 
-  /// Of three nodes two that stay down are a majority lost; of 300 seeds 281 had to agree.
+  /// Three nodes lose their majority if two stay down. Agreement was required in 281 of 300 seeds.
   private static final double MUST_AGREE_SHARE = 0.8;
 
   @Seeds(value = SEEDS, replay = SWARM + "2 --seed")
@@ -33,8 +33,8 @@ final class SmallClustersPropertyTest {
         .assertStableViewsHadToAgree(MUST_AGREE_SHARE);
   }
 
-  /// Faults of all kinds in each run find what those of the seed's own choice do not: a view of one
-  /// member, whose observers see it die.
+  /// Enabling all fault kinds in every run reaches a case that per-seed subsets miss: the observers
+  /// of a single-member view see that member die.
   @Seeds(value = 3 * SEEDS, replay = "./dcore sim membership --nodes 3 --seed")
   void threeNodesHoldTheirGuaranteesUnderAllFaults(long seed) {
     run(Settings.of(seed, 3));
@@ -45,15 +45,16 @@ final class SmallClustersPropertyTest {
     run(Settings.swarm(seed, 5));
   }
 
-  /// The survivor begins a lineage while the restarted node hears nothing. The first lineage that
-  /// it draws has the mark of the old one, which the restarted node holds.
+  /// The survivor starts a new lineage while the restarted node receives no messages. The first
+  /// lineage that the survivor draws has the same mark as the old lineage, which the restarted node
+  /// still holds.
   @Test
   void aNodeThatMissesTheBeginningOfALineageNoticesItByTheMark() {
     run(Settings.swarm(229395233, 2));
   }
 
-  /// n1 leaves a view of n1 and n2 for a lineage that wins and then loses its majority. The one
-  /// that n1 begins next loses to the view in which n2 waits for n1's vote.
+  /// n1 leaves the view of n1 and n2 for a winning lineage, which then loses its majority. The next
+  /// lineage that n1 starts loses to the old view, in which n2 is waiting for n1's vote.
   @Test
   void aNodeReturnsToTheViewThatNeedsItsVote() {
     run(Settings.of(229395721, 3));

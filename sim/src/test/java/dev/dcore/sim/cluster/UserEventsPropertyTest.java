@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 
-/// What events promise, on a network that loses, doubles and reorders a quarter of everything.
+/// Checks the guarantees of user events on a network with 25% loss, duplication and reordering.
 @Tag("soak")
 final class UserEventsPropertyTest {
   private static final int NODES = 50;
@@ -29,7 +29,7 @@ final class UserEventsPropertyTest {
   private static final int COALESCED_EVERY = 3;
   private static final double TROUBLE = 0.25;
 
-  /// Of 2,000 that should be heard.
+  /// How many of the 2,000 expected deliveries may be missed.
   private static final long MISSED_MAX = 2;
 
   private record Heard(String node, UserEvent event) {}
@@ -86,11 +86,11 @@ final class UserEventsPropertyTest {
     assertEquals(List.of(), refused);
     assertEquals(List.of(), twice(heard));
     assertEquals(List.of(), outOfOrder(heard));
-    // A crash between two effects is one of the rare things that can be made to happen.
+    // Buggify can crash a node between two effects, so check only the survivors.
     List<String> living = nodes.stream().filter(SimProcess::running).map(SimProcess::name).toList();
     assertTrue(living.size() > NODES / 2);
     heard.removeIf(each -> !living.contains(each.node()));
-    // What its sender took with it when it crashed nobody else can tell.
+    // An event may be lost for good if its sender crashed.
     senders.values().retainAll(living);
     long missed = missed(heard, senders.keySet(), living.size());
     assertTrue(missed <= MISSED_MAX, () -> missed + " are missing");
@@ -99,7 +99,7 @@ final class UserEventsPropertyTest {
     assertTrue(heardLast >= living.size() - 1, () -> "the last was heard by " + heardLast);
   }
 
-  /// Nobody is cut off for longer than events are kept.
+  /// The partition is shorter than the retention time of events.
   @Seeds(4)
   void aMemberThatWasCutOffHearsWhatItMissedOnceAndANewcomerDoesNot(long seed) {
     Simulation simulation = new Simulation(seed, RunChoices.plain(), false);
@@ -161,7 +161,7 @@ final class UserEventsPropertyTest {
     return wrong;
   }
 
-  /// How often a node did not hear one of these events, which nothing replaces.
+  /// Counts the missed deliveries of the named events, none of which is coalesced.
   private static long missed(List<Heard> heard, Set<String> names, long nodes) {
     return nodes * names.size()
         - heard.stream().filter(each -> names.contains(each.event().name())).count();

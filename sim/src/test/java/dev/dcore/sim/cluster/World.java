@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A simulation whose nodes are watched by the checker and answer questions.
+/// A simulation with a membership checker attached, plus helpers that query its nodes.
 final class World implements Observer {
   private static final Evidence NOTHING =
       new Evidence(NodeId.NONE, "", 0, MemberState.ALIVE, NodeId.NONE, "", List.of());

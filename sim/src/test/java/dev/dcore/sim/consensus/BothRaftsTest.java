@@ -26,18 +26,19 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Without faults and one after the other, commands and questions end under our Raft as they do
-/// under MicroRaft, to the byte.
+/// Checks that our Raft and MicroRaft return byte-identical results for sequential commands and
+/// queries when there are no faults.
 @Tag("slow")
 final class BothRaftsTest {
   private static final int COMMANDS = 600;
   private static final int KEYS = 6;
   private static final int LEASES = 4;
 
-  /// Both have elected a leader within so many entries, and begin behind them.
+  /// Both logs are padded to this position, because the elections may write different numbers of
+  /// entries.
   private static final long BEGIN = 20;
 
-  /// What was asked, and how each ended.
+  /// A request and its result.
   private record Ended(GroupRequest request, Object ended) {}
 
   @Test
@@ -110,7 +111,7 @@ final class BothRaftsTest {
     return new GroupRequest.Call(new ClientCall.Write(operation));
   }
 
-  /// The same commands each time.
+  /// Generates the same sequence of commands on every run.
   private static final class Script {
     private final Choices choices = Choices.seeded(5, "serial");
     private final Choice kind = choices.choice("kind");
@@ -138,7 +139,7 @@ final class BothRaftsTest {
       if (again.chance(0.3)) {
         return request(Operation.Execute.once(command));
       }
-      // Some are sent twice, and some are of before the window.
+      // Some sequence numbers are duplicates, and some are older than the session's window.
       sequence = again.chance(0.1) ? Math.max(1, sequence - again.below(3)) : sequence + 1;
       long incomplete = Math.max(1, sequence - 1);
       return request(new Operation.Execute(session, sequence, incomplete, command));

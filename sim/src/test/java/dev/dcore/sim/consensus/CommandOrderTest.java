@@ -34,13 +34,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// The commands of one node take effect in the order of their submission.
+/// Checks that the commands of one node take effect in submission order.
 final class CommandOrderTest {
   private static final byte[] KEY = Bytes.utf8("key");
   private static final KvOp.Put PUT = new KvOp.Put(KEY, KEY);
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /// A leader has room for two large values.
+  /// Limits a leader's backlog to two large values.
   static final RaftConfig TIGHT =
       new RaftConfig(500_000_000, 100_000_000, 256 << 10, 16, 2 << 20, 1 << 20, 16L << 20);
 
@@ -52,7 +52,7 @@ final class CommandOrderTest {
           _ -> new KvMachine(StoreLimits.DEFAULT),
           voters -> GroupConfig.of(voters).withRaft(TIGHT));
 
-  /// The revisions of the acknowledged writes, by the number of their call.
+  /// The revisions of the acknowledged writes, keyed by call number.
   private final SortedMap<Integer, Long> revisions = new TreeMap<>();
 
   private int calls;

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// A group whose nodes are brought to a newer release one by one: commands that came with it wait
-/// for the last voter.
+/// Tests a rolling upgrade: the new release's commands are accepted only after the last voter has
+/// been upgraded.
 final class CommandVersionTest {
   private static final byte[] OLD = {1};
   private static final byte[] NEW = {2};
@@ -154,7 +154,7 @@ final class CommandVersionTest {
     return group.reply(group.leader(), SimulatedGroup.write(command));
   }
 
-  /// Knows the commands up to the release that is installed on its node.
+  /// A state machine that supports the commands of its node's release and of earlier releases.
   private static final class Released implements StateMachine {
     private int release = 1;
 

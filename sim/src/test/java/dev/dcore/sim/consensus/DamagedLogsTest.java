@@ -20,14 +20,15 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/// Logs that are damaged on more than one node, or only seem to be.
+/// Tests logs that are damaged on more than one node, and logs that only appear to be damaged.
 final class DamagedLogsTest {
   private static final int KEYS = 100;
   private static final LogConfig LOG =
       new LogConfig("wal", 32 << 10, 4 << 10, 8 << 10, SyncPolicy.EVERY_APPEND);
 
-  /// Each acknowledged write is whole on one disk at least, but no log that is in use has all. The
-  /// store waits for people, who may bring the third replica's data or give up the damaged files.
+  /// Every acknowledged write is intact on at least one disk, but no log in use has them all. The
+  /// store waits for an operator, who can supply the third replica's data or discard the damaged
+  /// files.
   @Test
   void entriesHeldOnlyByDamagedLogsAreNotForgotten() {
     SplittableRandom random = new SplittableRandom(1);
@@ -65,8 +66,8 @@ final class DamagedLogsTest {
     group.put(group.node(1), "key", "value");
   }
 
-  /// The third replica is gone. The damaged log still tells how far it went, and the other one has
-  /// as much.
+  /// The third replica is down. The damaged log still shows where it ended, and the candidate's log
+  /// reaches just as far.
   @Test
   void replicaWithADamagedLogVotesForACandidateWithACompleteLog() {
     SplittableRandom random = new SplittableRandom(1);
@@ -88,7 +89,8 @@ final class DamagedLogsTest {
     assertFalse(group.status(damaged).notes().contains("does not vote"));
   }
 
-  /// The second replica's file is cut between two batches, and the third never had the write.
+  /// The second replica's log is truncated at a batch boundary, and the third replica never
+  /// received the write.
   @Test
   void replicaWhoseLogWasCutShortElectsNoLeaderThatLacksAWrite() {
     SimulatedGroup group = withoutCheckpoints();
@@ -98,7 +100,7 @@ final class DamagedLogsTest {
     group.runFor(1);
     group.node(3).kill();
     group.runFor(3);
-    // The log masks the last bytes of a batch.
+    // Repeat the text, because the log masks the last bytes of a batch.
     String value = "acknowledged".repeat(2);
     group.put(group.node(1), "key", value);
     group.node(1).losePower();
@@ -115,7 +117,7 @@ final class DamagedLogsTest {
     assertEquals(value, group.get(group.node(3), "key", ReadLevel.LINEARIZABLE));
   }
 
-  /// The next read may work: for instance, the process had too many open files.
+  /// A read error may be transient, for example when the process has too many open files.
   @Test
   void logThatCannotBeReadNowIsNotDamaged() {
     SimulatedGroup group = withoutCheckpoints();

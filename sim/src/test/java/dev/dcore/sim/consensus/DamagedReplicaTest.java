@@ -32,8 +32,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 
-/// One byte of a replica's files is another when it starts, or its ballot is gone: nothing
-/// acknowledged is lost, the others go on meanwhile, and soon it has all again.
+/// Restarts a replica with one corrupted byte in its files, or without its ballot. No acknowledged
+/// write is lost, the other replicas stay available, and the replica soon catches up.
 @Tag("soak")
 final class DamagedReplicaTest {
   private static final int SEEDS = 6;
@@ -42,8 +42,8 @@ final class DamagedReplicaTest {
   private static final LogConfig LOG =
       new LogConfig("wal", 32 << 10, 4 << 10, 8 << 10, SyncPolicy.EVERY_APPEND);
 
-  /// The first node is the only seed. Without its members it has nobody to ask, and waits for the
-  /// others, which try a dead member once in this time.
+  /// The interval at which nodes retry a dead member. The first node is the only seed, so if it
+  /// loses its member list, it has to wait for the other nodes to contact it.
   private static final long RECONNECT_NANOS = SwimConfig.DEFAULT.reconciliation().reconnectNanos();
 
   @Seeds(SEEDS)
@@ -81,7 +81,7 @@ final class DamagedReplicaTest {
     }
   }
 
-  /// What is left of its files says that it is the only voter, so it must not lead with that.
+  /// Its remaining files say that it is the only voter. It must not elect itself on that basis.
   @Seeds(SEEDS)
   void firstVoterOfAGroupThatHasGrownGetsItsDataFromTheOthers(long seed) {
     SimulatedGroup group = new SimulatedGroup(seed, 3, 1);
@@ -132,7 +132,7 @@ final class DamagedReplicaTest {
     Map<String, byte[]> files = forgetful.disk().image();
     assertTrue(files.keySet().removeIf(name -> name.startsWith("members.")));
     forgetful.disk().load(files);
-    // The others take it for dead, and probe it no more.
+    // Wait until the other nodes declare it dead and stop probing it.
     group.runFor(10);
     group.put(group.node(2), "key", "value");
 
@@ -163,7 +163,7 @@ final class DamagedReplicaTest {
     String notes = group.status(forgetful).notes();
     assertTrue(notes.contains("ballot.0 and ballot.1"), notes);
     assertFalse(notes.contains("does not vote"), notes);
-    // From here on, nothing is agreed on without its vote.
+    // From here on, every quorum needs this replica's vote.
     group.voters().stream().skip(2).forEach(SimProcess::kill);
     List.of(other, forgetful).forEach(SimProcess::kill);
     List.of(other, forgetful).forEach(SimProcess::start);
@@ -171,8 +171,8 @@ final class DamagedReplicaTest {
     group.put(other, "key", "last");
   }
 
-  /// It has given its vote to a leader that is gone at once, when it loses it. The third has heard
-  /// of no election, and could have the same term.
+  /// The replica votes for a leader that crashes immediately, and then loses its ballot. The third
+  /// replica missed that election, so it could campaign in the same term.
   @Seeds(SEEDS)
   void replicaThatHasLostItsBallotElectsNoSecondLeaderInATerm(long seed) {
     SimulatedGroup group = new SimulatedGroup(seed, 3, 3);
@@ -244,7 +244,7 @@ final class DamagedReplicaTest {
     }
   }
 
-  /// @return the place
+  /// @return the file and offset of the corrupted byte
   private static String damage(SimProcess process, SplittableRandom random) {
     DiskDamage.Place at = process.disk().damage().somewhere(random::nextInt);
     process.disk().damage().flip(at.file(), at.offset(), 1 + random.nextInt(255));

@@ -23,12 +23,12 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// One byte of one of three replicas is another, at each offset that holds data: the store serves,
-/// and soon that replica has all again. `check` tries a fixed sample of the offsets of each file,
-/// and `soak` all of them.
+/// Corrupts a single byte in one of three replicas, at each offset that holds data. The store must
+/// stay available, and the replica must soon recover all data. `check` tries a fixed sample of each
+/// file's offsets, and `soak` tries them all.
 @Tag("soak")
 final class EveryByteTest {
-  /// A prime, so that the offsets of the sample fall on different fields of the records.
+  /// A prime, so that the sampled offsets hit different fields of the records.
   private static final int PARTS = 53;
 
   private static final int KEYS = 40;

@@ -12,25 +12,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 
-/// Three or five voters, and a member without a replica that writes. In each round, streams break,
-/// the leader refuses connections, or it is killed. The invariants of a round:
+/// Simulates three or five voters and a writing member that has no replica. In each round, streams
+/// break, the leader refuses connections, or the leader is killed. Each round checks that:
 ///
 /// - A running leader that a majority can reach keeps its term.
-/// - A voter that the leader refuses campaigns at most once, however long that lasts.
+/// - A voter whose connections the leader refuses campaigns at most once, however long that lasts.
 /// - A killed leader is replaced in one term, and a write succeeds long before an election timeout.
 public final class FailoverRun implements LongFunction<List<String>> {
   private static final int ROUNDS = 8;
   private static final long MILLISECOND = 1_000_000;
 
-  /// Less than the shortest failover by timeout, which starts at the last heartbeat.
+  /// Shorter than the fastest failover by election timeout, which counts from the last heartbeat.
   private static final long FAILOVER_NANOS_MAX = 250 * MILLISECOND;
 
-  /// With a heartbeat interval on either side, this is still less than an election timeout.
+  /// Shorter than an election timeout, even with a heartbeat interval added at each end.
   private static final long BRIEF_NANOS_MAX = 250 * MILLISECOND;
 
   private enum Fault {
     STREAMS_BREAK,
-    /// The leader also stalls, so the minority has all the evidence of an exit.
+    /// The leader also stalls, so to the minority it looks exactly as if the leader had exited.
     MINORITY_REFUSED,
     ALL_REFUSED_BRIEFLY,
     /// The leader loses its quorum, and must be replaced.
@@ -38,9 +38,9 @@ public final class FailoverRun implements LongFunction<List<String>> {
     LEADER_KILLED
   }
 
-  /// Counts the leaders that a seed elects after its first. It checks no invariant of a round.
+  /// Lists a run's elections after the initial one, ignoring violations of the invariants.
   public static final class Elections implements LongFunction<List<String>> {
-    /// Public for the loader.
+    /// Public, because it is instantiated through another class loader.
     public Elections() {}
 
     /// @return for each election, the fault that caused it
@@ -50,7 +50,7 @@ public final class FailoverRun implements LongFunction<List<String>> {
     }
   }
 
-  /// Public for the loader.
+  /// Public, because it is instantiated through another class loader.
   public FailoverRun() {}
 
   /// @return the violations

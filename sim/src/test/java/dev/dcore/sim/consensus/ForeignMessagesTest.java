@@ -38,20 +38,20 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 
-/// A replicated store is told things by nodes outside its group, and impossible things by its own:
-/// each message of each of its protocols, with drawn, overheard and extreme values. It takes writes
-/// all the same, and so it does when all of its nodes have been started again.
+/// Sends a replicated store messages from nodes outside its group, and impossible messages from its
+/// own voters. Every message type of its protocols is sent with random, observed and extreme
+/// values. The store must still accept writes, including after all its nodes restart.
 @Tag("soak")
 final class ForeignMessagesTest {
   private static final int SEEDS = 6;
 
-  /// Of each message, to a node that is drawn.
+  /// How many messages of each type are sent, each to a random node.
   private static final int TIMES = 12;
 
-  /// What a group adds to each message: its number.
+  /// The size of the group number that is appended to each message.
   private static final int MARK_BYTES = 9;
 
-  /// More than elections can have brought it to.
+  /// Higher than any term that real elections could reach.
   private static final long HIGHEST_TERMS = 1L << 41;
 
   private static final NodeId STRANGER = new NodeId(9, 9);
@@ -92,7 +92,7 @@ final class ForeignMessagesTest {
     told.expectWrites("after a start with nonsense");
   }
 
-  /// One run.
+  /// One simulated run, which also acts as the endpoint that sends the forged messages.
   private static final class Told implements NetworkTap, Endpoint, Observer {
     private final SimulatedGroup group;
     private final MessageDraws draws;
@@ -136,7 +136,7 @@ final class ForeignMessagesTest {
       expectWrites("at first");
     }
 
-    /// Hears what nodes say to each other.
+    /// Observes the Raft traffic between the real nodes.
     @Override
     public void streamFrame(int from, int to, byte[] bytes) {
       try {
@@ -153,9 +153,9 @@ final class ForeignMessagesTest {
       }
     }
 
-    /// Says each message of consensus to the nodes of the group.
+    /// Sends every type of Raft message to the nodes of the group.
     ///
-    /// @param impossible only what no node of a group says
+    /// @param impossible whether to send only messages that no correct node would send
     void say(NodeId from, boolean impossible) {
       for (int type : draws.types()) {
         for (int i = 0; i < TIMES && RaftMessages.TABLE.knows(type); i++) {
@@ -171,7 +171,7 @@ final class ForeignMessagesTest {
       }
     }
 
-    /// Of a field that is there twice, the last counts.
+    /// Overrides the term by appending the field again, since the last occurrence wins.
     private static byte[] inHighestTerm(byte[] body) {
       ByteBuffer out = ByteBuffer.allocate(body.length + 10).put(body).put((byte) (1 << 3));
       for (long left = RaftMessage.NUMBERS_END - 1; left != 0; left >>>= 7) {
@@ -188,7 +188,7 @@ final class ForeignMessagesTest {
       }
     }
 
-    /// What decodes as a call, and asks what cannot be done.
+    /// Sends well-formed client calls that carry nonsensical requests.
     void askNonsense() {
       List<Long> numbers = List.of(1L, 2L, 1L << 40, Long.MAX_VALUE - 1, Long.MAX_VALUE);
       for (int i = 0; i < 10 * TIMES; i++) {
@@ -237,9 +237,9 @@ final class ForeignMessagesTest {
       }
     }
 
-    /// Stops all and starts them.
+    /// Restarts all nodes.
     ///
-    /// @param meanwhile while no node leads
+    /// @param meanwhile runs before a leader has been elected
     void restart(Runnable meanwhile) {
       group.simulation.processes().stream().filter(SimProcess::running).forEach(SimProcess::kill);
       group.startAll();

@@ -16,7 +16,7 @@ import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.sim.runtime.SimProcess;
 import org.junit.jupiter.api.Test;
 
-/// A replica reports a full disk as such, whichever write meets it first.
+/// Checks that a replica reports a full disk as full, whichever write fails first.
 final class FullDiskTest {
   private final SimulatedGroup group =
       new SimulatedGroup(

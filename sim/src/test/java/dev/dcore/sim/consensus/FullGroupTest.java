@@ -11,7 +11,7 @@ import dev.dcore.kernel.store.StoreLimits;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/// A group whose store is full.
+/// Tests a group whose store reaches its size limit.
 final class FullGroupTest {
   private static final int BYTES_MAX = 200_000;
   private static final long TIMEOUT_NANOS = 5_000_000_000L;

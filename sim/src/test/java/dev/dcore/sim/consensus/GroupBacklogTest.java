@@ -12,14 +12,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/// A group that has much to apply at once, where that takes time.
+/// Tests a group with a large backlog of entries that are slow to apply.
 final class GroupBacklogTest {
   private static final int ENTRIES = 20_000;
   private static final long ENTRY_NANOS = 100_000;
 
   private final SimulatedGroup group = new SimulatedGroup(9, 3, 3);
 
-  /// Applied at once, they would take longer than an election waits.
+  /// Applying all entries in one step would take longer than the election timeout.
   @Test
   void afterARestartItAppliesItsLogWithoutAnotherElection() {
     group.startAll();

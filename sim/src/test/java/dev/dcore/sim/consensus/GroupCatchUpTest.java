@@ -19,8 +19,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A replica that was away comes back while others write so much that the leader's memory keeps the
-/// entries for less time than a state takes on its way.
+/// A replica rejoins under such a heavy write load that entries leave the leader's memory faster
+/// than a snapshot can be transferred.
 @Tag("slow")
 final class GroupCatchUpTest {
   private static final int KEPT_BYTES = 64 << 10;
@@ -28,7 +28,7 @@ final class GroupCatchUpTest {
   private static final int KEYS = 6_000;
   private static final int VALUE_BYTES = 500;
 
-  /// To the replica that comes back, and from it.
+  /// The one-way latency to and from the rejoining replica.
   private static final long FAR_NANOS = Duration.ofMillis(5).toNanos();
 
   private static final long STEP_NANOS = Duration.ofMillis(10).toNanos();
@@ -45,7 +45,7 @@ final class GroupCatchUpTest {
   private long writes;
   private int installs;
 
-  /// With little memory for entries.
+  /// Returns a configuration that keeps few entries in memory.
   static RaftConfig raft() {
     RaftConfig usual = RaftConfig.DEFAULT;
     return new RaftConfig(
@@ -72,10 +72,11 @@ final class GroupCatchUpTest {
     assertEquals(1, installs);
   }
 
-  /// The log is kept for a follower that is away for some seconds.
+  /// Stops a follower, writes, restarts it and checks that it catches up. The leader retains the
+  /// log for an absent follower for a few seconds.
   ///
-  /// @param quietSeconds for which it is away while nothing is written
-  /// @param steps of writes after them
+  /// @param quietSeconds how long the follower is down before the writes begin
+  /// @param steps how many rounds of writes it then misses
   private void comeBackAfter(int quietSeconds, int steps) {
     group.startAll();
     group.runFor(5);

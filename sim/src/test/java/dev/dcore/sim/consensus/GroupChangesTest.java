@@ -21,7 +21,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/// Voters and policy are changed through any node, and what a policy holds up says so.
+/// Checks that the voters and the quorum policy can be changed through any node, and that a request
+/// blocked by the policy reports why.
 final class GroupChangesTest {
   private static final GroupRequest ADD_FOURTH =
       new GroupRequest.ChangeVoters(List.of(SimulatedGroup.id(4)), List.of());
@@ -51,7 +52,7 @@ final class GroupChangesTest {
     assertInstanceOf(GroupAnswer.Done.class, group.await(ticket));
   }
 
-  /// The leader has a stream to the life before the power loss, and its answer is lost with that.
+  /// The leader replies on a stale stream from before the power loss, so the reply is lost.
   @Test
   void aChangeWhoseAnswerIsLostEnds() {
     start();
@@ -75,7 +76,7 @@ final class GroupChangesTest {
     assertTrue(refused.reason().contains("no leader"), refused.reason());
   }
 
-  /// It has no session yet, whose opening waits for the policy as well.
+  /// The node has no session yet, and the policy also blocks the opening of a session.
   @Test
   void theFirstWriteOfANodeNamesThePolicy() {
     loseSecondZone();
@@ -108,7 +109,7 @@ final class GroupChangesTest {
     assertEquals("before", group.get(group.node(1), "key", ReadLevel.LINEARIZABLE));
   }
 
-  /// n1 leads, and n3 was the only voter of its zone.
+  /// Makes n1 the leader, requires two zones, and kills n3, the only voter in the second zone.
   private void loseSecondZone() {
     start();
     for (SimProcess voter : group.voters()) {

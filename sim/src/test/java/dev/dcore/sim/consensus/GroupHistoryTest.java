@@ -23,7 +23,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Replicas whose limits for the history differ: node 1 allows 100 KB, node 2 twice as much, and so
+/// Tests replicas with different history limits: node 1 allows 100 KB, node 2 allows 200 KB, and so
 /// on.
 final class GroupHistoryTest {
   private static final long BYTES = 100_000;

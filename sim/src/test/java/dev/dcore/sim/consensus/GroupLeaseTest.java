@@ -18,7 +18,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Leases of a whole group, whose leader alone knows when they end.
+/// Tests leases in a replicated group, where only the leader tracks their expiry.
 final class GroupLeaseTest {
   private static final byte[] KEY = "session".getBytes(StandardCharsets.UTF_8);
 
@@ -75,7 +75,7 @@ final class GroupLeaseTest {
     assertEquals(KvFailure.NO_SUCH_LEASE, assertInstanceOf(KvAnswer.Failed.class, gone).failure());
   }
 
-  /// The leader who is cut off from the others knows no more than they whether a lease lasts.
+  /// A leader that is cut off from the majority cannot know whether a lease is still valid.
   @Test
   void leaderWithoutAMajorityKeepsNothingAlive() {
     long lease = put(5);
@@ -90,7 +90,7 @@ final class GroupLeaseTest {
     assertTrue(String.valueOf(refused.getMessage()).contains("no answer in time"));
   }
 
-  /// @return the lease
+  /// @return the id of the key's lease
   private long put(long seconds) {
     long ttl = Duration.ofSeconds(seconds).toNanos();
     KvAnswer granted = group.submit(group.node(4), new KvMutation.GrantLease(0, ttl));

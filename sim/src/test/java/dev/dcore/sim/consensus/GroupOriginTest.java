@@ -20,12 +20,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Which group a replica belongs to, and whom it can know of it.
+/// Tests how a replica determines which group it belongs to, and how it finds that group's members.
 final class GroupOriginTest {
   private static final int BYTES_BEFORE_NUMBERS = 25;
 
-  /// The other two were first: their entries have the same indexes and terms, and a log that is
-  /// like theirs in both would be taken for theirs.
+  /// The other two voters have already formed a group. Their entries have the same indexes and
+  /// terms as the old replica's, so Raft would wrongly treat the logs as matching.
   @Test
   void replicaWithDataIsNotStartedAmongVotersOfAnotherGroup() {
     SimulatedGroup group = new SimulatedGroup(7, 3, 3);
@@ -72,7 +72,7 @@ final class GroupOriginTest {
     assertEquals("", group.status(told).stopped());
   }
 
-  /// A release that did not number groups left the ballots of two, and the third had never run.
+  /// Two replicas have ballots from a release without group numbers, and the third has never run.
   @Test
   void groupWithoutANumberKeepsWorkingAndAdmitsNewReplicas() {
     SimulatedGroup group = new SimulatedGroup(7, 3, 3);
@@ -104,7 +104,7 @@ final class GroupOriginTest {
     }
   }
 
-  /// By mistake, and uses the store that a node has for itself.
+  /// Simulates an operator who mistakenly starts the replica as a node with a standalone store.
   private static void startWithoutGroup(SimulatedGroup group, SimProcess replica) {
     NodeConfig before = replica.config();
     replica.configure(new NodeConfig(before.cluster(), before.swim(), before.settings()));
@@ -117,7 +117,7 @@ final class GroupOriginTest {
     replica.configure(before);
   }
 
-  /// Both follow a leader that they cannot know yet.
+  /// Both replicas must follow a leader that is not among the voters they know.
   @Test
   void newReplicaAndOneThatWasAwayWhileAllVotersChangedLearnFromStrangers() {
     SimulatedGroup group = new SimulatedGroup(7, 6, 3);
@@ -138,7 +138,7 @@ final class GroupOriginTest {
     assertEquals("value", group.get(fresh, "key", ReadLevel.LOCAL));
   }
 
-  /// Membership knows those that vote today.
+  /// They find the current voters through cluster membership.
   @Test
   void clientAndReplicasThatKnowOnlyVotersThatAreGoneFindTheGroup() {
     SimulatedGroup group = new SimulatedGroup(7, 6, 3);

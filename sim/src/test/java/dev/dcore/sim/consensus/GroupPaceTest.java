@@ -17,15 +17,15 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A store that is written to faster than it makes checkpoints.
+/// Tests a store that receives writes faster than it can write checkpoints.
 @Tag("slow")
 final class GroupPaceTest {
   private static final int CHECKPOINT_BYTES = 300_000;
 
-  /// At the end it was twice as long when it was cut only after it had taken what had waited.
+  /// The log ends up twice as large if it is truncated only after the waiting writes are appended.
   private static final long LOG_BYTES_MAX = 24 << 20;
 
-  /// Too small to put checkpoints off.
+  /// The history is too small to postpone checkpoints.
   private static final HistoryLimits HISTORY = new HistoryLimits(Long.MAX_VALUE, 2 << 20);
 
   private static final byte[] VALUE = new byte[100];
@@ -55,7 +55,7 @@ final class GroupPaceTest {
     assertTrue(log <= LOG_BYTES_MAX, "its log has " + log + " bytes");
   }
 
-  /// These writes are too few for a checkpoint by their size.
+  /// These writes are too small in total to trigger a checkpoint by size.
   @Test
   void aCongestedBackendIsFlushedAndWritesContinue() {
     SimProcess node = group.node(1);

@@ -26,7 +26,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What a group has after all of its nodes have crashed, beside its writes.
+/// Checks what a group retains, in addition to its writes, after all its nodes crash.
 final class GroupRestartTest {
   private static final long SECOND = 1_000_000_000L;
 

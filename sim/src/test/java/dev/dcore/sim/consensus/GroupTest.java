@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// A group as its users see it: whole nodes in the simulator, told as a story.
+/// End-to-end scenarios for a group of full nodes in the simulator, from the user's point of view.
 final class GroupTest {
   private static final Duration ELECTION_MAX = Duration.ofSeconds(2);
 
@@ -60,7 +60,7 @@ final class GroupTest {
     }
   }
 
-  /// Else what programs leave that come and go would fill the store.
+  /// Otherwise the sessions of short-lived programs would fill the store.
   @Test
   void nodeThatLeavesOrIsAwayForLongHasNoSession() {
     group.startAll();
@@ -219,7 +219,7 @@ final class GroupTest {
     assertInstanceOf(GroupAnswer.Done.class, answers.getFirst());
   }
 
-  /// Also a node that does not vote, and so never stands.
+  /// This includes a learner, which never campaigns.
   @Test
   void noLeaderIsReportedWhenThereIsNone() {
     group.startAll();
@@ -239,7 +239,7 @@ final class GroupTest {
     }
   }
 
-  /// Who was away while the log was cut gets a state instead.
+  /// A replica that was down while the log was truncated gets a snapshot instead of the entries.
   @Test
   void aLateReplicaGetsASnapshot() {
     for (int i = 1; i <= 3; i++) {
@@ -269,7 +269,7 @@ final class GroupTest {
     assertEquals(group.status(group.leader()).state(), group.status(group.node(4)).state());
   }
 
-  /// One that is away may be away for ever: the others must not run out of memory for it.
+  /// An absent replica may never return, so the others must not exhaust their memory on its behalf.
   @Test
   void noLogIsRetainedForAnAbsentReplica() {
     group.startAll();
@@ -291,7 +291,8 @@ final class GroupTest {
     assertEquals(value, get(away, "key0", ReadLevel.LOCAL));
   }
 
-  /// They have votes and no entries. Were that taken for a lost log, two of three could not begin.
+  /// The replicas have votes but no entries. If that were mistaken for a lost log, two of the three
+  /// could not start the group.
   @Test
   void majorityStartsAfterAllWereKilledAfterTheirFirstVote() {
     SimulatedGroup young = new SimulatedGroup(7, 3, 3);
@@ -309,7 +310,7 @@ final class GroupTest {
     assertInstanceOf(KvAnswer.Stored.class, young.submit(young.node(1), put));
   }
 
-  /// Whom all still suspect is not where another lives.
+  /// A voter that is still only suspected must not be confused with the new node at its address.
   @Test
   void newNodeAtTheAddressOfALostVoterCatchesUp() {
     group.startAll();
@@ -324,7 +325,7 @@ final class GroupTest {
     assertEquals("value", get(other, "key", ReadLevel.LOCAL));
   }
 
-  /// An emptied directory makes another node of it, at the address of the old one.
+  /// With a wiped directory, the node gets a new identity but keeps its address.
   @Test
   void wipedVoterCatchesUpAndReplacesItself() {
     group.startAll();
@@ -351,7 +352,7 @@ final class GroupTest {
     assertEquals(4, voters.size());
   }
 
-  /// A node listens before it knows who it is, for as long as its disk takes.
+  /// A node already accepts connections while it is still reading its identity from disk.
   @Test
   void requestsDuringStartupAreAnsweredAfterwards() {
     SimProcess client = group.client();
@@ -359,8 +360,8 @@ final class GroupTest {
     group.runFor(5);
     put(client, "key", "before");
     group.voters().forEach(SimProcess::kill);
-    // Longer than it takes to know them dead: then no news of their return makes the client ask
-    // again.
+    // Wait past failure detection, so that news of the voters' return does not make the client
+    // retry.
     group.runFor(10);
     for (SimProcess each : group.voters()) {
       each.disk().failWith(DiskFaults.NONE.withStalls(1));
@@ -376,7 +377,7 @@ final class GroupTest {
     assertTrue(took.compareTo(ELECTION_MAX) < 0, "it took " + took);
   }
 
-  /// Its system refuses the stream at once, and the next voter is asked.
+  /// The dead voter's OS refuses the connection immediately, so the client tries the next voter.
   @Test
   void clientsDoNotWaitForAVoterThatIsDead() {
     group.startAll();

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Watches of a whole group: each node serves its own from what it has applied.
+/// Tests watches in a replicated group. Each node serves its watches from its own applied state.
 final class GroupWatchTest {
   private final SimulatedGroup group = new SimulatedGroup(13, 4, 3);
 
@@ -81,7 +81,8 @@ final class GroupWatchTest {
     assertTrue(heard.stream().anyMatch(notice -> notice instanceof WatchNotice.Resync));
   }
 
-  /// What a watcher gets of 30 writes that its replica receives as a state, in place of the log.
+  /// Returns a watcher's notices for 30 writes that reach its replica in a snapshot, not in the
+  /// log.
   private List<WatchNotice> heardAfterASnapshot(boolean compacts) {
     group.startAll();
     group.runFor(5);
@@ -92,7 +93,7 @@ final class GroupWatchTest {
     BitSet cutOff = new BitSet();
     cutOff.set(3);
     group.simulation.network().split(cutOff);
-    // No log is kept for it any more.
+    // Wait until the leader stops retaining the log for this replica.
     group.runFor(6);
     for (int i = 0; i < 30; i++) {
       put(group.node(1), "key" + i, "x".repeat(100_000));
@@ -132,7 +133,7 @@ final class GroupWatchTest {
     final List<String> keys = new ArrayList<>();
     long through;
 
-    /// @param until so many keys were heard of, all in all
+    /// @param until the total number of keys to wait for
     Heard take(SimProcess at, long watch, int until) {
       while (keys.size() < until) {
         for (WatchNotice notice : group.notices(at, watch)) {

@@ -14,13 +14,13 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The disk of a leader completes nothing any more, or takes its time.
+/// Tests a leader whose disk hangs or is slow.
 @Tag("soak")
 final class HungDiskTest {
   private static final Duration RESUMES_WITHIN =
       Duration.ofNanos(2 * RaftConfig.DEFAULT.electionNanos());
 
-  /// Also for a program on the node with that disk.
+  /// This holds even for a writer on the node with the hung disk.
   @Seeds(300)
   void writesGoOnWithinTwoElectionTimeouts(long seed) {
     SimulatedGroup group = started(seed);
@@ -60,7 +60,7 @@ final class HungDiskTest {
     assertEquals(term, group.status(next).raft().term());
   }
 
-  /// Each operation takes more than half an election timeout, and each write some of them.
+  /// Each disk operation takes more than half an election timeout, and each write needs several.
   @Test
   void aSlowDiskIsNoReasonToHandOver() {
     SimulatedGroup group = started(1);

@@ -25,7 +25,7 @@ import java.util.function.LongFunction;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Many small requests that each return a large value.
+/// Tests many small requests that each return a large value.
 final class LargeAnswersTest {
   private static final byte[] KEY = Bytes.utf8("large");
   private static final KvMutation PUT = new KvOp.Put(KEY, new byte[500 << 10]);
@@ -49,7 +49,7 @@ final class LargeAnswersTest {
 
   @Test
   void transactionsTakeTurnsInTheOrderOfTheirSession() {
-    // The leader has not applied the large value when it gets the transactions.
+    // The transactions reach the leader before it has applied the large value.
     submit(group.leader(), PUT);
     for (int i = 0; i < COUNT; i++) {
       submit(group.leader(), FAILING);

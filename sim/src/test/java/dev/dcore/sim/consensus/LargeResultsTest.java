@@ -24,13 +24,13 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A burst of small commands for which a user's state machine returns large results.
+/// Tests a burst of small commands for which a user's state machine returns large results.
 final class LargeResultsTest {
   private static final int LARGE_BYTES = 512 << 10;
   private static final int COUNT = 120;
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /// Returns as many bytes as the command says.
+  /// Returns a result of the size given in the command.
   private record Inflater() implements StateMachine {
     @Override
     public byte[] apply(byte[] command, StateWriter state) {

@@ -4,9 +4,9 @@ import io.microraft.RaftEndpoint;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A MicroRaft node as the others know it.
+/// The identity of a MicroRaft node.
 ///
-/// @param number from 1; the low half of its id for our checkers
+/// @param number starts at 1, and is the low half of the node id that our checkers use
 record MicroRaftEndpoint(int number) implements RaftEndpoint {
   @Override
   public Object getId() {

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
-/// Our state machine under MicroRaft. An operation without bytes begins a term. A snapshot holds
-/// all operations up to it, which is the state, only longer.
+/// Adapts our state machine to MicroRaft. An empty operation marks a new term. A snapshot is the
+/// list of all operations so far, which is equivalent to the state but larger.
 final class MicroRaftMachine implements StateMachine {
   private static final int CHUNK = 32;
 
@@ -28,16 +28,16 @@ final class MicroRaftMachine implements StateMachine {
   private ReplicatedState state = fresh();
   private boolean restoring;
 
-  /// @param applied hears of each operation that is carried out
-  /// @param installed hears of another's state
-  /// @param wrong hears of what should not have happened: what is thrown here is only logged
+  /// @param applied receives the index of each applied operation
+  /// @param installed receives the index of each snapshot installed from another node
+  /// @param wrong receives violations, because MicroRaft only logs exceptions thrown here
   MicroRaftMachine(LongConsumer applied, LongConsumer installed, Consumer<String> wrong) {
     this.wrong = wrong;
     this.applied = applied;
     this.installed = installed;
   }
 
-  /// Whether what it is given comes from its own disk.
+  /// Sets whether the node is restoring its state from its own disk.
   void restoring(boolean now) {
     restoring = now;
   }
@@ -46,7 +46,7 @@ final class MicroRaftMachine implements StateMachine {
     return state;
   }
 
-  /// Whether it has carried out just these.
+  /// Returns whether exactly these operations have been applied.
   boolean holds(List<byte[]> operations) {
     boolean same = operations.size() == history.size();
     for (int i = 0; same && i < operations.size(); i++) {
