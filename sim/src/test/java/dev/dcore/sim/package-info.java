@@ -1,4 +1,4 @@
-/// What several tests of the simulator share.
+/// Helpers shared by the simulator's tests.
 ///
 /// Invariant: this package never runs a protocol.
 package dev.dcore.sim;

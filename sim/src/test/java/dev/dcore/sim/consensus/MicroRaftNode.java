@@ -56,14 +56,14 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One life of a MicroRaft node in the simulator: its tasks run one after the other in virtual
-/// time, its messages go through the simulated network and its records to the simulated disk. What
-/// it does is told to our checkers in the words of our own replica.
+/// One incarnation of a MicroRaft node in the simulator. Its tasks run sequentially in virtual
+/// time, over the simulated network and disk. It reports its actions to our checkers as the trace
+/// events of our own replica.
 ///
-/// While its disk works on what a task has to have durable, the node stands still, as it would in
-/// that call; what the task sent, answered and told leaves after it, or never.
+/// While a sync is pending the node runs nothing, as if it were blocked in that call. The task's
+/// messages, answers and trace events are released after the sync, or lost if the node dies first.
 final class MicroRaftNode implements Endpoint, RaftNodeExecutor, Transport {
-  /// Snapshots come often enough that some are sent.
+  /// Snapshots are frequent enough that some are sent to followers.
   private static final RaftConfig CONFIG =
       RaftConfig.newBuilder()
           .setLeaderElectionTimeoutMillis(500)
@@ -77,19 +77,19 @@ final class MicroRaftNode implements Endpoint, RaftNodeExecutor, Transport {
   private static final int READ_TICKET = 1;
   private static final int FILE_BYTES_MAX = 64 << 20;
 
-  /// What is asked of the state machine, and not replicated.
+  /// A query to the state machine. Queries are not replicated.
   record Question(byte[] query) {}
 
-  /// Where all nodes of a run meet.
+  /// The environment that all nodes of a run share.
   interface Surroundings {
     EventQueue queue();
 
     int size();
 
-    /// Whether the stores do as they say.
+    /// Whether the stores really sync when asked to.
     boolean syncs();
 
-    /// @return what stands for it in a datagram
+    /// Stores a message and returns the number that represents it in a datagram.
     long hand(RaftMessage message);
 
     RaftMessage handed(long number);
@@ -98,10 +98,10 @@ final class MicroRaftNode implements Endpoint, RaftNodeExecutor, Transport {
 
     void answered(SimProcess process, long ticket, GroupAnswer answer);
 
-    /// The disk failed, and the node cannot go on.
+    /// Reports that the disk failed, so the node must stop.
     void failed(SimProcess process);
 
-    /// The node holds entries that it should have discarded, and has to start again from its disk.
+    /// Reports that the node holds entries it should have discarded, and must restart from disk.
     void keptStaleEntries(SimProcess process);
 
     void violate(String what);
@@ -157,7 +157,7 @@ final class MicroRaftNode implements Endpoint, RaftNodeExecutor, Transport {
     alive = false;
   }
 
-  /// The commits that still wait for the disk before they are told.
+  /// The commits that have not been reported yet because a sync is pending.
   List<RaftTrace.Committed> untold() {
     return List.copyOf(untold);
   }
@@ -175,7 +175,7 @@ final class MicroRaftNode implements Endpoint, RaftNodeExecutor, Transport {
     workSoon();
   }
 
-  // -------------------------------------------------------------------------------------- its life
+  // ------------------------------------------------------------------------------------- lifecycle
 
   private void onDisk(DiskEvent event) {
     if (!alive) {
@@ -385,7 +385,7 @@ final class MicroRaftNode implements Endpoint, RaftNodeExecutor, Transport {
     outbox.add(() -> surroundings.answered(process, ticket, answer));
   }
 
-  // ----------------------------------------------------------------------------------------- heard
+  // --------------------------------------------------------------------------------------- tracing
 
   private void tell(TraceEvent event) {
     outbox.add(() -> surroundings.trace(process, event));
@@ -417,19 +417,19 @@ final class MicroRaftNode implements Endpoint, RaftNodeExecutor, Transport {
 
   private void onInstalled(long index) {
     tell(new RaftTrace.Installed(index, store.snapshotTerm(index), term));
-    // What of the log is behind it stays.
+    // MicroRaft keeps the log entries that follow the snapshot.
     List<LogEntry> kept = new ArrayList<>(store.after(index));
     if (!kept.isEmpty() && store.contradicted(index)) {
-      // A bug of MicroRaft 0.7: RaftLog.setSnapshot keeps the entries after a snapshot even if the
+      // A bug in MicroRaft 0.7: RaftLog.setSnapshot keeps the entries after a snapshot even if the
       // entry at its index has another term, which breaks log matching (Raft paper, figure 13,
-      // steps 6 and 7). MicroRaftRecords discards them, so the node restarts before it says more.
+      // steps 6 and 7). MicroRaftRecords discards them, so restart the node before it sends more.
       outbox.add(() -> surroundings.keptStaleEntries(process));
       return;
     }
     kept.forEach(entry -> tell(new RaftTrace.Appended(MicroRaftStore.entry(entry))));
   }
 
-  /// As the simulator draws, by label.
+  /// Draws from one of the simulator's labelled random streams.
   private final class Drawn extends Random {
     private static final long serialVersionUID = 1;
 
@@ -455,7 +455,7 @@ final class MicroRaftNode implements Endpoint, RaftNodeExecutor, Transport {
       return Instant.ofEpochMilli(millis());
     }
 
-    /// Not 0, which stands for never.
+    /// Starts above 0, because 0 means "never".
     @Override
     public long millis() {
       return 1_000_000 + surroundings.queue().nowNanos() / 1_000_000;

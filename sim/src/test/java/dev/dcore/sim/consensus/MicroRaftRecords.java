@@ -14,16 +14,16 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// The file of a MicroRaft node: records one after the other, the first that is not whole ends it.
+/// The file of a MicroRaft node: a sequence of records that ends at the first torn or corrupt one.
 ///
 /// ```text
 /// offset  0        4          8      9
 ///         +--------+----------+------+----------+
-///         | length | checksum | type | the rest |      big endian; CRC-32C of type and rest
+///         | length | checksum | type | payload  |      big endian; CRC-32C of type and payload
 ///         +--------+----------+------+----------+
 /// T term:4 voted:4 (0 for none)              E index:8 term:4 operation
-/// X from:8                                   B (has begun)
-/// S index:8 term:4 part:4 parts:4, then as often as there are operations: length:4 operation
+/// X from:8                                   B (the node has started)
+/// S index:8 term:4 part:4 parts:4, then for each operation: length:4 operation
 /// ```
 final class MicroRaftRecords {
   private static final int FRAME_BYTES = 8;
@@ -37,7 +37,7 @@ final class MicroRaftRecords {
   private int votedFor;
   private int end;
 
-  /// @param size of the group
+  /// @param size the number of nodes in the group
   private MicroRaftRecords(int size) {
     this.size = size;
   }
@@ -46,7 +46,7 @@ final class MicroRaftRecords {
     return frame(new byte[] {'B'});
   }
 
-  /// @param votedFor 0 for nobody
+  /// @param votedFor 0 if the node has not voted
   static byte[] term(int term, int votedFor) {
     return frame(ByteBuffer.allocate(9).put((byte) 'T').putInt(term).putInt(votedFor).array());
   }
@@ -160,7 +160,7 @@ final class MicroRaftRecords {
                 .build());
     LogEntry replaced = log.get(index);
     if (snapshots.get(index).size() == parts && replaced != null && replaced.getTerm() != of) {
-      // A whole snapshot ends a log that contradicts it (Raft paper, figure 13, step 7).
+      // A complete snapshot discards a log that conflicts with it (Raft paper, figure 13, step 7).
       log.clear();
     }
   }
@@ -171,7 +171,7 @@ final class MicroRaftRecords {
     return rest;
   }
 
-  /// How long the file is as far as it is whole.
+  /// The offset just past the last valid record.
   int end() {
     return end;
   }
@@ -184,7 +184,7 @@ final class MicroRaftRecords {
     return votedFor;
   }
 
-  /// The newest snapshot that is whole, or null.
+  /// The newest complete snapshot, or null.
   @Nullable SnapshotEntry snapshot() {
     for (Map.Entry<Long, TreeMap<Integer, SnapshotChunk>> each :
         snapshots.descendingMap().entrySet()) {
@@ -202,7 +202,7 @@ final class MicroRaftRecords {
     return null;
   }
 
-  /// Behind the snapshot.
+  /// The entries after the snapshot.
   List<LogEntry> entries() {
     SnapshotEntry snapshot = snapshot();
     long after = snapshot == null ? 0 : snapshot.getIndex();

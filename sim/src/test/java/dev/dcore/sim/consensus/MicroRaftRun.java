@@ -27,11 +27,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
-/// MicroRaft in our simulator, in place of our own nodes: the same clients, the same faults of
-/// network, disks and processes, and the same checkers. A [SimProcess] lends each node its name,
-/// its place in the network and its disk, and is never started itself.
+/// Runs MicroRaft in our simulator in place of our own nodes, with the same clients, checkers, and
+/// network, disk and process faults. A [SimProcess] provides each node's name, network address and
+/// disk, but is never started itself.
 final class MicroRaftRun implements MicroRaftNode.Surroundings, RaftWorkload.Replicas {
-  /// Rare events, which [#happened] has only if there were any.
+  /// Rare events, which appear in [#happened] only if they occurred.
   static final String LATE_COMMITS = "commits_told_late";
 
   static final String STALE_ENTRIES = "stale_entries_kept";
@@ -43,7 +43,7 @@ final class MicroRaftRun implements MicroRaftNode.Surroundings, RaftWorkload.Rep
 
   private static final long LOOK_NANOS = Duration.ofMillis(20).toNanos();
 
-  /// Its heartbeats are a second apart at least, so elections take several.
+  /// MicroRaft's heartbeats are at least a second apart, so elections take several seconds.
   private static final long PROGRESS_LIMIT_NANOS = Duration.ofSeconds(60).toNanos();
 
   private enum Fault {
@@ -113,7 +113,7 @@ final class MicroRaftRun implements MicroRaftNode.Surroundings, RaftWorkload.Rep
     lives.keySet().forEach(this::start);
   }
 
-  /// From now on no store syncs anything, and each says that it did.
+  /// Makes the stores opened from now on skip every sync but report success.
   void doNotSync() {
     syncs = false;
   }
@@ -123,8 +123,8 @@ final class MicroRaftRun implements MicroRaftNode.Surroundings, RaftWorkload.Rep
     return syncs;
   }
 
-  /// Asks whoever leads, as often as it takes, and waits for the answer. As under our leader, a
-  /// retry whose result is stored is not logged.
+  /// Sends a request to each node in turn until the leader answers. As with our own leader, a retry
+  /// whose result is already stored is not logged again.
   GroupAnswer ask(GroupRequest request) {
     for (MicroRaftNode node : nodes.values()) {
       if (node.leads()
@@ -150,7 +150,8 @@ final class MicroRaftRun implements MicroRaftNode.Surroundings, RaftWorkload.Rep
     }
   }
 
-  /// Clients, and faults for so long; then all has to come to rest.
+  /// Runs clients under faults for `faultNanos`, then checks that the cluster recovers and
+  /// converges.
   void run(long faultNanos) {
     startAll();
     simulation.queue().in(SETTLE_NANOS / 2, workload::begin);
@@ -309,8 +310,8 @@ final class MicroRaftRun implements MicroRaftNode.Surroundings, RaftWorkload.Rep
     checker.traced(process, event);
   }
 
-  /// A leader commits and takes a snapshot in one task. If it dies while the disk works, the
-  /// snapshot may survive though nobody has heard of the commits; it proves that they happened.
+  /// A leader commits and takes a snapshot in one task. If it dies during the sync, the snapshot
+  /// may survive although the commits were never reported. The snapshot proves that they happened.
   private void tellCommitsThrough(SimProcess process, long snapshot) {
     for (RaftTrace.Committed commit : untold.getOrDefault(process, List.of())) {
       if (commit.through() > agreed.last() && commit.through() <= snapshot) {
@@ -342,7 +343,7 @@ final class MicroRaftRun implements MicroRaftNode.Surroundings, RaftWorkload.Rep
     checker.violate(what);
   }
 
-  // ------------------------------------------------------------------------------------ of clients
+  // --------------------------------------------------------------------------------------- clients
 
   @Override
   public boolean running(SimProcess process) {

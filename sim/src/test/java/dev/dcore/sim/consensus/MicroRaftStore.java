@@ -18,9 +18,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// MicroRaft's storage on a simulated disk. Its calls return when what they say is durable, by
-/// their contract; virtual time cannot pass within a call, so they return at once, and whoever
-/// drives the node runs it no further, and lets nothing out of it, while this is [#busy].
+/// MicroRaft's storage on a simulated disk. By contract, its calls block until the data is durable.
+/// Virtual time cannot pass within a call, so they return immediately instead, and the caller must
+/// suspend the node and hold back its output while the store is [#busy].
 final class MicroRaftStore implements RaftStore {
   static final String FILE = "microraft";
 
@@ -35,8 +35,8 @@ final class MicroRaftStore implements RaftStore {
   private boolean fresh;
   private long lastTicket = 1_000;
 
-  /// @param found what the file holds; it goes on there
-  /// @param syncs false for one that only says so
+  /// @param found the file's current contents; new records are appended after them
+  /// @param syncs false for a store that only pretends to sync
   MicroRaftStore(Disk disk, MicroRaftRecords found, boolean syncs, Consumer<TraceEvent> trace) {
     this.honest = syncs;
     this.disk = disk;
@@ -53,8 +53,9 @@ final class MicroRaftStore implements RaftStore {
     return !syncs.isEmpty();
   }
 
-  /// What was read may be only in the system's memory, since a killed process leaves it there; and
-  /// what is behind the last whole record is not taken for one when it is overwritten in part.
+  /// Syncs the recovered file, because a killed process may have left it only in the page cache.
+  /// First truncates it after the last valid record, so that partly overwritten leftovers cannot be
+  /// mistaken for a record.
   void secure() {
     disk.truncate(ticket(true), FILE, offset);
     sync();
@@ -64,14 +65,14 @@ final class MicroRaftStore implements RaftStore {
   /// @return whether the disk still works
   boolean onDisk(DiskEvent event) {
     if (syncs.remove(event.ticket()) && fresh) {
-      // Not before: the file has to be there.
+      // The directory is synced only now, because the file must exist first.
       fresh = false;
       disk.syncDirectory(ticket(true), Disk.ROOT);
     }
     return !(event instanceof DiskEvent.Failed);
   }
 
-  /// In the form of our own log.
+  /// Converts an entry to the format of our own log.
   static Entry entry(LogEntry entry) {
     byte[] operation = (byte[]) entry.getOperation();
     Entry.Kind kind = operation.length == 0 ? Entry.Kind.NOOP : Entry.Kind.COMMAND;
@@ -104,7 +105,7 @@ final class MicroRaftStore implements RaftStore {
 
   @Override
   public void persistAndFlushInitialGroupMembers(RaftGroupMembersView members) {
-    // They are the same in all runs.
+    // The members are the same in every run, so they need not be stored.
   }
 
   @Override
@@ -148,7 +149,7 @@ final class MicroRaftStore implements RaftStore {
 
   @Override
   public void deleteSnapshotChunks(long index, int count) {
-    // Old ones are passed over.
+    // Recovery ignores old chunks.
   }
 
   @Override

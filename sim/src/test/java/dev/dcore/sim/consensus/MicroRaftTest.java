@@ -14,15 +14,15 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// MicroRaft 0.7 in our simulator. That it passes says that our checkers do not only fit our own
-/// Raft; and where it would fail, one of the two is wrong.
+/// Runs MicroRaft 0.7 in our simulator, to show that our checkers are not tailored to our own Raft.
+/// A failure means a bug in either MicroRaft or the checkers.
 @Tag("slow")
 final class MicroRaftTest {
   private static final int SEEDS = 60;
   private static final long FAULT_NANOS = Duration.ofSeconds(24).toNanos();
 
-  /// Voters do not change here, replicas do not stop, and this Raft knows nothing of a log that was
-  /// cut at its end, or of a lost ballot.
+  /// Events that cannot occur here: voters never change, replicas never stop, and MicroRaft has no
+  /// handling for a lost log tail or a lost ballot.
   private static final String NEVER_HAPPENS =
       "joint_configurations|stopped_replicas|checkpoints|tails_.*|ballots_.*";
 
@@ -45,7 +45,8 @@ final class MicroRaftTest {
     assertTrue(check(229395506).containsKey(MicroRaftRun.STALE_ENTRIES));
   }
 
-  /// The bug that [MicroRaftNode] works around, without any code of ours: terms fall along the log.
+  /// Reproduces the bug that [MicroRaftNode] works around, without any of our code: terms decrease
+  /// along the log.
   @Test
   void microRaftKeepsEntriesThatASnapshotContradicts() {
     DefaultRaftModelFactory models = new DefaultRaftModelFactory();
@@ -73,7 +74,7 @@ final class MicroRaftTest {
     assertNotEquals(hash(7), hash(8));
   }
 
-  /// Were it not so, that the others pass would say nothing.
+  /// Shows that the checkers can fail. Otherwise the other tests would prove nothing.
   @Test
   void storesThatDoNotSyncAreCaught() {
     boolean caught = false;
@@ -92,7 +93,7 @@ final class MicroRaftTest {
     return run.traceHash();
   }
 
-  /// @return how often what happened
+  /// @return how often each event occurred
   private static Map<String, Integer> check(long seed) {
     MicroRaftRun run = new MicroRaftRun(seed, 3);
     run.run(FAULT_NANOS);

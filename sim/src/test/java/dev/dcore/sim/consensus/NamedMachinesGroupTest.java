@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// A group whose nodes get another state machine one by one.
+/// Rolls out an additional state machine to a group, one node at a time.
 final class NamedMachinesGroupTest {
   private static final RaftConfig SMALL =
       new RaftConfig(500_000_000, 100_000_000, 256 << 10, 16, 2 << 20, 16L << 20, 4 << 10);
@@ -99,7 +99,7 @@ final class NamedMachinesGroupTest {
     assertEquals("", group.status(group.node(number)).stopped());
   }
 
-  /// Else the next command for the machine would stop it, and take a vote from the group.
+  /// Otherwise the next command for the machine would stop the node and cost the group a voter.
   @Test
   void nodeWithoutTheMachineGetsNoVote() {
     group.choosesVoters();
@@ -118,7 +118,7 @@ final class NamedMachinesGroupTest {
     assertTrue(refusal.contains("a new voter lacks m/1"), refusal);
   }
 
-  /// The state tells that it is in use.
+  /// The replicated state records that the machine is in use.
   @Test
   void nodeWithoutTheMachineGetsNoVoteWhenAVoterLacksItToo() {
     group.choosesVoters();
@@ -136,7 +136,7 @@ final class NamedMachinesGroupTest {
     assertTrue(refusal.contains("a new voter lacks m/1"), refusal);
   }
 
-  /// Further replicas get a state then, and no log.
+  /// Writes and checkpoints enough that new replicas receive a snapshot instead of the log.
   private void fillCheckpoints() {
     for (int i = 0; i < 100; i++) {
       group.put(group.leader(), "key" + i, "value".repeat(40));

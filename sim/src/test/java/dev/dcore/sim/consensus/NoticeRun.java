@@ -33,13 +33,13 @@ public final class NoticeRun implements LongFunction<List<String>> {
   private static final long DELAY_NANOS = 100_000;
   private static final RaftConfig CONFIG = RaftConfig.DEFAULT.withNotice(RaftConfig.NOTICE_NANOS);
 
-  /// The frames of replication and reads have the codes from this one to [#LAST_TYPE].
+  /// Replication and read frames have the type codes from this one through [#LAST_TYPE].
   private static final int FIRST_TYPE =
       RaftMessages.TABLE.typeOf(new RaftMessage.Append(1, 0, 0, 0, List.of()));
 
   private static final int LAST_TYPE = RaftMessages.TABLE.typeOf(new RaftMessage.IndexIs(1, 1, 1));
 
-  /// Public for the loader.
+  /// Public so that the mutant loader can call it.
   public NoticeRun() {}
 
   /// @return the violations
@@ -95,7 +95,8 @@ public final class NoticeRun implements LongFunction<List<String>> {
       simulation.runFor(pauseNanos);
     }
 
-    /// @param framesMax for each operation, without the four frames of each periodic heartbeat
+    /// @param framesMax the limit per operation, excluding the four frames of each periodic
+    ///   heartbeat
     private void repeat(String name, double framesMax, Runnable operation) {
       long began = now();
       frames = 0;

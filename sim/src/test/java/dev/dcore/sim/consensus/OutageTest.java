@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// No member hears another for a while.
+/// Tests recovery from a network outage that isolates every member.
 final class OutageTest {
   private static final Duration RESUMES_WITHIN = Duration.ofSeconds(2);
 
@@ -37,7 +37,7 @@ final class OutageTest {
         () -> "after " + seconds + " s the first write took so many ms: " + millis);
   }
 
-  /// @return how long after the outage each node has had a write acknowledged
+  /// @return the time from the end of the outage until every node has had a write acknowledged
   private static Duration resumedAfter(int seed, int seconds) {
     SimulatedGroup group = new SimulatedGroup(seed, 3, 3);
     group.startAll();
@@ -55,7 +55,7 @@ final class OutageTest {
       group.voters().forEach(OutageTest::tryToWrite);
       group.runFor(1);
     }
-    // Whatever is sent periodically is at another point of its period.
+    // Each seed ends the outage at a different phase of the periodic messages.
     group.simulation.runFor(Duration.ofMillis(73L * seed).toNanos());
     alone.forEach(network::rejoin);
     long healed = group.simulation.queue().nowNanos();

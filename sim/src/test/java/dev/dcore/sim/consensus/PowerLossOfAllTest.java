@@ -21,8 +21,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// All voters lose their power at once, and one of them never comes back: the other two go on, with
-/// all that was acknowledged.
+/// All voters lose power at once, and one never returns. The other two must resume service with
+/// every acknowledged write.
 @Tag("slow")
 final class PowerLossOfAllTest {
   private static final int SEEDS = 40;
@@ -49,7 +49,7 @@ final class PowerLossOfAllTest {
     }
   }
 
-  /// @param idle from the last write to the power loss
+  /// @param idle the time between the last write and the power loss
   private static boolean servesAfterPowerLoss(int seed, Duration idle) {
     SplittableRandom random = new SplittableRandom(seed);
     SimulatedGroup group =
@@ -63,7 +63,7 @@ final class PowerLossOfAllTest {
     group.runFor(5);
     Map<String, Long> writes = new LinkedHashMap<>();
     for (int i = random.nextInt(1_000); i >= 0; i--) {
-      // Zeros on a disk may be data.
+      // Zeros on disk may be real data.
       String value = "\0".repeat(random.nextInt(400)) + i;
       KvOp.Put write = new KvOp.Put(bytes("key" + i), bytes(value));
       writes.put("" + i, group.begin(group.leader(), write));

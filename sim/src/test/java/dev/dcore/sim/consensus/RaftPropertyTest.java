@@ -14,20 +14,20 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The guarantees of the replicated store, each seed under its own subset of all kinds of faults.
+/// Checks the guarantees of the replicated store. Each seed enables its own subset of fault kinds.
 @Tag("slow")
 final class RaftPropertyTest {
   private static final int SEEDS_OF_THREE = Soak.ON ? 500 : 300;
   private static final int SEEDS_OF_FIVE = Soak.ON ? 150 : 80;
   private static final int SEEDS_OF_KEPT = Soak.ON ? 150 : 80;
 
-  /// Many short runs find more than few long ones: each draws another swarm.
+  /// Many short runs find more bugs than a few long ones, because each picks a different fault mix.
   private static final int FAULT_SECONDS = 10;
 
   private static final String REPLAY =
       "./dcore sim raft --swarm --fault-seconds " + FAULT_SECONDS + " --nodes ";
 
-  /// One test, since it takes all three kinds of cluster for every fault to happen.
+  /// This is a single test because only the three kinds of cluster together trigger every fault.
   @Test
   @Tag("soak")
   void clustersHoldTheirGuaranteesUnderFaults() {
@@ -48,7 +48,7 @@ final class RaftPropertyTest {
     assertNotEquals(first.traceHash(), other.traceHash());
   }
 
-  /// Two of three nodes have their state on the disk, and send it to the one that does not.
+  /// Two of the three nodes keep their state on disk, and send it to the node that does not.
   private static ScenarioResult runWithKeptStates(long seed) {
     return run(
         seed,

@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 
-/// Causes the two events that a campaign of random faults can hardly have, and is not required to.
+/// Forces two events that are too rare for a random fault campaign to be required to reach them.
 @Tag("soak")
 final class RareRecoveriesTest {
   /// The campaign's name for the event of [#majorityThatLostItsLogsRecoversFromTheLastReplica].
@@ -37,14 +37,14 @@ final class RareRecoveriesTest {
 
   private static final int KEYS = 40;
 
-  /// A state is sent in parts of 256 KiB, and these values make five.
+  /// State is sent in parts of 256 KiB, and these values fill five parts.
   private static final int VALUE_BYTES = 30_000;
 
   /// A run arms a buggify point with a probability of a quarter.
   private static final int ATTEMPTS_MAX = 80;
 
-  /// The two that lost their logs are a majority, so no majority can tell what was acknowledged.
-  /// They elect no leader until all three have answered.
+  /// The two nodes that lost their logs form a majority, so a majority is not enough to determine
+  /// what was acknowledged. No leader is elected until all three have answered.
   @Seeds(4)
   void majorityThatLostItsLogsRecoversFromTheLastReplica(long seed) {
     SimulatedGroup group = new SimulatedGroup(seed, 3, 3);
@@ -84,8 +84,8 @@ final class RareRecoveriesTest {
     group.voters().forEach(each -> assertHasAll(group, each));
   }
 
-  /// A replica with its state on disk receives another's state, and flushes between the parts. With
-  /// an odd seed it loses power after some of these flushes, when its disk holds half a state.
+  /// A replica with on-disk state receives a snapshot and flushes between its parts. With an odd
+  /// seed, it loses power after a few flushes, while its disk holds only part of the snapshot.
   @Seeds(4)
   void receivedStateThatIsFlushedInPartsSurvivesAPowerLoss(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
@@ -112,7 +112,7 @@ final class RareRecoveriesTest {
     fail("no received state was flushed in parts");
   }
 
-  /// The log is soon truncated, and no other buggify point fires.
+  /// Starts a group that truncates its log early. Only the `FLUSH` buggify point can fire.
   private static SimulatedGroup withStatesOnDisk(long seed) {
     RunChoices choices =
         new RunChoices(label -> label.contains("buggify:") && !label.contains(FLUSH), _ -> false);
@@ -133,9 +133,9 @@ final class RareRecoveriesTest {
     return GroupConfig.of(voters).withRaft(GroupCatchUpTest.raft()).withCheckpointBytes(128 << 10);
   }
 
-  /// Stops at the event that makes them so many.
+  /// Runs the simulation until `count` flushes have happened.
   ///
-  /// @return false if that does not happen within some seconds
+  /// @return false if that takes more than five seconds
   private static boolean awaitFlushes(Simulation simulation, int count) {
     long limit = simulation.queue().nowNanos() + Duration.ofSeconds(5).toNanos();
     while (simulation.log().buggified().getOrDefault(FLUSH, 0) < count) {

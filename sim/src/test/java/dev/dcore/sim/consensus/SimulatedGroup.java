@@ -48,7 +48,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// A few whole nodes with a replica each, for tests that tell a story.
+/// A small cluster of full nodes with one replica each, for scripted tests.
 final class SimulatedGroup implements Observer {
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(8).toNanos();
 
@@ -62,20 +62,20 @@ final class SimulatedGroup implements Observer {
   private String refusal = "";
   private long lastTicket;
 
-  /// Of nodes that are added from now on.
+  /// The services of nodes added from now on.
   private List<Service.Factory> services = List.of();
 
-  /// @param nodes named n1, n2, …, with ids of these numbers
+  /// @param nodes the number of nodes; they are named n1, n2, … and have matching ids
   SimulatedGroup(long seed, int nodes, int voting) {
     this(seed, nodes, voting, _ -> new KvMachine(StoreLimits.DEFAULT));
   }
 
-  /// @param machines what the node of a number runs
+  /// @param machines maps a node's number to its state machine
   SimulatedGroup(long seed, int nodes, int voting, IntFunction<StateMachine> machines) {
     this(seed, nodes, voting, machines, GroupConfig::of);
   }
 
-  /// @param configs for these voters
+  /// @param configs builds the group's configuration from the initial voters
   SimulatedGroup(
       long seed,
       int nodes,
@@ -85,7 +85,7 @@ final class SimulatedGroup implements Observer {
     this(new Simulation(seed, RunChoices.plain(), false), nodes, voting, machines, configs);
   }
 
-  /// @param simulation that has no processes yet
+  /// @param simulation must have no processes yet
   SimulatedGroup(
       Simulation simulation,
       int nodes,
@@ -103,7 +103,7 @@ final class SimulatedGroup implements Observer {
     }
   }
 
-  /// The group chooses its voters itself. Before any node starts.
+  /// Lets the group choose its own voters. Call this before any node starts.
   void choosesVoters() {
     services = List.of(Founding.of(voters, true));
     simulation.processes().forEach(process -> process.services(services));
@@ -113,7 +113,7 @@ final class SimulatedGroup implements Observer {
     return new NodeId(1, number);
   }
 
-  /// Adds a member that holds nothing of the group, and starts it.
+  /// Adds and starts a member without a replica.
   SimProcess client() {
     int number = simulation.processes().size() + 1;
     add(number, configs.apply(voters).withoutReplica());
@@ -121,7 +121,7 @@ final class SimulatedGroup implements Observer {
     return node(number);
   }
 
-  /// Adds a replica that does not vote and was told of the first voters, and starts it.
+  /// Adds and starts a non-voting replica that is configured with the initial voters.
   SimProcess learner() {
     int number = simulation.processes().size() + 1;
     add(number, configs.apply(voters));
@@ -129,7 +129,7 @@ final class SimulatedGroup implements Observer {
     return node(number);
   }
 
-  /// Adds a member that does not vote, at the address of one that is gone, and starts it.
+  /// Adds and starts a non-voting member at the address of a departed one.
   SimProcess inPlaceOf(SimProcess gone) {
     int number = simulation.processes().size() + 1;
     add(number, configs.apply(voters), gone.config().settings().address());
@@ -154,7 +154,7 @@ final class SimulatedGroup implements Observer {
     return simulation.processes().get(number - 1);
   }
 
-  /// Those that vote from the beginning on.
+  /// The initial voters.
   List<SimProcess> voters() {
     return simulation.processes().subList(0, voters.size());
   }
@@ -163,9 +163,9 @@ final class SimulatedGroup implements Observer {
     simulation.processes().stream().filter(each -> !each.running()).forEach(SimProcess::start);
   }
 
-  /// Starts a node that is to refuse it.
+  /// Starts a node that is expected to fail at startup.
   ///
-  /// @return why it does
+  /// @return the reason for the failure
   String refusalOf(SimProcess process) {
     refused = process;
     process.start();
@@ -178,12 +178,12 @@ final class SimulatedGroup implements Observer {
     simulation.runFor(Duration.ofSeconds(seconds).toNanos());
   }
 
-  /// Whether anybody has led.
+  /// Whether a leader has ever been elected.
   boolean isLed() {
     return leader != null;
   }
 
-  /// Who said last that it leads.
+  /// The node that most recently reported becoming leader.
   SimProcess leader() {
     SimProcess known = leader;
     if (known == null) {
@@ -192,7 +192,7 @@ final class SimulatedGroup implements Observer {
     return known;
   }
 
-  /// Returns in the instant in which it is elected.
+  /// Returns the instant the first leader is elected.
   void awaitFirstLeader() {
     boolean _ = simulation.queue().runUntil(() -> leader != null, 60_000_000_000L);
   }
@@ -228,7 +228,7 @@ final class SimulatedGroup implements Observer {
     }
   }
 
-  /// @return empty for a key that is not there
+  /// @return the value, or an empty string if the key does not exist
   String get(SimProcess at, String key, ReadLevel level) {
     KvAnswer.Found found = (KvAnswer.Found) ask(at, new KvQuery.Get(bytes(key), 0), level);
     return found.items().isEmpty()
@@ -247,14 +247,14 @@ final class SimulatedGroup implements Observer {
     return outcome(ticket);
   }
 
-  /// @return the number of the watch
+  /// @return the watch's id
   long watch(SimProcess at, String prefix, long from) {
     KvWatch watch = new KvWatch(KeyRange.ofPrefix(prefix.getBytes(StandardCharsets.UTF_8)), from);
     GroupRequest request = new GroupRequest.Watch(WatchMessages.WATCHES.encode(watch));
     return ((GroupAnswer.Watching) request(at, request)).watch();
   }
 
-  /// What a watch has heard next; fails when that is nothing.
+  /// Takes the watch's next notices, and fails if there are none.
   List<WatchNotice> notices(SimProcess at, long watch) {
     GroupAnswer answer = request(at, new GroupRequest.TakeNotices(watch));
     List<WatchNotice> notices = new ArrayList<>();
@@ -272,7 +272,8 @@ final class SimulatedGroup implements Observer {
     return await(ask(at, request));
   }
 
-  /// Calls a replica as a client does, or asks for something that it refuses.
+  /// Sends a client call, or a request that the replica is expected to reject, and returns the
+  /// reply.
   ClientReply reply(SimProcess at, GroupRequest request) {
     return ((GroupAnswer.Replied) request(at, request)).reply();
   }

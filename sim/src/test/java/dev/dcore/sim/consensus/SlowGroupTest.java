@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Writes wait longer than a client's retransmission timeout, under a leader that stays in office.
-/// The client's retries must not add to the backlog.
+/// Writes wait longer than a client's retransmission timeout, under a stable leader. The client's
+/// retries must not add to the backlog.
 final class SlowGroupTest {
   private static final Costs FAST = Costs.of(Regions.of("rack"));
   private static final Costs SLOW = FAST.withSync(Duration.ofMillis(200));
@@ -50,7 +50,7 @@ final class SlowGroupTest {
     assertLoggedOnce(() -> stalled(3, () -> burst(writer, LARGE, 16)));
   }
 
-  /// Its own client sees no progress, however often it retries.
+  /// The client of the queued write sees no progress, however often it retries.
   @Test
   void aWriteBehindAnotherClientsBurstIsLoggedOnce() {
     SimProcess writer = started(SLOW);
@@ -64,7 +64,7 @@ final class SlowGroupTest {
         });
   }
 
-  /// Its refusals of one client's writes must not affect the retries of another client.
+  /// Rejecting one client's writes must not affect another client's retries.
   @Test
   void writesAreLoggedOnceThoughTheLeaderIsFull() {
     group = groupWith(CommandOrderTest.TIGHT);
@@ -91,7 +91,7 @@ final class SlowGroupTest {
         voters -> GroupConfig.of(voters).withRaft(raft));
   }
 
-  /// @param writes begins writes, and returns their tickets
+  /// @param writes starts the writes and returns their tickets
   private void assertLoggedOnce(Supplier<List<Long>> writes) {
     long before = committed();
     List<Long> tickets = writes.get();
@@ -105,7 +105,7 @@ final class SlowGroupTest {
     return IntStream.range(0, count).mapToObj(_ -> group.begin(writer, put)).toList();
   }
 
-  /// Hangs all disks for some seconds from the start of the writes.
+  /// Starts the writes while all disks hang for the given number of seconds.
   private List<Long> stalled(int seconds, Supplier<List<Long>> writes) {
     group.voters().forEach(each -> each.disk().hang());
     List<Long> tickets = writes.get();
@@ -114,7 +114,7 @@ final class SlowGroupTest {
     return tickets;
   }
 
-  /// Starts the nodes, and opens the session of each one's client.
+  /// Starts the nodes and opens a client session on each.
   ///
   /// @return a follower
   private SimProcess started(Costs costs) {

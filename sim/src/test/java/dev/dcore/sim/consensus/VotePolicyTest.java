@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A group that chooses its voters itself.
+/// Tests a group that chooses its own voters.
 @Tag("soak")
 final class VotePolicyTest {
   private final SimulatedGroup group = new SimulatedGroup(3, 3, 3);
@@ -46,7 +46,7 @@ final class VotePolicyTest {
     group.put(group.leader(), "key", "value");
   }
 
-  /// It was silent when this node led before, and came back while another one led.
+  /// The voter was down during this leader's earlier term, and returned under another leader.
   @Test
   void anOldOutageDoesNotCount() {
     group.choosesVoters();
@@ -77,7 +77,7 @@ final class VotePolicyTest {
     assertEquals(3, voters().size());
   }
 
-  /// No leader could take their votes away afterwards.
+  /// Once they have left, no leader could remove them as voters.
   @Seeds(5)
   void aStoreThatBeganAloneOutlivesTwoVotersThatLeaveTogether(long seed) {
     SimulatedGroup small = new SimulatedGroup(seed, 1, 1);
@@ -91,7 +91,7 @@ final class VotePolicyTest {
     small.put(small.node(1), "key", "value");
   }
 
-  /// With four voters the loss of two for good would be the loss of the majority.
+  /// If only four voters remained, permanently losing two would lose the majority.
   @Test
   void aVoterThatRestartsCountsWhenTwoOthersAreLostMeanwhile() {
     SimProcess restarted = growTo(5, group).getFirst();
@@ -145,7 +145,7 @@ final class VotePolicyTest {
     assertEquals(3, voters().size());
   }
 
-  /// @return the two later voters
+  /// @return the two added voters
   private static List<SimProcess> growTo(int voters, SimulatedGroup group) {
     group.choosesVoters();
     group.startAll();

@@ -28,23 +28,23 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
 
-/// Five voters in two zones keep a store with a policy of two zones. Clients write while nodes lose
-/// their power and come back. Then one zone is gone for good, perhaps with the majority. Each write
-/// that was acknowledged is on a disk of the other zone.
+/// Five voters in two zones run a store whose quorum policy requires both zones. Clients write
+/// while nodes lose power and restart. Then one zone is lost permanently, possibly the one with the
+/// majority. Every acknowledged write must be on a disk in the other zone.
 public final class ZoneLossRun implements LongFunction<List<String>> {
   private static final int ROUNDS = 6;
   private static final int WRITES = 8;
   private static final int IN_ZONE_A = 3;
   private static final int NODES = 5;
 
-  /// Answers from the state of any replica.
+  /// Runs queries against the state of any replica.
   private static final ReplicatedState READER =
       new ReplicatedState(
           new StateStore(new MemoryBytes()),
           new KvMachine(StoreLimits.DEFAULT),
           GroupConfig.of(List.of(SimulatedGroup.id(1))).state());
 
-  /// Public for the loader.
+  /// Public so that the mutant loader can call it.
   public ZoneLossRun() {}
 
   /// @return the violations

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// A simulated process is woken as every loop is.
+/// Runs the alarm contract against the simulated alarm.
 final class SimAlarmContractTest extends AlarmContract {
   @Override
   protected AlarmHarness harness() {
@@ -17,7 +17,7 @@ final class SimAlarmContractTest extends AlarmContract {
   }
 
   private static final class VirtualAlarm extends VirtualWorld implements AlarmHarness {
-    /// A machine's monotonic clock begins anywhere.
+    /// A machine's monotonic clock has an arbitrary origin.
     private static final long CLOCK_OFFSET_NANOS = 1_234_567_890_123L;
 
     private final List<Long> wakes = new ArrayList<>();

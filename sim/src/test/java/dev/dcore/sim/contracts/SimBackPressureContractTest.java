@@ -3,7 +3,7 @@ package dev.dcore.sim.contracts;
 import dev.dcore.kernel.contracts.BackPressureContract;
 import dev.dcore.kernel.contracts.TransportHarness;
 
-/// A simulated stream stops its sender as every stream does.
+/// Runs the back-pressure contract against simulated streams.
 final class SimBackPressureContractTest extends BackPressureContract {
   @Override
   protected TransportHarness harness() {

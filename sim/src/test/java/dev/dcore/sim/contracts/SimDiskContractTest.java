@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// While the power stays, the simulated disk does what every disk does.
+/// Runs the disk contract against the simulated disk, without power losses.
 final class SimDiskContractTest extends DiskContract {
   @Override
   protected DiskHarness harness() {

@@ -3,7 +3,7 @@ package dev.dcore.sim.contracts;
 import dev.dcore.kernel.contracts.TransportContract;
 import dev.dcore.kernel.contracts.TransportHarness;
 
-/// The simulated network does what every transport does.
+/// Runs the transport contract against the simulated network.
 final class SimTransportContractTest extends TransportContract {
   @Override
   protected TransportHarness harness() {

@@ -8,14 +8,14 @@ import dev.dcore.kernel.transport.TransportEvent;
 import dev.dcore.sim.transport.Endpoint;
 import dev.dcore.sim.transport.SimNetwork;
 
-/// A simulated network with endpoints on it and no node behind them.
+/// A simulated network of bare endpoints, without nodes.
 public final class VirtualNetwork extends VirtualWorld implements TransportHarness {
   private static final int PORT = 7946;
 
   private final SimNetwork network = new SimNetwork(queue, 7, Choices.seeded(7, "network"));
   private int opened;
 
-  /// For tests that cut it, or make it worse.
+  /// Lets tests partition or degrade the network.
   public SimNetwork network() {
     return network;
   }

@@ -5,7 +5,7 @@ import dev.dcore.sim.time.EventQueue;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/// Virtual time, as the suites want to let it pass.
+/// Lets the contract suites advance virtual time.
 abstract class VirtualWorld implements World {
   private static final Duration AWAIT_MAX = Duration.ofMinutes(20);
 
@@ -23,6 +23,6 @@ abstract class VirtualWorld implements World {
 
   @Override
   public void close() {
-    // Nothing outside of this object was opened.
+    // There are no external resources to release.
   }
 }

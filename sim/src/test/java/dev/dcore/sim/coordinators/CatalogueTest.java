@@ -7,7 +7,7 @@ import dev.dcore.sim.junit.Seeds;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/// Agents that share a service catalogue.
+/// Tests agents that share a service catalogue.
 @Tag("soak")
 class CatalogueTest {
   @Seeds(16)
@@ -16,7 +16,7 @@ class CatalogueTest {
     assertEquals(List.of(), scenario.run().violations());
   }
 
-  /// Its short form is the test above.
+  /// The long version of the test above.
   @Seeds(value = 100, first = 1_001)
   @Tag("soak-only")
   void andForManyMoreSeeds(Run run) {

@@ -19,16 +19,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Invariants of a configuration:
+/// Checks the invariants of a configuration:
 ///
-/// - No value takes effect that a living program refuses, or was not asked about although it uses
-///   the key.
-/// - Each change has the next number, and stays in the history with its value.
-/// - A program that was told that its change is in effect was told the truth; so was one that was
-///   told that it is not and never will be.
-/// - In the end all programs have the same values, and nothing is half done.
+/// - A value takes effect only if every live program that uses the key was asked and accepted it.
+/// - Changes are numbered consecutively, and stay in the history with their values.
+/// - A change that is reported as successful is in effect. A change that is reported as definitely
+///   failed never takes effect.
+/// - In the end all programs have the same values, and no change is pending.
 final class ConfigurationChecker {
-  /// One call that changes a key. Its number is its value, and its author in the history.
+  /// One call that changes a key. Its number serves as both the value and the author in the
+  /// history.
   static final class Attempt {
     final int number;
     private final Set<String> acceptedBy = new TreeSet<>();
@@ -43,7 +43,7 @@ final class ConfigurationChecker {
       assertTrue(inEffect, () -> "change " + number + " has succeeded, and is not in effect");
     }
 
-    /// Its caller was told that it never takes effect.
+    /// Records that the call failed definitely, so the change must never take effect.
     void failed(String why) {
       failure = why;
       check();
@@ -60,18 +60,18 @@ final class ConfigurationChecker {
   private final SortedMap<String, KeyState> states = new TreeMap<>();
   private final SortedMap<String, SortedMap<Long, Change>> past = new TreeMap<>();
 
-  /// By the key and the number of the change.
+  /// Values, indexed by key and change number.
   private final SortedMap<String, String> values = new TreeMap<>();
 
-  /// The programs that have a live session and use a key, by that key and the session's lease.
+  /// The programs that have a live session and use a key, indexed by key and session lease.
   private final SortedMap<String, String> judges = new TreeMap<>();
 
   ConfigurationChecker(StoreServer server) {
-    // States come first in the order of keys, and are judged with what was there before.
+    // State keys sort first, so a state is checked against the data from before its transaction.
     server.follow(ConfigurationKeys.ALL, events -> events.forEach(event -> onChange(event.item())));
   }
 
-  /// Changes that took effect.
+  /// The number of changes that took effect.
   long changes() {
     return attempts.stream().filter(each -> each.inEffect).count();
   }
@@ -82,7 +82,7 @@ final class ConfigurationChecker {
     return current.hasValue() ? Integer.parseInt(current.by()) : 0;
   }
 
-  // ---------------------------------------------------------------------------- what programs hear
+  // ---------------------------------------------------------------------------- events in programs
 
   Attempt attempt() {
     attempts.add(new Attempt(attempts.size() + 1));
@@ -99,7 +99,7 @@ final class ConfigurationChecker {
         () -> client + " uses " + value + ", which never took effect");
   }
 
-  // ---------------------------------------------------------------------------- what the store has
+  // --------------------------------------------------------------------------- events in the store
 
   private void onChange(KvItem item) {
     ConfigurationKeys key = ConfigurationKeys.parse(item.key());
@@ -161,7 +161,7 @@ final class ConfigurationChecker {
 
   // ------------------------------------------------------------------------------------ at the end
 
-  /// Describes a key that is half changed, if there is one.
+  /// Describes a key with an undecided change, if there is one.
   Optional<String> undecided() {
     return states.entrySet().stream()
         .filter(each -> each.getValue().proposed().number() != 0)

@@ -18,29 +18,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Programs that share a [Configuration], refuse some of its values and change it, while they crash
-/// and pause and lose their connections. [ConfigurationChecker] says what always holds.
+/// Runs programs that share a [Configuration], change it and reject some values, while they crash,
+/// pause and lose connections. [ConfigurationChecker] lists the invariants.
 public final class ConfigurationRun {
-  /// The figure that says how many changes took effect.
+  /// The name of the figure that counts the changes that took effect.
   static final String CHANGES = "changes";
 
   private static final List<String> KEYS = List.of("limits", "a name/with % and spaces");
   private static final int PROGRAMS = 4;
   private static final long FAULT_NANOS = Duration.ofSeconds(40).toNanos();
 
-  /// Time for changes without faults, some of which have to take effect.
+  /// The length of the fault-free period, in which some changes must take effect.
   private static final long QUIET_NANOS = Duration.ofSeconds(20).toNanos();
 
-  /// Time for the last changes to be decided, beside that of leases and late messages.
+  /// Time for the last changes to be decided, on top of the wait for leases and late messages.
   private static final long SETTLE_NANOS = Duration.ofSeconds(40).toNanos();
 
   private static final long REST_NANOS = Duration.ofSeconds(3).toNanos();
   private static final long JUDGE_NANOS = Duration.ofMillis(50).toNanos();
 
-  /// Longer than others wait for a verdict.
+  /// Longer than the other programs wait for a verdict.
   private static final long HANG_NANOS = Duration.ofSeconds(18).toNanos();
 
-  /// A program refuses one in so many values.
+  /// A program rejects one in this many values.
   private static final int REFUSES = 6;
 
   private final Site site = new Site(FAULT_NANOS);
@@ -69,7 +69,7 @@ public final class ConfigurationRun {
     Configuration configuration =
         client.start(keys -> new Configuration(keys, client.toString()), Configuration::close);
     Choice draw = client.choices.choice("member");
-    // One in three only changes keys, as an agent does.
+    // One program in three only changes keys, as an agent does.
     if (draw.below(3) != 0) {
       settings.put(client, new TreeMap<>());
       KEYS.forEach(key -> client.spawn(() -> use(client, configuration, key, draw)));
@@ -132,7 +132,7 @@ public final class ConfigurationRun {
       for (String key : settings.containsKey(client) ? KEYS : List.<String>of()) {
         Setting<Integer> setting = settings.get(client).get(key);
         int value = checker.value(key);
-        // A value that it refuses may have taken effect while it had no session.
+        // A value that the program rejects may have taken effect while it had no session.
         if (setting == null
             || !setting.known()
             || (setting.get() != value && !setting.problem().equals("no " + value))) {

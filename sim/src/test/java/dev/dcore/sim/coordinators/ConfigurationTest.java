@@ -8,7 +8,7 @@ import dev.dcore.sim.junit.Seeds;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/// Programs that share a configuration.
+/// Tests programs that share a configuration.
 @Tag("soak")
 @Tag("slow")
 class ConfigurationTest {
@@ -20,7 +20,7 @@ class ConfigurationTest {
         (long) result.figures().get(ConfigurationRun.CHANGES) > 0, "some changes took effect");
   }
 
-  /// Its short form is the test above.
+  /// The long version of the test above.
   @Seeds(value = 60, first = 1_001)
   @Tag("soak-only")
   void andForManyMoreSeeds(Run run) {

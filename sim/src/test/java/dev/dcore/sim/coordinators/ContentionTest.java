@@ -22,10 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Programs that contend for locks of one store.
+/// Tests programs that contend for locks in one store.
 @Tag("slow")
 class ContentionTest {
-  /// To enter, look, watch, look again and leave; and some of those that still wait at the end.
+  /// The limit per grant: enqueue, read, watch, reread and release, plus a share of the requests of
+  /// programs that are still waiting at the end.
   private static final long REQUESTS_MAX = 9;
 
   @Seeds(24)
@@ -34,7 +35,7 @@ class ContentionTest {
     assertEquals(List.of(), result.violations());
   }
 
-  /// Its short form is the test above.
+  /// The long version of the test above.
   @Seeds(value = 100, first = 1_001)
   @Tag("soak-only")
   void andForManyMoreSeeds(Run run) {
@@ -64,7 +65,7 @@ class ContentionTest {
     assertTrue(failure.getMessage().contains("a mistake"), failure.getMessage());
   }
 
-  /// Its short form is the test below.
+  /// The long version of the test below.
   @Test
   @Tag("soak")
   @Tag("soak-only")

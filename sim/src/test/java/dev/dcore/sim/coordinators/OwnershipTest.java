@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Resources that members place and run.
+/// Tests how members place and run resources.
 @Tag("soak")
 @Tag("slow")
 class OwnershipTest {
@@ -21,7 +21,7 @@ class OwnershipTest {
     assertEquals(List.of(), result.violations());
   }
 
-  /// Its short form is the test above.
+  /// The long version of the test above.
   @Seeds(value = 30, first = 1_001)
   @Tag("soak-only")
   void andForManyMoreSeeds(Run run) {

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/// A watch that goes on after each break, while the store is written to and forgets.
+/// Tests a watch that resumes after every disconnection, while the store is written and compacted.
 @Tag("soak")
 class ResumedWatchTest {
   private static final long SECOND = 1_000_000_000;
@@ -60,7 +60,8 @@ class ResumedWatchTest {
     KvAnswer _ = server.execute(new KvMutation.Txn(List.of(), steps, List.of()));
   }
 
-  /// What was heard is what happened, but for what lies before a resync.
+  /// Checks that the watcher received every change once and in order, except those that a resync
+  /// skipped.
   private static void check(List<WatchNotice> happened, List<WatchNotice> heard) {
     List<String> left = new ArrayList<>(happened.stream().map(ResumedWatchTest::text).toList());
     List<Long> revisions = new ArrayList<>(happened.stream().map(WatchNotice::revision).toList());

@@ -22,7 +22,7 @@ class HardwareTest {
 
   @Test
   void aMessageWaitsForTheProcessorThenForTheWireThenForTheLink() {
-    // 1,000 bytes take 1 + 1 ms of the processor, and 8 ms on the wire.
+    // 1,000 bytes take 1 + 1 ms of processor time and 8 ms on the wire.
     Hardware hardware =
         hardware(LINKS.withMessage(Duration.ofMillis(1)).withByteNanos(1_000).withBandwidth(1e6));
 

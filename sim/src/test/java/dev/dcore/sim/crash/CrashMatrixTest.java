@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// The matrix finds each mistake that a small storage can make, and nothing where there is none.
+/// The crash matrix must find each bug injected into a tiny store, and pass the correct version.
 final class CrashMatrixTest {
-  /// What is forgotten when a number is saved.
+  /// The bug to inject.
   enum Mistake {
     NONE,
     NO_SYNC,
@@ -24,7 +24,7 @@ final class CrashMatrixTest {
     FORGETS_WHEN_OPENED
   }
 
-  /// Numbers of 600 bytes, so that they lie across two sectors.
+  /// Stores each number as 600 bytes, so that it spans two sectors.
   private record Numbers(Mistake mistake) implements CrashSubject<SavedNumberTest.History> {
     private static final int BYTES = 600;
 
@@ -105,7 +105,7 @@ final class CrashMatrixTest {
 
     assertEquals(4 * 4L, report.cases().get("operations of the workload"));
     assertEquals(4 * 4 + 1L, report.cases().get("crash points"));
-    // After each of four writes, and before its sync, at each place within it.
+    // Each of the four writes is torn at every interior offset, before its sync.
     assertEquals(4 * 599L, report.cases().get("power lost, last write torn"));
     assertTrue(report.faults().containsKey(DiskFault.SECTOR_TORN));
     assertTrue(report.faults().containsKey(DiskFault.NAME_LOST));

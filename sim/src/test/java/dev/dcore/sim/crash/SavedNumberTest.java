@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/// A number in a file, which a crash leaves as it was or as it was to be.
+/// Saves a number in a file. A crash must leave either the old or the new number.
 final class SavedNumberTest {
   /// The storage under test.
   record SavedNumber(CrashFiles files) {
@@ -23,13 +23,13 @@ final class SavedNumberTest {
     }
   }
 
-  /// What its callers know.
+  /// The last number that was submitted, and the last that was acknowledged.
   static final class History {
     long asked;
     long saved;
   }
 
-  /// A workload for it, and what must hold after a crash.
+  /// The workload, and the check to run after a crash.
   static final class Subject implements CrashSubject<History> {
     @Override
     public History begin() {

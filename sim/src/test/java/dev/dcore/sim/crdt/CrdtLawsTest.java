@@ -17,10 +17,11 @@ import java.util.function.IntBinaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The built-in types obey the laws, and the kit names the law that a wrong type violates.
+/// The built-in types obey the CRDT laws, and the test kit names the law that a broken type
+/// violates.
 @Tag("slow")
 class CrdtLawsTest {
-  /// A user's type that is made of all built-in ones.
+  /// A user-defined type that combines all the built-in types.
   record All(
       Counter counter,
       Flag flag,
@@ -65,7 +66,7 @@ class CrdtLawsTest {
     }
   }
 
-  /// JSON reads a small number as an `Integer` where no type is declared.
+  /// Without a declared type, JSON decodes a small number as an `Integer`.
   record Untyped(Object value) implements Crdt<Untyped> {
     @Override
     public Untyped join(Untyped other) {

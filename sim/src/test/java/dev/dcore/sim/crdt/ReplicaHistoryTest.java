@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// Each anomaly is reported, and the legal history that is closest to it is not.
+/// Checks that each anomaly is reported, and that the most similar legal history is not.
 class ReplicaHistoryTest {
   private static final String KEY = "cart";
 

@@ -23,12 +23,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Reliable messages when the room is small, disks fail and files are lost.
+/// Tests reliable messages with little storage space, failing disks and lost files.
 class CourierTroublesTest {
   private static final long HOUR = Duration.ofHours(1).toNanos();
   private static final int ROOM_BYTES = 64 << 10;
 
-  /// Begins the name of a message that is kept as a value.
+  /// The name prefix of messages that the receiver stores as values.
   private static final String KEY = "key ";
 
   private final List<Long> received = new ArrayList<>();
@@ -36,7 +36,7 @@ class CourierTroublesTest {
   private final SimProcess sender = cluster.nodes().get(0);
   private final SimProcess receiver = cluster.nodes().get(1);
 
-  /// Takes all that comes, and gives back what cannot be saved.
+  /// Accepts every message, and reports a failure if the result cannot be saved.
   private final class Taker implements Service {
     private final Courier courier;
 
@@ -166,7 +166,8 @@ class CourierTroublesTest {
     assertEquals("there is no message 1", fateOf(1));
   }
 
-  /// The receiver has handled 1 to 3, and the sender's files know only of 1. It is left stopped.
+  /// Restores old files at the sender, which is left stopped. The receiver has handled messages 1
+  /// to 3, but the restored files record only message 1.
   private void putBackAnOlderCopy() {
     long _ = sendAndRun(value("a", 1));
     SortedMap<String, byte[]> copy = new TreeMap<>(sender.disk().image());

@@ -24,23 +24,23 @@ import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Reliable messages while both ends crash and lose their power and the network loses, delays and
-/// cuts. Public, as tests of known mistakes load it anew.
+/// Sends reliable messages while both ends crash and lose power, and the network drops, delays and
+/// partitions. Public because the mutation tests load it in another class loader.
 public final class DeliveryRun implements LongFunction<List<String>> {
   private static final String CHANNEL = "orders";
   private static final long HOUR = Duration.ofHours(1).toNanos();
 
   private static final long SOON_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /// Ends of messages that the handler never takes, that it takes the second time, and that may be
-  /// given up before, and then sent again.
+  /// Message suffixes. The handler always rejects `NEVER`, and accepts `LATER` on the second
+  /// attempt. `SOON` has a short timeout, so it may expire and be resent.
   private static final String NEVER = " never";
 
   private static final String LATER = " later";
   private static final String SOON = " soon";
 
-  /// Writes each message under the next free key of its sender, one at a time, and some of them
-  /// only after a pause. Those that come again would be written twice.
+  /// Writes each message under its sender's next free key, one at a time and sometimes after a
+  /// pause. A duplicate would therefore be written twice.
   static final class Ledger implements Service {
     private final Timers<Courier.Arrival> timers;
     private final Map<Long, Integer> at = new LinkedHashMap<>();
@@ -104,7 +104,7 @@ public final class DeliveryRun implements LongFunction<List<String>> {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /// Each message has its effect once, and in order, or is a dead letter.
+  /// Checks that each message takes effect exactly once and in order, or becomes a dead letter.
   ///
   /// @return the violations
   @Override
@@ -136,7 +136,7 @@ public final class DeliveryRun implements LongFunction<List<String>> {
         unknown.addAll(bodies);
       }
     }
-    // A disk that has failed is read again by the next process.
+    // Restart the nodes so that they reopen any failed disk.
     for (SimProcess each : cluster.nodes()) {
       each.kill();
       each.start();
@@ -154,7 +154,7 @@ public final class DeliveryRun implements LongFunction<List<String>> {
         List<String> givenUp =
             texts(dead.stream().filter(each -> each.to().equals(to.name())).map(DeadLetter::body));
         List<String> all = Stream.concat(handled.stream(), givenUp.stream()).sorted().toList();
-        // A message whose send was not acknowledged may be missing, but not repeated or overtaken.
+        // An unacknowledged message may be missing, but not duplicated or reordered.
         List<String> expected =
             sent.getOrDefault(route, List.of()).stream()
                 .filter(body -> !unknown.contains(body) || all.contains(body))
@@ -168,7 +168,7 @@ public final class DeliveryRun implements LongFunction<List<String>> {
     return violations;
   }
 
-  /// Messages that are handled in the order in which they were sent.
+  /// Selects the messages that must be handled in the order they were sent.
   private static List<String> inOrder(List<String> bodies) {
     return bodies.stream().filter(body -> !body.endsWith(SOON) && !body.endsWith(NEVER)).toList();
   }

@@ -22,17 +22,17 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 
-/// Many reliable messages at once, through crashes of both ends and a bad network.
+/// Sends bursts of reliable messages through crashes of both ends and network faults.
 @Tag("soak")
 class ManyMessagesTest {
   private static final String CHANNEL = "numbers";
   private static final long HOUR = Duration.ofHours(1).toNanos();
   private static final int BURST = 500;
 
-  /// Of one seed. `soak` sends a million in all.
+  /// Messages per seed. `soak` sends a million in total.
   private static final int MESSAGES = Soak.size("dcore.messages", 2_000, 10_000);
 
-  /// Writes down the last number of each sender, and those that were left out before it.
+  /// Records the last number from each sender, and any numbers that were skipped.
   static final class Counter implements Service {
     private final Courier courier;
 
@@ -67,8 +67,7 @@ class ManyMessagesTest {
     }
   }
 
-  /// The numbers that came from one sender. A number that comes twice, or after a later one, counts
-  /// as wrong.
+  /// The numbers received from one sender. A duplicate or out-of-order number counts as wrong.
   private static final class Seen {
     private int last = -1;
     private int wrong;
@@ -114,7 +113,7 @@ class ManyMessagesTest {
     TreeSet<Integer> kept = new TreeSet<>();
     for (int sent = 0; sent < MESSAGES; sent++) {
       if (!sender.running()) {
-        // A drawn crash between two effects.
+        // The simulator injected a crash between two effects.
         sender.start();
       }
       int number = sent;
@@ -131,7 +130,7 @@ class ManyMessagesTest {
         cluster.runFor(Duration.ofSeconds(1));
       } else if (sent % BURST == BURST - 1) {
         cluster.runWithFaults(Duration.ofMillis(500));
-        // A disk that has failed is read again by the next process.
+        // Restart the nodes so that they reopen any failed disk.
         for (SimProcess each : cluster.nodes()) {
           each.kill();
           each.start();

@@ -34,10 +34,10 @@ import org.junit.jupiter.api.Test;
 class MeasurementTest {
   private static final Regions REGIONS = Regions.parse(",a,b\na,2\nb,40,2");
 
-  /// A request and its answer take 1 ms of the processor, so a node serves 1,000 a second.
+  /// A request and its answer take 1 ms of processor time, so a node serves 1,000 per second.
   private static final Costs SLOW = Costs.free(REGIONS).withMessage(Duration.ofNanos(500_000));
 
-  /// Registers in the memory of each node, which are linearizable if there is only one.
+  /// Unreplicated in-memory registers, which are linearizable only on a single node.
   private static final class Memory implements Service {
     record Access(Request request) implements Question<Long> {}
 
@@ -55,7 +55,7 @@ class MeasurementTest {
     public void start(NodeIdentity self) {}
   }
 
-  /// The same as a program.
+  /// The same registers as a standalone program.
   static final class Server {
     private Server() {}
 

@@ -48,7 +48,7 @@ class RegistersTest {
     assertTrue(linearizable > 1_000 && linearizable < 4_000, linearizable + " are linearizable");
   }
 
-  /// Few distinct times, so that many are equal.
+  /// Generates a random history with few distinct timestamps, so that ties are common.
   private static List<Operation<Request, Long>> history(SplittableRandom random) {
     List<Operation<Request, Long>> history = new ArrayList<>();
     long written = 0;

@@ -49,11 +49,11 @@ class RoundTripsTest {
   private static final Costs COSTS = Costs.of(REGIONS).withSync(Duration.ofMillis(5));
   private static final Load.Arrivals ONE_CLIENT = new Load.Closed(1);
 
-  /// The leader is in a. It needs the answer of b for a majority of three, and that of c for one of
-  /// five. A write also waits for their sync, which overlaps with the leader's own.
+  /// The leader is in region a. For a majority it needs b's answer with three voters, and c's with
+  /// five. A write also waits for the follower's sync, which overlaps with the leader's own.
   @ParameterizedTest
   @CsvSource({
-    // voters, the client's region, its round trip to the leader, the leader's to a majority
+    // voters, client region, round trip to the leader, round trip from the leader to a majority
     "3, a, 0, 10",
     "3, b, 10, 10",
     "3, c, 20, 10",
@@ -109,7 +109,7 @@ class RoundTripsTest {
     }
   }
 
-  /// A lap and its client have five messages, and each lost one is retransmitted after 200 ms.
+  /// A lap takes five messages, including the client's. A lost one is retransmitted after 200 ms.
   @Test
   void aLostMessageOfAStreamCostsARetransmission() {
     Costs lossy = COSTS.withRegions(REGIONS.withLoss(0.01));
@@ -131,7 +131,7 @@ class RoundTripsTest {
     assertTrue(measured.busiest().share() > 0.95, measured.toString());
   }
 
-  /// Syncs a byte of each connection before it answers.
+  /// Reads one byte from each connection and syncs it to a file before answering.
   public static final class Server {
     private Server() {}
 
@@ -149,8 +149,9 @@ class RoundTripsTest {
     }
   }
 
-  /// One round trip opens the connection, and one carries the request. The server receives a byte
-  /// and sends one, and so does the client's node, which also has the client's two messages.
+  /// One round trip opens the connection and another carries the request. Six messages cost
+  /// processor time: the server and the client's node each receive and send a byte, and that node
+  /// also handles the client's request and answer.
   @Test
   void aProcessPaysForItsSocketsAndFiles() {
     Experiment processes = new Experiment(2, Map.of());

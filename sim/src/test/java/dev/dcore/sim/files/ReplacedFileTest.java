@@ -11,7 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/// Certificates, secrets and the states that a full store refused are in such files.
+/// Certificates, secrets and the states that a full store refused all rely on durable file
+/// replacement.
 final class ReplacedFileTest {
   @Test
   void aReplacedFileSurvivesAPowerLoss() throws IOException {

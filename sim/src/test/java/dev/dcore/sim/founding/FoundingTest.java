@@ -31,7 +31,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Nodes that know only how many they are to be begin one store, whatever happens meanwhile.
+/// Nodes that know only the expected number of voters bootstrap exactly one store, despite faults.
 @Tag("soak")
 @Tag("slow")
 final class FoundingTest {
@@ -40,7 +40,7 @@ final class FoundingTest {
   private static final int FAULTS = 40;
   private static final int ROUNDS = 12;
 
-  /// Second byte of a message to begin: its step.
+  /// The step code of a "begin" message, which is its second byte.
   private static final int BEGIN = 3;
 
   @Seeds(SEEDS)
@@ -53,14 +53,15 @@ final class FoundingTest {
     begin(seed, 5, -1);
   }
 
-  /// A fourth takes its place when an operator gives it up, unless the store has begun before.
+  /// Once an operator forces the lost node to leave, a fourth replaces it, unless the store has
+  /// already been bootstrapped.
   @Seeds(SEEDS)
   void nodeMayBeLostOnTheWay(long seed) {
     begin(seed, 4, (int) (seed % EXPECTED));
   }
 
-  /// The third does not hear that a store begins with it, and finds two others on its side of a
-  /// cut.
+  /// The third node misses the "begin" message, then meets two new nodes on its side of a
+  /// partition.
   @Seeds(SEEDS)
   void cutWhileTheyBeginLeavesOneStore(long seed) {
     SimulatedCluster cluster = stopped(seed, 5);
@@ -77,7 +78,7 @@ final class FoundingTest {
     end(cluster, -1);
   }
 
-  /// Whether they have begun it cannot know.
+  /// The isolated node cannot know whether the others have bootstrapped the store.
   @Test
   void nodeThatTheOthersLeaveWhileTheyBeginSaysSo() {
     SimulatedCluster cluster = stopped(1, 3);
@@ -104,7 +105,7 @@ final class FoundingTest {
     assertTrue(warnings.contains("n3"));
   }
 
-  /// The third has agreed to a store that the other two may have begun.
+  /// The third node has agreed to a store that the other two may have bootstrapped.
   @Test
   void survivorBeginsWithOthersWhenTheLostOnesAreForcedToLeave() {
     SimulatedCluster cluster = stopped(1, 5);
@@ -128,7 +129,7 @@ final class FoundingTest {
     assertEquals(EXPECTED, cluster.askAll(new Founding.AskVoters()).size());
   }
 
-  /// That host without the first message to begin, and what happens in its place.
+  /// Wraps a host so that it drops the first "begin" message and runs `instead`.
   private static Host deaf(Host host, Runnable instead) {
     boolean[] lost = {false};
     InvocationHandler calls =
@@ -152,9 +153,9 @@ final class FoundingTest {
     return (Host) Proxy.newProxyInstance(Host.class.getClassLoader(), types, calls);
   }
 
-  /// Nodes that have begun nothing.
+  /// Returns a cluster of stopped nodes that have not bootstrapped a store.
   private static SimulatedCluster stopped(long seed, int nodes) {
-    // More than there are: nothing begins before the faults do.
+    // Expect more nodes than exist, so that bootstrap cannot start before the faults.
     SimulatedCluster cluster = SimulatedCluster.start(seed, nodes, Founding.of(nodes + 1));
     for (SimProcess node : cluster.nodes()) {
       settle(node, false);

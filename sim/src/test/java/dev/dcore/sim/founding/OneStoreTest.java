@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Seeds and members that are silent may hold a store, so no other one begins.
+/// An unresponsive seed or member may hold a store, so nodes must not bootstrap a second one.
 @Tag("soak")
 final class OneStoreTest {
   private static final int SEEDS = 3;
@@ -137,7 +137,8 @@ final class OneStoreTest {
     nodes.assertOneStore(1);
   }
 
-  /// As names with an IPv6 address do, and a machine's own name that stands for its loopback.
+  /// Such addresses come from names with an IPv6 address, and from a machine's own name if it
+  /// resolves to loopback.
   @Test
   void addressesOfSeedsAtWhichNoMemberListensHoldNothingUp() {
     Nodes nodes = new Nodes(1);

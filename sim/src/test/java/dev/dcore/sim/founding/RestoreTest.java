@@ -13,7 +13,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// However an operator runs a restore, the result is one store, or a sentence with the remedy.
+/// However an operator runs a restore, the result is either one store or an error that gives the
+/// remedy.
 final class RestoreTest {
   private static final List<String> ALL = List.of("a", "b", "c");
 
@@ -122,7 +123,7 @@ final class RestoreTest {
         });
   }
 
-  /// An empty list of voters makes a node the only one.
+  /// An empty list of voters makes a node the sole voter.
   @Test
   @Tag("soak")
   @Tag("slow")
@@ -146,7 +147,7 @@ final class RestoreTest {
         });
   }
 
-  /// Three empty nodes would be enough for an empty store.
+  /// The three empty nodes would be enough to bootstrap an empty store.
   @Test
   @Tag("soak")
   @Tag("slow")

@@ -32,7 +32,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// Whole nodes in a simulated run, and the steps of an operator who restores them.
+/// Full nodes in a simulated run, with the steps that an operator takes to restore them.
 final class RestoredMachines {
   static final byte[] KEY = Bytes.utf8("key");
   private static final int SECONDS_MAX = 60;
@@ -86,7 +86,7 @@ final class RestoredMachines {
     settings = node -> node.voters(ids);
   }
 
-  /// As `dcore restore FILE DIR…`.
+  /// Equivalent to `dcore restore FILE DIR…`.
   void restore(String... names) throws Exception {
     restore(backup, 0, List.of(), names);
   }
@@ -137,7 +137,7 @@ final class RestoredMachines {
     return all.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
   }
 
-  /// Waits for that many operations of a machine's disk, but no longer than two seconds.
+  /// Waits up to two seconds for a machine's disk to complete this many more operations.
   void awaitDiskOperations(String name, int operations) throws InterruptedException {
     SimDisk disk = process(name).disk();
     long wanted = disk.completed() + operations;
@@ -177,7 +177,8 @@ final class RestoredMachines {
     }
   }
 
-  /// Checks that these replicas have the backup's data in one era, above the old revisions.
+  /// Checks that these replicas hold the backup's data and share one era, which starts above the
+  /// old store's revisions.
   ///
   /// @return the era
   long assertOneStore(int voters, String... names) throws Exception {
@@ -200,7 +201,7 @@ final class RestoredMachines {
     return eras.first();
   }
 
-  /// Checks that these nodes serve nothing for a while, and say why.
+  /// Checks that after eight seconds these nodes still reject reads, with `words` in the error.
   void assertWait(String words, String... names) throws InterruptedException {
     Thread.sleep(Duration.ofSeconds(8));
     for (String name : names) {

@@ -22,13 +22,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongFunction;
 
-/// One run in which three machines with skewed clocks are restored one by one, and then lose power
-/// and are partitioned while they agree on the era and begin it. It returns the violations.
+/// Restores three machines with skewed clocks one by one, then injects power losses and partitions
+/// while they agree on the era and start it. Returns the violations.
 public final class SeparateRestores implements LongFunction<List<String>> {
   private static final List<String> NAMES = List.of("a", "b", "c");
   private static final int FAULTS = 8;
 
-  /// Far above the clocks, so only the floor of one machine can lead there.
+  /// Far above any clock value, so the era can only reach it through one machine's minimum
+  /// position.
   private static final long POSITION_MIN = 50_000_000_000_000L;
 
   @Override
@@ -37,7 +38,7 @@ public final class SeparateRestores implements LongFunction<List<String>> {
     return why.isEmpty() ? List.of() : List.of(why);
   }
 
-  /// Runs a program with no faults but its own, and returns why it fails.
+  /// Runs a program without random faults. Returns why it failed, or an empty string.
   static String attempt(long seed, Simulated.Program program) {
     FaultChoice none = new FaultChoice(List.of(), FaultChoice.Strength.NONE);
     return Simulated.attempt(new Trial(seed, 3, none, _ -> {}), program).why();
@@ -71,7 +72,7 @@ public final class SeparateRestores implements LongFunction<List<String>> {
     assertTrue(ahead >= NAMES.size() || era >= POSITION_MIN, "the era " + era);
   }
 
-  /// Collects the reports of lost ballots from now on. No fault of this run damages one.
+  /// Collects reports of lost ballots from now on. No fault in this run damages a ballot.
   private static List<String> lostBallots() {
     List<String> losses = new ArrayList<>();
     Observer notes =
@@ -88,8 +89,8 @@ public final class SeparateRestores implements LongFunction<List<String>> {
     return losses;
   }
 
-  /// The steps of the agreement and of the era's beginning take milliseconds, so most faults follow
-  /// a write to the victim's disk.
+  /// Injects faults. Agreeing on the era and starting it take only milliseconds, so most faults are
+  /// timed to follow a write to the victim's disk.
   private static void disturb(RestoredMachines machines, SplittableRandom random) throws Exception {
     SimNetwork network = World.current().simulation().network();
     machines.start("a", "b", "c");

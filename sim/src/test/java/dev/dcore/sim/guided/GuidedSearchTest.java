@@ -99,7 +99,7 @@ final class GuidedSearchTest {
     assertEquals(states(0, 1, 1), states(1, 7, 7));
   }
 
-  /// The states of two nodes, one of which leads while the other is a candidate.
+  /// The coverage states reached by two nodes, one a leader and the other a candidate.
   private static Set<Integer> states(int leader, long leaderTerm, long candidateTerm) {
     Simulation simulation = new Simulation(1, RunChoices.plain(), false);
     List<SimProcess> nodes =

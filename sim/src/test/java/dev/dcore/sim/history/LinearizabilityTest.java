@@ -109,8 +109,8 @@ final class LinearizabilityTest {
     assertTrue(html.contains("<td>2</td><td>1</td><td>put b</td><td>b</td>"), html);
   }
 
-  /// A correct map is right whatever the schedule; and when one answer is replaced by what was
-  /// never written, no order explains it.
+  /// A correct map is linearizable under any schedule. The history must fail once a read's result
+  /// is replaced with a value that was never written.
   @Seeds(100)
   void aCorrectMapPassesAndAMadeUpAnswerDoesNot(Run run) {
     List<Operation<Input, Output>> made = generate(run.choices(), "k", 4, 60);
@@ -126,7 +126,7 @@ final class LinearizabilityTest {
     assertInstanceOf(Verdict.Violation.class, Linearizability.check(MODEL, made));
   }
 
-  /// The search agrees with one that tries every order there is.
+  /// Compares the checker with a brute-force search.
   @Seeds(300)
   void agreesWithTryingEveryOrder(Run run) {
     List<Operation<Input, Output>> made = generate(run.choices(), "k", 3, 6);
@@ -177,7 +177,8 @@ final class LinearizabilityTest {
     return false;
   }
 
-  /// Clients of a correct map: each operation takes effect at some instant while it is open.
+  /// Generates a history of a correct map: each operation takes effect between its call and its
+  /// return.
   private static List<Operation<Input, Output>> generate(
       Choices choices, String key, int clients, int operations) {
     Choice kind = choices.choice("kind");

@@ -18,18 +18,18 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Judges the checker by histories whose verdicts are known without it: from the literature, by
-/// brute force, or by construction. The objects are FIFO queues, the example of Herlihy and Wing.
-/// Unlike a register, a queue remembers the order of all earlier operations, so a wrong choice
-/// shows late and the search must backtrack far.
+/// Tests the checker on histories whose verdicts are known independently: from the literature, by
+/// brute force, or by construction. The objects are FIFO queues, as in Herlihy and Wing. Unlike a
+/// register, a queue remembers the order of all earlier operations, so a wrong choice shows up late
+/// and forces deep backtracking.
 final class QueueHistoriesTest {
   private static final String OK = "ok";
   private static final String EMPTY = "empty";
 
-  /// @param item to enqueue, one character; null to dequeue
+  /// @param item the single character to enqueue, or null to dequeue
   private record Call(String queue, @Nullable String item) {}
 
-  /// A state is the items of one queue, the oldest first.
+  /// The state is a string of one queue's items, oldest first.
   private static final class Queues implements SequentialModel<String, Call, String> {
     @Override
     public String initial() {
@@ -90,8 +90,8 @@ final class QueueHistoriesTest {
                 dequeue(3, "q", "y", 5, 7))));
   }
 
-  /// Each queue alone is sequentially consistent, and the two together are not. Linearizability is
-  /// local: each queue alone violates it already.
+  /// Each queue alone is sequentially consistent, but the two together are not. Linearizability is
+  /// a local property, so the violation already shows in each queue alone.
   @Test
   void twoQueuesFailTogetherAndAlone() {
     List<Operation<Call, String>> history =
@@ -110,8 +110,8 @@ final class QueueHistoriesTest {
     }
   }
 
-  /// Correct histories of two queues, of which some operations are moved in time or lose their
-  /// answers.
+  /// Generates correct histories of two queues, then shifts some operations in time or drops their
+  /// results.
   @Test
   @Tag("soak")
   void agreesWithBruteForce() {
@@ -131,8 +131,8 @@ final class QueueHistoriesTest {
         .assertEveryFaultHappened();
   }
 
-  /// Too long for brute force. If two items were enqueued one after the other, and are dequeued one
-  /// after the other in reverse, no order explains it.
+  /// The history is too long for brute force, so the violation is constructed: two items that were
+  /// enqueued sequentially are dequeued sequentially in reverse order.
   @Seeds(50)
   void findsOneOvertakingInALongHistory(Run run) {
     Choice draw = run.choices().choice("draw");
@@ -166,7 +166,7 @@ final class QueueHistoriesTest {
     };
   }
 
-  /// The definition, with no cache and no division by object.
+  /// Applies the definition of linearizability directly, without caching or partitioning by object.
   private static boolean anyOrder(Map<String, String> queues, List<Operation<Call, String>> left) {
     if (left.stream().noneMatch(Operation::returned)) {
       return true;

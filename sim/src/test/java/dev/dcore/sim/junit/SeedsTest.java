@@ -33,8 +33,8 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/// The extension, run on properties of a class that is no test by itself.
-// It sets system properties that all other property tests read.
+/// Tests the `@Seeds` extension by running it on a fixture class.
+// Isolated because it sets system properties that all other property tests read.
 @Isolated
 final class SeedsTest {
   private static final String SHARD = "dcore.seeds.shard";
@@ -48,7 +48,7 @@ final class SeedsTest {
 
   private final Map<String, String> options = new TreeMap<>();
 
-  /// Only for the tests below, whoever else finds it.
+  /// A fixture that is enabled only while the tests below run it.
   @EnabledIf("dev.dcore.sim.junit.SeedsTest#within")
   static final class Properties {
     @Seeds(20)
@@ -249,7 +249,7 @@ final class SeedsTest {
     assertEquals("@Seeds on takesNoSeed needs one parameter, a long or a Run", message);
   }
 
-  /// @return the messages of what failed
+  /// @return the failure messages
   private static List<String> run(String method, Class<?>... parameters) {
     List<String> failures = new ArrayList<>();
     LauncherDiscoveryRequest request =

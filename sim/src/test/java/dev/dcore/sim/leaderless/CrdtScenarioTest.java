@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The guarantees of replication without a leader.
+/// Checks the guarantees of leaderless replication.
 @Tag("slow")
 class CrdtScenarioTest {
   @Test
@@ -20,7 +20,7 @@ class CrdtScenarioTest {
     new Campaign().scenario(10, "./dcore sim crdt --nodes 3 --seed ", seed -> run(seed, 3, false));
   }
 
-  /// Its short form is the test above.
+  /// The long version of the test above.
   @Test
   @Tag("soak")
   @Tag("soak-only")

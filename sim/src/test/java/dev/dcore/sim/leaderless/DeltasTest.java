@@ -18,11 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What the fast path sends.
+/// Tests which deltas the fast path sends.
 class DeltasTest {
   private static final int WRITERS = 12;
 
-  /// Periodic repair would add to the traffic, and make up for a delta that is not merged.
+  /// Periodic repair would add traffic and mask a delta that was not merged.
   private static final LeaderlessConfig QUIET =
       LeaderlessConfig.DEFAULT.withRepairPeriod(Duration.ofHours(1));
 
@@ -44,7 +44,7 @@ class DeltasTest {
   private static final byte ROWS = 3;
   private static final byte RELATIVE = 14;
 
-  /// A writer's entry in a vector takes at least this.
+  /// The minimum size of a writer's entry in a vector.
   private static final int DOT_BYTES_MIN = 24;
 
   @Test
@@ -78,7 +78,7 @@ class DeltasTest {
     assertEquals(trio.status(trio.n1).digest(), trio.status(trio.n3).digest());
   }
 
-  /// A deletion takes no dot, so the answer to the greeting cannot show that it is missing.
+  /// A deletion consumes no dot, so the reply to the greeting cannot reveal that the peer lacks it.
   @Test
   void aMemberThatStopsSendsItsLastDeletionBeforeItGreetsTheOldRelease() {
     Trio trio = quiet();
@@ -130,7 +130,7 @@ class DeltasTest {
     }
   }
 
-  /// Acknowledges deltas in the envelope of release 0.3.
+  /// A stub of release 0.3, which records requests and acknowledges deltas in its envelope format.
   private static Service.Factory oldRelease(List<Envelope> requests) {
     return host -> {
       host.serve(
@@ -157,7 +157,8 @@ class DeltasTest {
     return trio;
   }
 
-  /// Each restart adds a writer, whose value the next one replaces.
+  /// Returns a cluster with many writers. Each restart adds one, which overwrites the previous
+  /// value.
   private static Trio crowded() {
     Trio trio = quiet();
     while (trio.status(trio.n1).writers() < WRITERS) {

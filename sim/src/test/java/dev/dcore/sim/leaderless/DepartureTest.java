@@ -21,7 +21,7 @@ import java.util.BitSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Members that stop in order, and return.
+/// Tests members that shut down gracefully and later return.
 class DepartureTest {
   private static final LeaderlessConfig DEFAULT = LeaderlessConfig.DEFAULT;
 

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Values with a time to live, one story each.
+/// Tests values with a time to live.
 class ExpiryTest {
   private static final long TTL_MILLIS = 10_000;
 

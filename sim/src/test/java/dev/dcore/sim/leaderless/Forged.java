@@ -52,7 +52,7 @@ final class Forged {
   @SuppressWarnings("ArrayRecordComponent") // It is only encoded.
   record SentRow(byte[] key, List<SavedDot> siblings, SavedVector residual) {}
 
-  /// @param seen goes into the envelope
+  /// @param seen the vector to send in the envelope
   record SentDelta(List<SentRow> rows, SavedVector span, long after, SavedVector seen) {
     static SentDelta of(SavedDot last) {
       SavedVector span = new SavedVector(List.of(last));

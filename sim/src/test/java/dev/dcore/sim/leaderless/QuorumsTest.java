@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Whom quorums count and ask, and in which order their updates take effect.
+/// Tests which members a quorum counts and contacts, and the order in which updates take effect.
 class QuorumsTest {
   private static final LeaderlessConfig DEFAULT = LeaderlessConfig.DEFAULT;
 

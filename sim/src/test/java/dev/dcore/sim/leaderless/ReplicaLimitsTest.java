@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What a replica does at its limits, and with files and deltas that exceed them.
+/// Tests a replica at its limits, and with files and deltas that exceed them.
 @Tag("slow")
 class ReplicaLimitsTest {
   private static final LeaderlessConfig DEFAULT = LeaderlessConfig.DEFAULT;
@@ -114,7 +114,7 @@ class ReplicaLimitsTest {
     trio.apply(trio.n1, new ObjectId("last", Kind.MAP), large);
   }
 
-  /// Adds concurrent values of the largest size until one is refused, and returns their number.
+  /// Adds maximum-size concurrent values until one is refused, and returns how many were accepted.
   private static int fill(Trio trio, SimProcess node, ObjectId object) {
     byte[] value = Bytes.utf8(node.name().repeat(Limits.VALUE_BYTES_MAX / 2));
     Change another = new Change.Replace(Bytes.utf8("k"), List.of(), value);

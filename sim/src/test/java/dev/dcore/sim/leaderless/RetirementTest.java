@@ -437,7 +437,7 @@ class RetirementTest {
     assertFalse(trio.ask(trio.n1, new Questions.Forget("n3")).get());
   }
 
-  /// Where members come and go all the time, one departure is always recent.
+  /// Under constant churn, there is always a recent departure.
   @Test
   void aRecentDepartureDoesNotLetWritersReachTheirLimit() {
     Trio trio = withN3Departed();

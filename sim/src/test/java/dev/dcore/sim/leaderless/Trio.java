@@ -26,7 +26,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
-/// Three simulated members with replicas, for tests that tell one story each.
+/// Three simulated members with replicas, for scripted tests.
 final class Trio {
   static final ObjectId MAP = new ObjectId("map", Kind.MULTI_MAP);
   static final ObjectId COUNTER = new ObjectId("counter", Kind.COUNTER);
@@ -52,7 +52,7 @@ final class Trio {
     this(config, 3);
   }
 
-  /// Has more than three members.
+  /// For tests that need more than three members.
   Trio(LeaderlessConfig config, int members) {
     this.config = config;
     cluster = SimulatedCluster.start(1, members, host -> new Leaderless(host, config));
@@ -61,7 +61,7 @@ final class Trio {
     n3 = cluster.nodes().get(2);
   }
 
-  /// Returns members that have all enrolled.
+  /// Returns a cluster whose members have all enrolled.
   static Trio enrolled(LeaderlessConfig config) {
     return enrolled(config, 3);
   }
@@ -147,7 +147,7 @@ final class Trio {
     start(node);
   }
 
-  /// Stops members in order, all at the same time, and returns whether each delivered its updates.
+  /// Shuts members down gracefully and concurrently. Returns whether each delivered its updates.
   List<Boolean> stop(SimProcess... nodes) {
     List<Boolean> delivered = new ArrayList<>();
     for (SimProcess node : nodes) {
@@ -180,7 +180,7 @@ final class Trio {
         });
   }
 
-  /// Leaves more old writers than members, which makes a retirement due.
+  /// Creates more old writers than there are members, which triggers a retirement.
   void addWriters() {
     for (int i = 0; i < 4; i++) {
       restart(n2);
@@ -189,7 +189,7 @@ final class Trio {
     cluster.runFor(Duration.ofSeconds(1));
   }
 
-  /// Lets enough rounds of repair pass for every member to fold.
+  /// Runs enough repair rounds that every member is able to fold counters.
   void pullFromAll() {
     cluster.runFor(HASTY.repairPeriod().multipliedBy(16));
   }

@@ -24,14 +24,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 
-/// Messages while nodes crash and pause and the network loses, delays and cuts.
+/// Tests messaging while nodes crash and pause, and the network drops, delays and partitions.
 @Tag("soak")
 class MessengerPropertyTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
   record Heard() implements Question<Map<String, List<Integer>>> {}
 
-  /// Answers with what it got, some later than others, and keeps what it is told.
+  /// Echoes each request after a varying delay, and records the numbers in one-way messages.
   static final class Echo implements Service, Messenger.Application {
     private final Map<Long, byte[]> open = new LinkedHashMap<>();
     private final Map<String, List<Integer>> heard = new LinkedHashMap<>();
@@ -123,7 +123,7 @@ class MessengerPropertyTest {
     assertTrue(most >= 90, "at most " + most + " of 200 were heard");
   }
 
-  /// What was lost on the way does not count as waiting for ever.
+  /// Lost messages must not count as in flight forever.
   @Seeds(16)
   void aSenderGoesOnAfterLosses(long seed) {
     SimulatedCluster cluster = SimulatedCluster.start(seed, 2, Echo::new);

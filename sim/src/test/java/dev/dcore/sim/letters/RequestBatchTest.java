@@ -28,7 +28,7 @@ class RequestBatchTest {
   /// A successful reply without a body, as releases 0.2 and 0.3 write it.
   private static final byte[] RELEASED_REPLY = {0x08, 1, 0x20, 1};
 
-  /// The same with field 7, which says that the node takes batches.
+  /// The same reply with field 7, which advertises support for batches.
   private static final byte[] OFFERING_REPLY = {0x08, 1, 0x20, 1, 0x38, 1};
 
   /// The requests that n2's application has received.
@@ -51,7 +51,7 @@ class RequestBatchTest {
         });
   }
 
-  /// @return the outcomes by the requests' places, as they come
+  /// @return the outcomes by request index, filled in as they arrive
   private Map<Integer, Outcome> request(int count) {
     Map<Integer, Outcome> outcomes = new TreeMap<>();
     Messenger.Ask ask =
@@ -67,7 +67,7 @@ class RequestBatchTest {
     return outcomes;
   }
 
-  /// Answers the first requests at once, with bodies of these sizes.
+  /// Answers the oldest pending requests together, with bodies of these sizes.
   private void answer(int... sizes) {
     List<Messenger.Posted> answers = new ArrayList<>();
     for (int size : sizes) {
@@ -77,13 +77,13 @@ class RequestBatchTest {
     cluster.runFor(Duration.ofSeconds(1));
   }
 
-  /// The first answer says that n2 takes batches.
+  /// Completes one request, whose answer tells n1 that n2 supports batches.
   private void introduce() {
     var _ = request(1);
     answer(0);
   }
 
-  /// Restarts n2 as a node that knows only single requests.
+  /// Restarts n2 as a node that supports only single requests.
   private void downgrade(byte[] reply) {
     server.kill();
     server.services(
@@ -143,7 +143,7 @@ class RequestBatchTest {
     assertEquals(3, count(request(3), Outcome.Ok.class));
   }
 
-  /// As when the requester has not heard of the restart yet.
+  /// This happens when the requester has not yet learned of the restart.
   @Test
   void aBatchThatReachesAnEarlierReleaseIsRejectedAndNotRepeated() {
     downgrade(OFFERING_REPLY);

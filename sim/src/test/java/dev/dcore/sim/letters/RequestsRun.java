@@ -20,19 +20,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
 
-/// One run in which nodes post bursts of requests and one-way messages under faults. It returns the
-/// violations of these invariants:
+/// Nodes post bursts of requests and one-way messages under faults. Returns the violations of these
+/// invariants:
 ///
-/// - A sender's messages and requests reach a receiver at most once, and in their order.
+/// - A sender's messages and requests reach a receiver at most once, and in order.
 /// - A request gets exactly one outcome, unless its sender crashes.
-/// - An answer is that of its own request, and a rejected request was not received.
+/// - Each answer matches its request, and a rejected request was never received.
 /// - Without faults, a request that is answered in time gets that answer.
 public final class RequestsRun implements LongFunction<List<String>> {
   private static final long MILLI = Duration.ofMillis(1).toNanos();
   private static final int NODES = 3;
   private static final int BURST_MAX = 12;
 
-  /// An application answers after one of these times. Only the last is beyond the short timeout.
+  /// The possible delays before an application answers. Only the last exceeds the short timeout.
   private static final long[] DELAYS = {0, 0, 20 * MILLI, 3_000 * MILLI};
 
   private static final long SHORT_TIMEOUT = 1_000 * MILLI;
@@ -62,7 +62,7 @@ public final class RequestsRun implements LongFunction<List<String>> {
   }
 
   private static final class Run {
-    /// By the number that is the body of the letter, and of its answer.
+    /// Indexed by the number in the body of each letter and its answer.
     private final List<Sent> sent = new ArrayList<>();
 
     private final List<String> violations = new ArrayList<>();
@@ -150,7 +150,7 @@ public final class RequestsRun implements LongFunction<List<String>> {
       private final Messenger messenger;
       private final Timers<Messenger.Answer> delayed;
 
-      /// The last number from each start of each sender.
+      /// The last number received from each incarnation of each sender.
       private final Map<String, Integer> last = new LinkedHashMap<>();
 
       Server(Host host) {

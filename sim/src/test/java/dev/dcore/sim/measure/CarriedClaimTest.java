@@ -9,7 +9,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/// What carries a claim and what does not.
+/// Tests how a claim is recognized in a frame.
 final class CarriedClaimTest {
   private static final NodeId OWNER = new NodeId(3, 5);
 

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What is measured, on a cluster so small that it can be told by hand.
+/// Tests the measurements on a cluster small enough to work out the results by hand.
 @Tag("slow")
 final class MeasuredClusterTest {
   private static final int NODES = 8;
@@ -60,7 +60,7 @@ final class MeasuredClusterTest {
     }
   }
 
-  /// Views differ while a rumor travels, which is no reason to reconcile them.
+  /// Views differ while a rumor spreads, but that must not trigger reconciliation.
   @Test
   void aRumorThatReachesAllIsNotReconciledAsWell() {
     MeasuredCluster cluster = new MeasuredCluster(11, 150, SwimConfig.DEFAULT);
@@ -92,7 +92,7 @@ final class MeasuredClusterTest {
     assertEquals(0, mistakes.declarations());
   }
 
-  /// Half as much again is lost as a bad network loses.
+  /// This is 1.5 times the loss rate of a bad network.
   @Test
   void noMemberIsDeclaredDeadAtThirtyPercentPacketLoss() {
     for (long seed = 1; seed <= 4; seed++) {

@@ -109,7 +109,7 @@ class ModelCheckTest {
     return trial.start(host -> new Probe(host, carrier, onStart));
   }
 
-  /// Returns the logs that n1 has in any state.
+  /// Returns every log that n1 has in some reachable state.
   private static String logs(Bounds bounds, Carrier carrier, Consumer<Probe> onStart) {
     Set<String> logs = new TreeSet<>();
     Consumer<String> keep = new Outside(logs);
@@ -130,7 +130,7 @@ class ModelCheckTest {
     return String.join(" ", logs);
   }
 
-  /// Collects across runs, which the search would otherwise undo.
+  /// Collects values across runs. It is marked stateless so that the search does not roll it back.
   record Outside(Set<String> all) implements Consumer<String>, Shape.Stateless {
     @Override
     public void accept(String each) {
@@ -138,7 +138,7 @@ class ModelCheckTest {
     }
   }
 
-  /// Stands for a library whose state the search does not see.
+  /// Represents a library whose state is invisible to the search.
   record Counter(AtomicInteger count) implements Shape.Stateless {
     int next() {
       return count.incrementAndGet();

@@ -17,9 +17,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// A state machine whose table of transitions is drawn from a seed. Seeds differ in their carrier,
-/// in whether they use a disk, timers, the clock or a global variable, and in how symmetric they
-/// are.
+/// A state machine whose transition table is generated from a seed. The seed also determines its
+/// carrier, how symmetric it is, and whether it uses a disk, timers, the clock or a global
+/// variable.
 final class RandomProtocol implements Service {
   static final int STATES = 4;
 
@@ -103,7 +103,7 @@ final class RandomProtocol implements Service {
     }
   }
 
-  /// Reports the nodes' states wherever nothing more can happen.
+  /// Reports the nodes' states in every terminal state.
   static void ends(Trial trial, long seed, Consumer<String> found) {
     AtomicInteger shared = new AtomicInteger();
     SimulatedCluster cluster = trial.start(host -> new RandomProtocol(host, seed, shared));
@@ -120,7 +120,7 @@ final class RandomProtocol implements Service {
         });
   }
 
-  /// Declares every combination of the nodes' states as a situation.
+  /// Declares a `sometimes` property for every combination of node states.
   ///
   /// @param forbidden a combination that violates the invariant
   static void simulate(Trial trial, long seed, String forbidden) {

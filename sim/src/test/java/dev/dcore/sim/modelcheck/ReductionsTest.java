@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Compares the reduced search with the plain one, on protocols that nobody designed.
+/// Compares the reduced search with the plain search on randomly generated protocols.
 @Tag("slow")
 class ReductionsTest {
   private static final Effort REDUCED = Effort.DEFAULT;

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.helpers.SubstituteLogger;
 
-/// What a search refuses, what it lets pass, and how it names the cause.
+/// Tests which code the model checker refuses or accepts, and how it reports the cause.
 final class RefusalsTest {
   private static final Bounds ONE = Bounds.DEFAULT.withNodes(1).withCrashes(1);
   private static final Random UNSEEDED = unseeded();
@@ -46,7 +46,7 @@ final class RefusalsTest {
   private static final org.slf4j.Logger LOG =
       new SubstituteLogger("static", new LinkedBlockingQueue<>(), false);
 
-  /// Keeps what its action returns, and swallows what it throws.
+  /// Stores its action's result, or the text of the exception if it throws.
   private static final class Keeper implements Service {
     final Callable<?> action;
     Object kept;

@@ -4,7 +4,7 @@ import dev.dcore.sim.product.FocusedRun;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 
-/// One run of subscribers that acknowledge in transactions, for [Zoo] to load anew.
+/// One run of subscribers that acknowledge in transactions. [Zoo] reloads it for each mutant.
 public final class AcknowledgedTopicRun extends ScenarioRun {
   public AcknowledgedTopicRun() {
     super(false);

@@ -2,7 +2,7 @@ package dev.dcore.sim.mutants;
 
 import java.util.List;
 
-/// Mistakes that let a subscriber's transaction take effect twice.
+/// Mutants that let a subscriber's transaction take effect twice.
 class AcknowledgementMutantsTest extends ScenarioMutantsTest {
   private static final String STATE = "kernel/src/main/java/dev/dcore/kernel/topic/TopicState.java";
 

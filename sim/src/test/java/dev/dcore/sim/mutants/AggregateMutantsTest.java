@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Known mistakes in aggregation, each of which a run under faults has to find.
+/// Mutants of aggregation. A run under faults must detect each one.
 @Tag("slow")
 @Tag("soak")
 class AggregateMutantsTest {

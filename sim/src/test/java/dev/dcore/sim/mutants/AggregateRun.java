@@ -4,7 +4,7 @@ import dev.dcore.sim.aggregation.AggregateScenario;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 
-/// One run of aggregation, for [Zoo] to load anew.
+/// One run of aggregation. [Zoo] reloads it for each mutant.
 public final class AggregateRun extends ScenarioRun {
   public AggregateRun() {
     super(false);

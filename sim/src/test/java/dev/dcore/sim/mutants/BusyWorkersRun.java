@@ -4,7 +4,7 @@ import dev.dcore.sim.product.FocusedRun;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 
-/// One run of workers with a backlog, for [Zoo] to load anew.
+/// One run of workers with a backlog. [Zoo] reloads it for each mutant.
 public final class BusyWorkersRun extends ScenarioRun {
   public BusyWorkersRun() {
     super(false);

@@ -4,7 +4,7 @@ import dev.dcore.sim.coordinators.CatalogueScenario;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 
-/// One run of agents with a service catalogue, for [Zoo] to load anew.
+/// One run of agents with a service catalogue. [Zoo] reloads it for each mutant.
 public final class CatalogueRun extends ScenarioRun {
   public CatalogueRun() {
     super(false);

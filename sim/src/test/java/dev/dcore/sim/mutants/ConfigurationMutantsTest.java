@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Mistakes of a shared configuration, each of which a run with programs that judge has to find.
+/// Mutants of shared configuration. A run of programs that validate changes must detect each one.
 @Tag("slow")
 @Tag("soak")
 class ConfigurationMutantsTest {

@@ -2,8 +2,7 @@ package dev.dcore.sim.mutants;
 
 import java.util.List;
 
-/// Mistakes that implementations of Raft and of the stores above it are known for, each one line of
-/// ours.
+/// Classic bugs in Raft and the stores built on it, as one-line mutations of our code.
 final class ConsensusMutants {
   private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/";
   private static final String RAFT = KERNEL + "consensus/";
@@ -175,7 +174,7 @@ final class ConsensusMutants {
               "saved = new Contents(Ballot.NONE, null);",
               112));
 
-  /// Mistakes that a hundred plain seeds on three nodes miss. [RareZooTest] searches for them.
+  /// Mutants that survive 100 plain seeds on three nodes. [RareZooTest] searches for them.
   static final List<Mutant> RARE =
       List.of(
           new Mutant(

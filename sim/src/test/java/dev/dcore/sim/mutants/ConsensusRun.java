@@ -7,11 +7,11 @@ import dev.dcore.sim.runtime.Simulation;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/// One run of a replicated store on three nodes, for [Zoo] to load anew.
+/// One run of a replicated store on three nodes. [Zoo] reloads it for each mutant.
 public abstract class ConsensusRun extends ScenarioRun implements ShrunkRun.Watched {
   private static final int NODES = 3;
 
-  /// Many short runs find more than few long ones.
+  /// Many short runs find more bugs than a few long ones.
   private static final long FAULT_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final boolean swarm;
@@ -21,21 +21,21 @@ public abstract class ConsensusRun extends ScenarioRun implements ShrunkRun.Watc
     this.swarm = swarm;
   }
 
-  /// Faults of all kinds.
+  /// Injects all kinds of faults.
   public static final class Plain extends ConsensusRun {
     public Plain() {
       super(false, false);
     }
   }
 
-  /// And rare but legal paths.
+  /// Like `Plain`, but also takes rare but legal code paths.
   public static final class Buggified extends ConsensusRun {
     public Buggified() {
       super(true, false);
     }
   }
 
-  /// And faults of the seed's own choice and strength.
+  /// Like `Buggified`, but each seed chooses the kinds and strength of its faults.
   public static final class Swarm extends ConsensusRun {
     public Swarm() {
       super(true, true);

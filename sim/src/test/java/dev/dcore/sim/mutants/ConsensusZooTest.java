@@ -2,9 +2,9 @@ package dev.dcore.sim.mutants;
 
 import java.util.List;
 
-/// Mistakes in consensus, each of which the replicated store's runs have to find.
+/// Mutants of consensus. Runs of the replicated store must detect each one.
 final class ConsensusZooTest extends ZooTest {
-  /// Nine of ten are found by so many.
+  /// Enough seeds to detect nine out of ten mutants.
   private static final int SEEDS = 200;
 
   private static final ZooTable TABLE =

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Mistakes that locks with leases are known for, each of which a run with contenders has to find.
+/// Classic bugs in lease-based locks. A run with contending programs must detect each one.
 @Tag("slow")
 @Tag("soak")
 class ContentionMutantsTest {
@@ -73,7 +73,7 @@ class ContentionMutantsTest {
               "if (!ended.isDone()) {",
               2));
 
-  /// A service that was removed leaves something behind.
+  /// Mutants that leave data behind after a service is removed.
   private static final List<Mutant> OF_THE_CATALOGUE =
       List.of(
           new Mutant(

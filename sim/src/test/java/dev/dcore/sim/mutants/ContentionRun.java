@@ -4,7 +4,7 @@ import dev.dcore.sim.coordinators.ContentionScenario;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 
-/// One run of programs that contend for locks, for [Zoo] to load anew.
+/// One run of programs that contend for locks. [Zoo] reloads it for each mutant.
 public final class ContentionRun extends ScenarioRun {
   public ContentionRun() {
     super(false);

@@ -4,7 +4,7 @@ import dev.dcore.sim.leaderless.CrdtScenario;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 
-/// One run of replicas without a leader, for [Zoo] to load anew.
+/// One run of leaderless replicas. [Zoo] reloads it for each mutant.
 public final class CrdtRun extends ScenarioRun {
   public CrdtRun() {
     super(false);

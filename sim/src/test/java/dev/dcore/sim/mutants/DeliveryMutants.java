@@ -2,7 +2,7 @@ package dev.dcore.sim.mutants;
 
 import java.util.List;
 
-/// Mistakes of reliable delivery, each one line of ours.
+/// Bugs in reliable delivery, as one-line mutations of our code.
 final class DeliveryMutants {
   private static final String OUTBOX = "kernel/src/main/java/dev/dcore/kernel/delivery/Outbox.java";
   private static final String KEYS =

@@ -3,7 +3,7 @@ package dev.dcore.sim.mutants;
 import dev.dcore.sim.delivery.DeliveryRun;
 import java.util.List;
 
-/// Mistakes in reliable delivery, each of which a run with crashes has to find.
+/// Mutants of reliable delivery. A run with crashes must detect each one.
 final class DeliveryZooTest extends ZooTest {
   private static final ZooTable TABLE =
       new ZooTable(

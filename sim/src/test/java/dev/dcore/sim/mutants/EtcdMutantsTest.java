@@ -2,7 +2,7 @@ package dev.dcore.sim.mutants;
 
 import java.util.List;
 
-/// Bugs in watches and in etcd's API. The scenario `etcd` has to find each of them.
+/// Mutants of watches and the etcd API. The `etcd` scenario must detect each one.
 class EtcdMutantsTest extends ScenarioMutantsTest {
   private static final String STORE = "kernel/src/main/java/dev/dcore/kernel/store/";
   private static final String ETCD = "node/src/main/java/dev/dcore/node/etcd/";

@@ -4,7 +4,7 @@ import dev.dcore.sim.product.ProductScenario;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 
-/// One run of the scenario `etcd`, for [Zoo] to load anew.
+/// One run of the `etcd` scenario. [Zoo] reloads it for each mutant.
 public final class EtcdRun extends ScenarioRun {
   public EtcdRun() {
     super(true);

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Bugs that lose data and resemble a loss that the guarantees allow. A checker whose excuse is
-/// wider than the guarantees misses them.
+/// Mutants whose data loss resembles a loss that the guarantees allow. A checker misses them if it
+/// tolerates more than the guarantees do.
 @Tag("slow")
 @Tag("soak")
 class ExcuseMutantsTest {
@@ -47,7 +47,7 @@ class ExcuseMutantsTest {
               "long handled = Math.max(receipt.handled(), route.sent);",
               1));
 
-  /// One run of resources and reliable channels, for [Zoo] to load anew.
+  /// One run of resources and reliable channels. [Zoo] reloads it for each mutant.
   public static final class NodesRun extends ScenarioRun {
     public NodesRun() {
       super(true);
@@ -79,7 +79,7 @@ class ExcuseMutantsTest {
     System.out.println(Zoo.kill(mutant, NodesRun.class));
   }
 
-  /// Its short forms are `RaftPropertyTest` and `ProductScenarioTest`.
+  /// `RaftPropertyTest` and `ProductScenarioTest` are the short versions of this test.
   @Test
   @Tag("soak-only")
   void theirSeedsPassWithoutThem() {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// A refused connection replaces a killed leader at once, and causes no other election.
+/// A refused connection triggers immediate failover from a killed leader, but no other elections.
 @Tag("slow")
 @Tag("soak")
 class FailoverMutantsTest {
@@ -28,7 +28,7 @@ class FailoverMutantsTest {
   private static final String ELECTION = KERNEL + "consensus/Election.java";
   private static final String DETECTOR = KERNEL + "node/LeaderExitDetector.java";
 
-  /// Only timeouts and membership start elections.
+  /// With this mutant, only timeouts and membership events start elections.
   private static final Mutant WITHOUT_DETECTION =
       new Mutant("refused-connections-are-ignored", DETECTOR, "leader = newLeader;", ";", 2);
 
@@ -81,7 +81,7 @@ class FailoverMutantsTest {
     assertTrue(sum(with) <= sum(without), counts);
   }
 
-  /// The elections of all seeds, by the fault that caused them.
+  /// Counts the elections across all seeds, by the fault that caused them.
   private static Map<String, Integer> elections(LongFunction<List<String>> run) {
     Map<String, Integer> counts = new TreeMap<>();
     for (List<String> causes : ParallelSeeds.run(ParallelSeeds.chosen(1, SEEDS), run)) {

@@ -2,7 +2,7 @@ package dev.dcore.sim.mutants;
 
 import java.util.List;
 
-/// Mistakes in the keys, settings and services of the coordinator `gossip`.
+/// Mutants of the `gossip` coordinator's keys, settings and services.
 class GossipMutantsTest extends ScenarioMutantsTest {
   private static final String NODE = "node/src/main/java/dev/dcore/node/";
 

@@ -8,7 +8,7 @@ import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.service.Trial;
 import java.util.Map;
 
-/// One run of the [GossipScenario], for [Zoo] to load anew.
+/// One run of the [GossipScenario]. [Zoo] reloads it for each mutant.
 public final class GossipRun extends ScenarioRun {
   public GossipRun() {
     super(false);

@@ -2,7 +2,7 @@ package dev.dcore.sim.mutants;
 
 import java.util.List;
 
-/// Mistakes that logs are known for, each one line of ours.
+/// Classic bugs in write-ahead logs, as one-line mutations of our code.
 final class LogMutants {
   private static final String HOME = "kernel/src/main/java/dev/dcore/kernel/persistence/log/";
   private static final String LOG = HOME + "Log.java";

@@ -7,13 +7,13 @@ import dev.dcore.sim.persistence.log.LogWorkload;
 import java.util.List;
 import java.util.function.LongFunction;
 
-/// Random lives of a log, and a part of the flips of its workload, held to what every run is held
-/// to.
+/// Runs the log's random crash scenario, then a sample of the byte flips for its workload, with the
+/// usual checks.
 public final class LogRun implements LongFunction<List<String>> {
-  /// One of so many bytes is flipped, others with other seeds.
+  /// One in this many bytes is flipped. The seed determines which.
   private static final int FLIPS_STRIDE = 61;
 
-  /// Public for the loader.
+  /// Public so that the mutant loader can call it.
   public LogRun() {}
 
   /// @return the violations

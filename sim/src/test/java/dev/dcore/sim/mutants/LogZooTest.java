@@ -2,7 +2,7 @@ package dev.dcore.sim.mutants;
 
 import java.util.List;
 
-/// Mistakes in the log, each of which its random lives have to find.
+/// Mutants of the log. Its random crash scenario must detect each one.
 final class LogZooTest extends ZooTest {
   private static final ZooTable TABLE =
       new ZooTable(

@@ -3,7 +3,7 @@ package dev.dcore.sim.mutants;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Mistakes that membership protocols are known for, each one line of ours.
+/// Classic bugs in membership protocols, as one-line mutations of our code.
 final class MembershipMutants {
   private static final String SWIM = "kernel/src/main/java/dev/dcore/kernel/cluster/swim/";
   private static final String TABLE = SWIM + "MemberTable.java";
@@ -26,7 +26,7 @@ final class MembershipMutants {
           "return incarnation >= MemberIndex.incarnation(storedRank);",
           4);
 
-  /// Found among the many of [MembershipRun.Buggified].
+  /// Detected in the large cluster of [MembershipRun.Buggified].
   static final List<Mutant> AMONG_MANY =
       List.of(
           STALE_ALIVE,
@@ -106,7 +106,7 @@ final class MembershipMutants {
               "return members.size() / 3 + 1;",
               1));
 
-  /// Found in [MembershipRun.Few]: among many there is too often somebody else who makes up for it.
+  /// Detected by [MembershipRun.Few]. In a large cluster, another node too often masks the bug.
   static final List<Mutant> AMONG_FEW =
       List.of(
           new Mutant(

@@ -6,7 +6,7 @@ import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.runtime.Simulation;
 import java.util.function.Consumer;
 
-/// One run of a cluster's membership, for [Zoo] to load anew.
+/// One run of the membership scenario. [Zoo] reloads it for each mutant.
 public abstract class MembershipRun extends ScenarioRun implements ShrunkRun.Watched {
   private static final int NODES = 20;
   private static final int FEW = 5;
@@ -20,28 +20,28 @@ public abstract class MembershipRun extends ScenarioRun implements ShrunkRun.Wat
     this.swarm = swarm;
   }
 
-  /// Faults of all kinds.
+  /// Injects all kinds of faults.
   public static final class Plain extends MembershipRun {
     public Plain() {
       super(NODES, false, false);
     }
   }
 
-  /// And rare but legal paths.
+  /// Like `Plain`, but also takes rare but legal code paths.
   public static final class Buggified extends MembershipRun {
     public Buggified() {
       super(NODES, true, false);
     }
   }
 
-  /// And faults of the seed's own choice and strength.
+  /// Like `Buggified`, but each seed chooses the kinds and strength of its faults.
   public static final class Swarm extends MembershipRun {
     public Swarm() {
       super(NODES, true, true);
     }
   }
 
-  /// All of this among few, whom nobody else can help out.
+  /// Like `Swarm`, but in a small cluster, where fewer nodes can mask a bug.
   public static final class Few extends MembershipRun {
     public Few() {
       super(FEW, true, true);

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
-/// Mistakes in membership, each of which the scenario has to find.
+/// Mutants of membership. The membership scenario must detect each one.
 final class MembershipZooTest extends ZooTest {
   private static final Mutant STALE_ALIVE = MembershipMutants.STALE_ALIVE;
 
-  /// Most mutants are found by fewer, and a run of one that is not found takes longest.
+  /// Kept low because most mutants need fewer seeds, and a surviving mutant takes longest to run.
   private static final int SEEDS = 10;
 
-  /// A run of few is short.
+  /// Runs of a small cluster are cheap.
   private static final int SEEDS_OF_FEW = 50;
 
   private static final ZooTable TABLE =
@@ -56,7 +56,7 @@ final class MembershipZooTest extends ZooTest {
         : super.run(mutant);
   }
 
-  /// The compiler's classes do the same as those of the build.
+  /// Classes compiled in memory must behave like those from the build.
   @Test
   void sourceCompiledWithoutAChangePasses() {
     Mutant none =

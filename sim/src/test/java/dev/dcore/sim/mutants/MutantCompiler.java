@@ -23,22 +23,22 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
-/// Compiles one source with one line changed, in memory, against the test's class path. No switch
-/// stands in the code under test.
+/// Compiles a mutated source file in memory against the test class path, so the code under test
+/// needs no switches for mutants.
 final class MutantCompiler {
   private MutantCompiler() {}
 
-  /// @return the classes of the file, by their binary names
+  /// @return the file's classes, by binary name
   static Map<String, byte[]> compile(Mutant mutant) {
     return compile(mutant, mutatedSource(mutant));
   }
 
-  /// As [#mutate], of the mutant's own file.
+  /// Reads the mutant's source file and applies [#mutate] to it.
   static String mutatedSource(Mutant mutant) {
     return mutate(mutant, read(ProjectRoot.find().resolve(mutant.source())));
   }
 
-  /// @throws AssertionError in one sentence when the line does not stand there exactly once
+  /// @throws AssertionError if a line to replace does not occur exactly once
   static String mutate(Mutant mutant, String source) {
     String[] lines = mutant.line().split("\n", -1);
     String[] replacements = mutant.replacement().split("\n", lines.length);

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
 
-/// Loads the product and the simulator once more, apart from those of the test, with some classes
-/// replaced: so the mutated class is the one that the runtime uses. Only the scheduler of threads
-/// is shared, since a JVM can be patched once.
+/// Loads a separate copy of the product and the simulator with some classes replaced, so that the
+/// run uses the mutated classes. Only the thread scheduler is shared with the test, because a JVM
+/// can be patched only once.
 final class MutantLoader extends ClassLoader {
   static {
     registerAsParallelCapable();

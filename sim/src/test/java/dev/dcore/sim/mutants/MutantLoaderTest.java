@@ -14,8 +14,9 @@ import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A JVM is patched once, and each mutant has its own copy of the simulated files and sockets. If
-/// the hooks reached another copy, every mutant of a whole program would die of that.
+/// The JVM is patched only once, but each mutant has its own copy of the simulated files and
+/// sockets. If the hooks called the wrong copy, every whole-program mutant would be killed for the
+/// wrong reason.
 @Tag("slow")
 final class MutantLoaderTest {
   public static final class Serves implements LongFunction<List<String>> {

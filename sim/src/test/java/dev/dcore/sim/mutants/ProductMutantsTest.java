@@ -2,7 +2,7 @@ package dev.dcore.sim.mutants;
 
 import java.util.List;
 
-/// Faults that earlier releases had, put back. The scenario `cluster` has to find each of them.
+/// Reintroduces bugs from earlier releases. The `cluster` scenario must detect each one.
 class ProductMutantsTest extends ScenarioMutantsTest {
   private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/";
   private static final String NODE = "node/src/main/java/dev/dcore/node/";

@@ -4,7 +4,8 @@ import dev.dcore.sim.product.FocusedRun;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 
-/// One run of the whole product whose operator only restores, for [Zoo] to load anew.
+/// One run of the whole product in which the operator only restores backups. [Zoo] reloads it for
+/// each mutant.
 public final class ProductRestoresRun extends ScenarioRun {
   public ProductRestoresRun() {
     super(true);

@@ -4,7 +4,7 @@ import dev.dcore.sim.product.ProductScenario;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 
-/// One run of the whole product, for [Zoo] to load anew.
+/// One run of the whole product. [Zoo] reloads it for each mutant.
 public final class ProductSwarmRun extends ScenarioRun {
   public ProductSwarmRun() {
     super(true);

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Mistakes that queues of jobs are known for, each of which a run with workers has to find.
+/// Classic bugs in job queues. A run with workers must detect each one.
 @Tag("slow")
 @Tag("soak")
 class QueueMutantsTest {

@@ -4,7 +4,7 @@ import dev.dcore.sim.product.FocusedRun;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 
-/// One run of nodes that use queues, for [Zoo] to load anew.
+/// One run of nodes that use queues. [Zoo] reloads it for each mutant.
 public final class QueueRun extends ScenarioRun {
   public QueueRun() {
     super(false);

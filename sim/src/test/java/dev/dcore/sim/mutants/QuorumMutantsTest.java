@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// With a policy of two zones the loss of any whole zone takes no acknowledged write, and that is
-/// the work of the policy.
+/// Under a two-zone quorum policy, losing a whole zone loses no acknowledged write. The mutant
+/// shows that this depends on the policy.
 @Tag("slow")
 @Tag("soak")
 class QuorumMutantsTest {

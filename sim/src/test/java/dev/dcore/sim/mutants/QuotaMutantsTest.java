@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Mistakes in the accounting of quotas, each of which a seeded history has to find.
+/// Mutants of quota accounting. A seeded history must detect each one.
 @Tag("slow")
 @Tag("soak")
 class QuotaMutantsTest {

@@ -4,7 +4,7 @@ import dev.dcore.kernel.store.QuotaHistory;
 import java.util.List;
 import java.util.function.LongFunction;
 
-/// One seeded history of writes under quotas, for [Zoo] to load anew.
+/// One seeded history of writes under quotas. [Zoo] reloads it for each mutant.
 public final class QuotaRun implements LongFunction<List<String>> {
   @Override
   public List<String> apply(long seed) {

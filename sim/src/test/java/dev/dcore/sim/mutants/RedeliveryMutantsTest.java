@@ -3,7 +3,7 @@ package dev.dcore.sim.mutants;
 import dev.dcore.sim.program.RedeliveryRun;
 import java.util.List;
 
-/// Mistakes in skipping a message, failing a job, and undoing a take that commits late.
+/// Mutants of the code that skips a message, fails a job, or undoes a take that commits late.
 final class RedeliveryMutantsTest extends ScenarioMutantsTest {
   private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/";
 

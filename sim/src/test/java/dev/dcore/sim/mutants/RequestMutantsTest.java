@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Mistakes in the batching of requests, each of which a run with bursts has to find.
+/// Mutants of request batching. A run with bursts must detect each one.
 @Tag("slow")
 @Tag("soak")
 class RequestMutantsTest {

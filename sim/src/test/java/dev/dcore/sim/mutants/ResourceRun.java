@@ -4,7 +4,7 @@ import dev.dcore.sim.coordinators.ResourceScenario;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 
-/// One run of members that place resources, for [Zoo] to load anew.
+/// One run of members that place resources. [Zoo] reloads it for each mutant.
 public final class ResourceRun extends ScenarioRun {
   public ResourceRun() {
     super(false);

@@ -3,7 +3,7 @@ package dev.dcore.sim.mutants;
 import dev.dcore.sim.founding.SeparateRestores;
 import java.util.List;
 
-/// Mistakes in the agreement on a restored store's era, which [SeparateRestores] must find.
+/// Mutants of the agreement on a restored store's era. [SeparateRestores] must detect each one.
 final class RestoreMutantsTest extends ScenarioMutantsTest {
   private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/";
 

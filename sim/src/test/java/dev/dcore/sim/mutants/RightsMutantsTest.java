@@ -3,7 +3,7 @@ package dev.dcore.sim.mutants;
 import dev.dcore.sim.program.Withdrawals;
 import java.util.List;
 
-/// Mistakes that let a withdrawn token pass.
+/// Mutants that accept a revoked token.
 class RightsMutantsTest extends ScenarioMutantsTest {
   private static final String SERVER =
       "kernel/src/main/java/dev/dcore/kernel/replica/RequestServer.java";

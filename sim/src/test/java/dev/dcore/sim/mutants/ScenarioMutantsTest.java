@@ -8,7 +8,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Mutants that one scenario has to find.
+/// The base class for tests whose mutants must all be detected by one scenario.
 @Tag("slow")
 @Tag("soak")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -16,7 +16,7 @@ abstract class ScenarioMutantsTest {
   private final List<Mutant> mutants;
   private final Class<? extends LongFunction<List<String>>> run;
 
-  /// @param run has to find each mutant at its recorded seed, or soon after it
+  /// @param run must detect each mutant with its recorded seed or one of the fallback seeds
   ScenarioMutantsTest(List<Mutant> mutants, Class<? extends LongFunction<List<String>>> run) {
     this.mutants = mutants;
     this.run = run;
@@ -32,7 +32,7 @@ abstract class ScenarioMutantsTest {
     System.out.println(Zoo.kill(mutant, run));
   }
 
-  /// Its short form is the test of the scenario.
+  /// The scenario's own test is the short version of this one.
   @Test
   @Tag("soak-only")
   void theirSeedsPassWithoutThem() {

@@ -6,12 +6,12 @@ import dev.dcore.sim.runtime.ScenarioResult;
 import java.util.List;
 import java.util.function.LongFunction;
 
-/// One run of a scenario, for [Zoo] to load anew. What goes in and comes out are types of the JDK,
-/// which both sides share.
+/// One run of a scenario. [Zoo] reloads it for each mutant. It takes and returns only JDK types,
+/// because both class loaders share them.
 abstract class ScenarioRun implements LongFunction<List<String>> {
   private final boolean buggify;
 
-  /// @param buggify whether rare but legal paths are taken
+  /// @param buggify whether to take rare but legal code paths
   ScenarioRun(boolean buggify) {
     this.buggify = buggify;
   }
@@ -28,7 +28,7 @@ abstract class ScenarioRun implements LongFunction<List<String>> {
     } catch (Invariant.Violation broken) {
       return List.of(broken.getMessage());
     } catch (IllegalArgumentException refused) {
-      // A record that checks itself was given what cannot be.
+      // A record's constructor rejected invalid arguments.
       return List.of(String.valueOf(refused.getMessage()));
     }
   }

@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Mistakes in the kernel's protocols that the exhaustive searches must find. A search that passes
-/// with its mistake would prove nothing without it.
+/// Mutants of the kernel's protocols that the exhaustive searches must detect. A search that misses
+/// its mutant proves nothing about the real code.
 @Tag("slow")
 @Tag("soak")
 final class SearchedMutantsTest {
   private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/";
 
-  /// @param property a part of the violation that the search must report
+  /// @param property a substring of the violation that the search must report
   record Planted(KernelSearch search, Mutant mutant, String property) {
     @Override
     public String toString() {

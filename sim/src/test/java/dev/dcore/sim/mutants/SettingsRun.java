@@ -4,7 +4,7 @@ import dev.dcore.sim.coordinators.ConfigurationRun;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 
-/// One run of programs that share a configuration, for [Zoo] to load anew.
+/// One run of programs that share a configuration. [Zoo] reloads it for each mutant.
 public final class SettingsRun extends ScenarioRun {
   public SettingsRun() {
     super(false);

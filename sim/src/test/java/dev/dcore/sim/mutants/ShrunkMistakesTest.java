@@ -13,12 +13,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A run that finds a known mistake is reduced to what a person can think about. `check` tries the
-/// first mistake in consensus and the first in membership, and `soak` all of them.
+/// A run that detects a mutant must shrink to a size that a person can follow. `check` tries the
+/// first consensus mutant and the first membership mutant, and `soak` tries all.
 @Tag("slow")
 @Tag("soak")
 final class ShrunkMistakesTest {
-  /// For the one mistake that may need more than a few.
+  /// The limit for the one mutant that may exceed `ShrunkRun.FEW`.
   private static final int SURPRISES_MAX = 100;
 
   private static final int SEEDS = 1_000;

@@ -11,16 +11,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
-/// A failing run that is shrunk, for [Zoo] to load anew.
+/// Shrinks a failing run. [Zoo] reloads it for each mutant.
 public abstract class ShrunkRun implements LongFunction<List<String>> {
-  /// Surprises that a person can think about: no smaller run is looked for.
+  /// Shrinking stops at this many surprises, which is few enough for a person to follow.
   static final int FEW = 25;
 
   private static final double RUNS_MAX = 2_000;
 
-  /// A run that others can look at.
+  /// A run whose simulation the caller can observe.
   interface Watched {
-    /// The usual size of its cluster.
+    /// The default cluster size.
     int nodes();
 
     ScenarioResult run(long seed, int nodes, RunChoices log, Consumer<Simulation> watch);
@@ -32,28 +32,28 @@ public abstract class ShrunkRun implements LongFunction<List<String>> {
     this.watched = watched;
   }
 
-  /// Of a replicated store.
+  /// Shrinks a run of the replicated store.
   public static final class OfConsensus extends ShrunkRun {
     public OfConsensus() {
       super(new ConsensusRun.Buggified());
     }
   }
 
-  /// Of the members of a cluster.
+  /// Shrinks a membership run.
   public static final class OfMembership extends ShrunkRun {
     public OfMembership() {
       super(new MembershipRun.Buggified());
     }
   }
 
-  /// Of a few members.
+  /// Shrinks a membership run of a small cluster.
   public static final class OfFew extends ShrunkRun {
     public OfFew() {
       super(new MembershipRun.Few());
     }
   }
 
-  /// @return the number of surprises that are left, and the run in words; empty when it passes
+  /// @return the number of remaining surprises, then a description of the run; empty if it passes
   @Override
   public List<String> apply(long seed) {
     Attempt.Run run = run(seed, Shrink.fewestNodes(watched.nodes(), nodes -> run(seed, nodes)));

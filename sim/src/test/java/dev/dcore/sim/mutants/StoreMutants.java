@@ -2,7 +2,7 @@ package dev.dcore.sim.mutants;
 
 import java.util.List;
 
-/// Mistakes that checkpoints and stores are known for, each one line of ours.
+/// Classic bugs in checkpoints and stores, as one-line mutations of our code.
 final class StoreMutants {
   private static final String KERNEL = "kernel/src/main/java/dev/dcore/kernel/";
   private static final String CHECKPOINTS = KERNEL + "persistence/checkpoint/Checkpoints.java";

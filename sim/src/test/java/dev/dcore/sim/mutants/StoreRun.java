@@ -5,9 +5,9 @@ import dev.dcore.sim.persistence.store.StoreCrashScenario;
 import java.util.List;
 import java.util.function.LongFunction;
 
-/// Random lives of a store, held to what every run is held to.
+/// Runs the store's random crash scenario with the usual checks.
 public final class StoreRun implements LongFunction<List<String>> {
-  /// Public for the loader.
+  /// Public so that the mutant loader can call it.
   public StoreRun() {}
 
   /// @return the violations

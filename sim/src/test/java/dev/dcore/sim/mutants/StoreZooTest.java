@@ -2,7 +2,7 @@ package dev.dcore.sim.mutants;
 
 import java.util.List;
 
-/// Mistakes in checkpoints and the store, each of which its random lives have to find.
+/// Mutants of checkpoints and the store. The random crash scenario must detect each one.
 final class StoreZooTest extends ZooTest {
   private static final ZooTable TABLE =
       new ZooTable(

@@ -2,7 +2,7 @@ package dev.dcore.sim.mutants;
 
 import java.util.List;
 
-/// Mistakes of replicas that a restore leaves out, which the scenario `cluster` must find.
+/// Mutants that affect replicas left out of a restore. The `cluster` scenario must detect each one.
 final class SuccessionMutantsTest extends ScenarioMutantsTest {
   private static final String REPLICA = "kernel/src/main/java/dev/dcore/kernel/replica/";
 

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Mistakes that topics are known for, each of which a run with readers has to find.
+/// Classic bugs in topics. A run with readers must detect each one.
 @Tag("slow")
 @Tag("soak")
 class TopicMutantsTest {

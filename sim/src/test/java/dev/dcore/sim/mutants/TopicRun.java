@@ -4,7 +4,7 @@ import dev.dcore.sim.product.FocusedRun;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 
-/// One run of nodes that use topics, for [Zoo] to load anew.
+/// One run of nodes that use topics. [Zoo] reloads it for each mutant.
 public final class TopicRun extends ScenarioRun {
   public TopicRun() {
     super(false);

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The torn-write rule needs unwritten space to read as zeros. Other content loses no record, so
-/// only the rule itself finds it.
+/// The torn-write rule requires unwritten space to read as zeros. Stale data there loses no record,
+/// so only a check of the rule itself detects this mutant.
 @Tag("slow")
 @Tag("soak")
 final class UnwrittenSpaceMutantsTest {

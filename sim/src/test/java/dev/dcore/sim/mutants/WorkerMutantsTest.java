@@ -2,7 +2,7 @@ package dev.dcore.sim.mutants;
 
 import java.util.List;
 
-/// Mistakes of a worker that asks for its next job before its acknowledgement is answered.
+/// Mutants of a worker that requests its next job while its acknowledgement is still in flight.
 class WorkerMutantsTest extends ScenarioMutantsTest {
   private static final String WORKER = "node/src/main/java/dev/dcore/node/queue/Worker.java";
 

@@ -13,24 +13,24 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Runs mutants until an invariant says that something is wrong. A mutant is killed by the
-/// invariants that every run is held to, never by a test made for it.
+/// Runs mutants until an invariant is violated. A mutant must be killed by the invariants that
+/// every run checks, never by a test written for that mutant.
 final class Zoo {
-  /// A regular expression that selects mutants by a part of their name or of their source's path.
+  /// The system property whose regular expression selects mutants by part of their name or path.
   static final String PROPERTY = "dcore.mutants";
 
-  /// Any change of a schedule can make a recorded seed miss its mutant. Then this many more are
-  /// tried: the rarest mutants are found by about one seed in 150.
+  /// The number of fallback seeds. Any change in scheduling can make a recorded seed miss its
+  /// mutant, and the rarest mutants are detected by about one seed in 150.
   private static final int MORE_SEEDS = 1_000;
 
   /// Shared, so that its classes are loaded and compiled once.
   private static final MutantLoader UNCHANGED = new MutantLoader(Map.of());
 
-  /// How a mutant ended.
+  /// How a mutant was killed.
   ///
-  /// @param seed that found it
-  /// @param seeds how many it took
-  /// @param violation the first that was seen
+  /// @param seed the seed that detected it
+  /// @param seeds the number of seeds tried
+  /// @param violation the first violation reported
   record Killed(Mutant mutant, long seed, int seeds, String violation) {
     @Override
     public String toString() {
@@ -48,13 +48,13 @@ final class Zoo {
 
   private Zoo() {}
 
-  /// The mutants that run: those that [#PROPERTY] selects, or else all in `soak` and the
-  /// [FixedMutants] in `check`.
+  /// Returns the mutants that [#PROPERTY] selects. If it is unset, `soak` runs all mutants and
+  /// `check` runs the [FixedMutants].
   static List<Mutant> tried(List<Mutant> mutants) {
     return mutants.stream().filter(Zoo::isTried).toList();
   }
 
-  /// As [#tried], of one mutant.
+  /// Whether [#tried] includes this mutant.
   static boolean isTried(Mutant mutant) {
     String regex = System.getProperty(PROPERTY);
     if (regex == null) {
@@ -64,10 +64,11 @@ final class Zoo {
     return matches.test(mutant.name()) || matches.test(mutant.source());
   }
 
-  /// One of the [FixedMutants] must be killed by the checker that its row names.
+  /// Runs seeds until the mutant is killed. A mutant in [FixedMutants] must be killed by the
+  /// checker that its row names.
   ///
-  /// @param scenario a run that is loaded anew with the mutated class
-  /// @throws AssertionError when it survives
+  /// @param scenario the run to reload with the mutated class
+  /// @throws AssertionError if the mutant survives
   static Killed kill(Mutant mutant, Class<? extends LongFunction<List<String>>> scenario) {
     List<Long> seeds = new ArrayList<>(List.of(mutant.seed()));
     seeds.addAll(ParallelSeeds.range(1, MORE_SEEDS));
@@ -87,7 +88,7 @@ final class Zoo {
     return killed;
   }
 
-  /// Null when it survives all of these.
+  /// Returns null if the mutant survives all these seeds.
   static @Nullable Killed hunt(
       Mutant mutant, Class<? extends LongFunction<List<String>>> scenario, List<Long> seeds) {
     return hunt(mutant, scenario, seeds, _ -> true);
@@ -108,8 +109,8 @@ final class Zoo {
     return null;
   }
 
-  /// Code without a mistake finds nothing at these mutants' seeds: else the loader would be what
-  /// kills.
+  /// Checks that unmutated code passes these mutants' seeds, which shows that the kills are caused
+  /// by the mutations and not by the class loader.
   static void passes(List<Mutant> mutants, Class<? extends LongFunction<List<String>>> scenario) {
     LongFunction<List<String>> run = load(UNCHANGED, scenario);
 
@@ -119,7 +120,7 @@ final class Zoo {
     }
   }
 
-  /// @param replaced the classes that are not those of the class path
+  /// @param replaced classes to use instead of those on the class path
   static LongFunction<List<String>> load(
       Map<String, byte[]> replaced, Class<? extends LongFunction<List<String>>> scenario) {
     return load(new MutantLoader(replaced), scenario);

@@ -11,24 +11,24 @@ import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// A page in `sim/mutants` that shows how many seeds it takes to find each mutant of a zoo.
+/// A page in `sim/mutants` that shows how many seeds it takes to detect each mutant in a set.
 ///
-/// @param file from the project's root
-/// @param test that writes it
-/// @param head what it begins with
-/// @param sorts the runs that look for the mistakes, each a column
-/// @param tail what it ends with, or empty
+/// @param file the page's path, relative to the project root
+/// @param test the test that writes the page
+/// @param head the text before the table
+/// @param sorts the kinds of run to try, one per column
+/// @param tail the text after the table, or empty
 record ZooTable(String file, Class<?> test, String head, List<Sort> sorts, String tail) {
-  /// So many find all mistakes in the log and in the store.
+  /// Enough seeds to detect all mutants of the log and the store.
   static final int SEEDS = 200;
 
   private static final int SEEN_MAX = 120;
 
-  /// @param name of the column
-  /// @param seeds that are tried at most
+  /// @param name the column heading
+  /// @param seeds the maximum number of seeds to try
   record Sort(String name, Class<? extends LongFunction<List<String>>> run, int seeds) {}
 
-  /// Writes it anew when the build is asked to rewrite golden files.
+  /// Regenerates the page if the build is asked to rewrite golden files.
   void rewriteIfAsked(List<Mutant> mutants) {
     if ("rewrite".equals(System.getProperty("dcore.golden"))) {
       try {
@@ -47,7 +47,7 @@ record ZooTable(String file, Class<?> test, String head, List<Sort> sorts, Strin
     }
   }
 
-  /// The mistakes that it tells of, in their order.
+  /// The names of the mutants that the page lists, in order.
   List<String> told() {
     return read()
         .lines()
@@ -56,7 +56,7 @@ record ZooTable(String file, Class<?> test, String head, List<Sort> sorts, Strin
         .toList();
   }
 
-  /// Says where the page comes from.
+  /// The notice that says how the page is generated.
   String written() {
     return "Written by `./dcore test -Ddcore.golden=rewrite -pl kernel,sim -Dtest="
         + test.getSimpleName()

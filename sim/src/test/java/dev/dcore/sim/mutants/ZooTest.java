@@ -13,8 +13,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// What holds of each zoo: every mistake is found by the invariants that all runs are held to, and
-/// its page tells of all. [Zoo#tried] says which mistakes run.
+/// The tests for every zoo (a set of mutants): the general invariants must kill each mutant, and
+/// the zoo's page must list them all. [Zoo#tried] selects the mutants to run.
 @Tag("slow")
 @Tag("soak")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -23,7 +23,7 @@ abstract class ZooTest {
   private final List<Mutant> mutants;
   private final Class<? extends LongFunction<List<String>>> run;
 
-  /// @param run that has to find each at its recorded seed, or soon
+  /// @param run must detect each mutant with its recorded seed or one of the fallback seeds
   ZooTest(ZooTable table, List<Mutant> mutants, Class<? extends LongFunction<List<String>>> run) {
     this.table = table;
     this.mutants = mutants;
@@ -56,8 +56,8 @@ abstract class ZooTest {
     System.out.println(Zoo.kill(mutant, run(mutant)));
   }
 
-  /// The page has the text that stands here and the mutants that there are, in their order; how
-  /// often it took is written anew when asked.
+  /// The page must have the expected text and list the current mutants in order. Its seed counts
+  /// are regenerated only on request.
   @Test
   void theTableTellsOfAll() {
     table.rewriteIfAsked(mutants);
@@ -67,7 +67,7 @@ abstract class ZooTest {
     assertTrue(table.read().endsWith(table.tail()), table.file());
   }
 
-  /// Else the loader would be what kills.
+  /// Shows that the kills are caused by the mutations and not by the class loader.
   @Test
   void codeWithoutAMistakePassesThroughTheSameLoader() {
     for (var each : mutants.stream().map(this::run).distinct().toList()) {

@@ -19,13 +19,13 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// A file below `sim/paths`: what happens on the way of one thing through the code, and what to
-/// read along.
+/// A golden file in `sim/paths` that traces one operation through the code and lists the methods to
+/// read.
 ///
-/// @param name of the file
-/// @param header what it begins with; its lines begin with `#`
+/// @param name the file name
+/// @param header the text at the top of the file; each line starts with `#`
 record CodePath(String name, String header) {
-  /// What of the header is the same everywhere.
+  /// The part of the header that all files share.
   static final String LEGEND =
       """
       #   input => Protocol.step     an input reaches a protocol
@@ -33,9 +33,9 @@ record CodePath(String name, String header) {
       #     * event field=value      what is told to whoever watches
       """;
 
-  /// One line.
+  /// Formats an event as one line.
   ///
-  /// @param nanos since it began
+  /// @param nanos the time since the operation began
   static String line(long nanos, String node, TraceEvent event) {
     String text =
         switch (event) {
@@ -47,7 +47,7 @@ record CodePath(String name, String header) {
     return String.format(Locale.ROOT, "%6.3f ms %s  %s", nanos / 1e6, node, text);
   }
 
-  /// Fails when the file is another; `-Ddcore.golden=rewrite` makes it this one.
+  /// Fails if the file differs from these lines. `-Ddcore.golden=rewrite` updates the file.
   void assertIs(List<String> lines) throws IOException {
     String now = header + "\n" + String.join("\n", lines) + "\n";
     if ("rewrite".equals(System.getProperty("dcore.golden"))) {
@@ -95,7 +95,7 @@ record CodePath(String name, String header) {
     return Files.readString(file());
   }
 
-  /// The sources by the names of their classes.
+  /// The source text of each class, by simple name.
   private static Map<String, String> sources() throws IOException {
     Map<String, String> sources = new TreeMap<>();
     for (String module : List.of("kernel", "node", "cli", "io")) {

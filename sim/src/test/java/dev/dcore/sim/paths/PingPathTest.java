@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// `sim/paths/ping.txt` follows one probe through the code, and is what really happens.
+/// Checks that `sim/paths/ping.txt`, the trace of one probe through the code, matches a real run.
 final class PingPathTest {
   private static final String PROBE = "TimerFired ProbePeriod";
 
@@ -40,7 +40,7 @@ final class PingPathTest {
               # method that is not there. To rewrite: ./dcore test -pl sim -am -Ddcore.golden=rewrite
               """);
 
-  /// From the probe's timer to the end of the step that takes the answer.
+  /// Records from the probe's timer to the end of the step that handles the answer.
   private static final class Recorder implements Observer {
     private final List<String> lines = new ArrayList<>();
     private final Simulation simulation;
@@ -110,7 +110,7 @@ final class PingPathTest {
     for (String name : List.of("n1", "n2")) {
       simulation.add("path", name, List.of("n1")).start();
     }
-    // Once both know each other and have nothing new to say.
+    // Wait until the nodes know each other and have no gossip left to send.
     simulation.runFor(Duration.ofSeconds(5).toNanos());
     recorder.state = Recorder.State.ARMED;
     simulation.runFor(Duration.ofSeconds(3).toNanos());

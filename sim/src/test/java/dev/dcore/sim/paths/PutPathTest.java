@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/// `sim/paths/put.txt` follows one write through the code, and is what really happens.
+/// Checks that `sim/paths/put.txt`, the trace of one write through the code, matches a real run.
 final class PutPathTest {
   private static final long FIRST = 1;
   private static final long FOLLOWED = 2;
@@ -67,8 +67,7 @@ final class PutPathTest {
               # method that is not there. To rewrite: ./dcore test -pl sim -am -Ddcore.golden=rewrite
               """);
 
-  /// From the client's step to the answer. What else the nodes do at that time, such as probes, has
-  /// no part in it.
+  /// Records from the client's step to the answer, omitting unrelated activity such as probes.
   private static final class Recorder implements Observer {
     private static final List<String> CONCERNED = List.of("Client", "Raft", "Log");
 
@@ -148,7 +147,7 @@ final class PutPathTest {
             .filter(each -> each != recorder.leader)
             .findFirst()
             .orElseThrow();
-    // The first write of a client opens its session; this is about the second.
+    // A client's first write opens its session, so trace the second.
     asked.command(put(FIRST));
     simulation.runFor(Duration.ofSeconds(1).toNanos());
     recorder.beganNanos = simulation.queue().nowNanos();

@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Checkpoints on the disk that lies.
+/// Tests checkpoints on the fault-injecting simulated disk.
 @Tag("slow")
 class CheckpointTest {
   private static final int PARTS = 11;
@@ -78,7 +78,7 @@ class CheckpointTest {
     assertTrue(little.bytesWritten() < full.bytesWritten() / 2, little.toString());
   }
 
-  /// The log goes on from the older one, should the newer be damaged.
+  /// If the newer checkpoint is damaged, recovery replays the log from the older one.
   @Test
   void theLogIsNeededFromTheOlderCheckpoint() {
     CheckpointedState state = open(disk(1), 1);
@@ -91,8 +91,8 @@ class CheckpointTest {
     assertEquals(List.of(0L, 200L, 300L, 400L), droppable);
   }
 
-  /// Whatever byte of whatever file is damaged, one of the last two is whole, and it is said which
-  /// file is not. `check` tries a fixed sample of the bytes, `soak` all.
+  /// Whichever byte of whichever file is damaged, one of the last two checkpoints loads, and a
+  /// fallback names the damaged file. `check` tries a fixed sample of bytes, and `soak` tries all.
   @Test
   @Tag("soak")
   void anyDamagedByteLeavesOneOfTheLastTwo() {
@@ -158,8 +158,8 @@ class CheckpointTest {
     assertTrue(loaded.damages().getFirst().reason().contains("another node"));
   }
 
-  /// A crash after any operation, with any luck: what was complete stays, and nothing counts as
-  /// damaged, since no file ever had other bytes than were written.
+  /// Crashes after each disk operation, with random outcomes. Completed checkpoints must survive,
+  /// and no damage may be reported, because no file was corrupted.
   @Test
   void aCrashAnywhereLeavesWhatWasComplete() {
     int operations = 0;
@@ -198,7 +198,7 @@ class CheckpointTest {
         if (loaded.position() > 0) {
           assertEquals(CheckpointedState.expected(seed, loaded.position()), after.content());
         }
-        // And it goes on from there.
+        // The recovered state accepts further writes and checkpoints.
         after.applyUpTo(70);
         assertInstanceOf(CheckpointEffect.Completed.class, after.checkpoint());
       }
@@ -206,8 +206,8 @@ class CheckpointTest {
     assertTrue(operations > 200, "crashes: " + operations);
   }
 
-  /// Long runs of checkpoints, failures, crashes and damage: of the last two that were complete one
-  /// is found at least, if one file was damaged since.
+  /// Runs long sequences of checkpoints, disk errors, crashes and damage. With one damaged file, at
+  /// least one of the last two completed checkpoints must still load.
   @Test
   @Tag("soak")
   void aLoadedCheckpointIsAlwaysAPastState() {
@@ -244,7 +244,7 @@ class CheckpointTest {
         disk.failWith(DiskFaults.NONE);
         disk.losePower();
         least = complete.isEmpty() ? least : complete.getLast();
-        // Two are new and whole, so one may go.
+        // There are two new, intact checkpoints, so one may be damaged.
         if (complete.size() >= 2 && draw.chance(0.5)) {
           damageOne(disk, draw);
           least = complete.get(complete.size() - 2);

@@ -20,8 +20,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/// A state in memory with its checkpoints on a simulated disk, without a log: the batches follow
-/// from a seed, so that what is missing after a crash can be made again.
+/// An in-memory state with checkpoints on a simulated disk, but no log. The batches are derived
+/// from a seed, so those lost in a crash can be regenerated.
 final class CheckpointedState {
   static final CheckpointConfig SMALL = new CheckpointConfig(2, 400, 1_000);
   private static final int KEYS = 200;
@@ -36,7 +36,7 @@ final class CheckpointedState {
   final List<CheckpointEffect> said = new ArrayList<>();
   StateStore store;
 
-  /// A process that uses the disk from now on, and has loaded what is there.
+  /// Takes over the disk as a new process and starts loading its checkpoints.
   CheckpointedState(EventQueue queue, SimDisk disk, long seed) {
     this(queue, disk, seed, 7);
   }
@@ -70,7 +70,7 @@ final class CheckpointedState {
 
   /// Lets the disk complete one operation.
   ///
-  /// @return whether there was one
+  /// @return false if none was pending
   boolean runNext() {
     return queue.runNext(queue.nowNanos() + HOUR_NANOS);
   }
@@ -89,7 +89,7 @@ final class CheckpointedState {
     while (!checkpoints.idle()) {
       assertFalse(!runNext(), "nothing is under way");
     }
-    // Deletions.
+    // Finish any pending deletions.
     while (runNext()) {}
   }
 
@@ -101,7 +101,7 @@ final class CheckpointedState {
     return content(bytes);
   }
 
-  /// What the state is at a position, by the batches alone.
+  /// The expected state at a position, computed from the batches alone.
   static List<String> expected(long seed, long position) {
     MemoryBytes fresh = new MemoryBytes();
     StateStore store = new StateStore(fresh);
@@ -124,7 +124,7 @@ final class CheckpointedState {
     return lines;
   }
 
-  /// Writes that are close together, now here, now there, so that some chunks stay as they are.
+  /// Each batch clusters its writes around a random key, so that some chunks stay unchanged.
   private static StateBatch batch(long seed, long position) {
     Choice draw = Choices.seeded(seed, "batch " + position).choice("change");
     List<Change> changes = new ArrayList<>();

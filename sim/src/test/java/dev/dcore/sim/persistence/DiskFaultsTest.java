@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// The lies of the simulated disk, one by one.
+/// Tests each fault of the simulated disk.
 final class DiskFaultsTest {
   private static final int SECTOR = SimDisk.SECTOR_BYTES;
   private static final int SEEDS = 100;
@@ -302,7 +302,7 @@ final class DiskFaultsTest {
     assertTrue(machine.queue().nowNanos() - before >= DiskFaults.STALL.toNanos());
   }
 
-  /// A run with every draw settled has no surprises.
+  /// With every random choice pinned to its default, the disk injects no faults.
   @Test
   void quietDiskKeepsAllThatCompleted() {
     RunChoices quiet = new RunChoices(label -> true, label -> false);

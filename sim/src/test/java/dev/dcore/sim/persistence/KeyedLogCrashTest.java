@@ -16,8 +16,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A crash after every single operation of a history that writes, deletes, patches and compacts;
-/// and during the recovery from it.
+/// Crashes after every disk operation of a history that writes, deletes, patches and compacts, and
+/// also during the recovery that follows.
 @Tag("slow")
 final class KeyedLogCrashTest {
   private static final CompactionPlanner TIERED = new SizeTieredPlanner(2, 100, Long.MAX_VALUE);
@@ -43,7 +43,7 @@ final class KeyedLogCrashTest {
     crashEverywhere(1, Crash.KILL);
   }
 
-  /// What a process read that ended before it synced may be gone when the power goes later.
+  /// Recovery may read data that was never synced, which a later power loss can still destroy.
   @Test
   void aPowerLossDuringTheRecoveryFromAnyCrashLeavesTheOldOrTheNew() {
     int cases = 0;
@@ -109,7 +109,8 @@ final class KeyedLogCrashTest {
     machine.settle();
   }
 
-  /// Restart, write, compact, restart: nothing comes back, and no sequence is used twice.
+  /// Restarts, writes, compacts and restarts again. No deleted value may reappear, and no sequence
+  /// number may be reused.
   private static void goOn(KeyedMachine machine) {
     machine.reopen();
     long next = machine.acknowledged() + 1;

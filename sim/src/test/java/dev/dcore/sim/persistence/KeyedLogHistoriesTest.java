@@ -22,14 +22,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// Histories that logs of this kind have failed.
+/// Histories that have exposed bugs in similar logs.
 final class KeyedLogHistoriesTest {
   private static final CompactionPlanner TIERED = new SizeTieredPlanner(2, 100, Long.MAX_VALUE);
   private static final CompactionPlanner WHOLE = new WholePlanner();
 
   private final KeyedMachine machine = new KeyedMachine(5, CONFIG);
 
-  /// A log that goes by the sequences of the records that are left gives out one twice.
+  /// A log that derived its next sequence number from the surviving records would reuse a number.
   @Test
   void compactCheckpointRestartWriteRestart() {
     machine.open();
@@ -50,7 +50,7 @@ final class KeyedLogHistoriesTest {
     assertEquals(Map.of("a", "again"), machine.found());
   }
 
-  /// A compaction that keeps the newest version of a key keeps one patch of several.
+  /// A compaction that kept only a key's newest version would lose all patches but one.
   @Test
   void aCompactionOfSeveralPatchesToOneKey() {
     machine.open();
@@ -86,7 +86,7 @@ final class KeyedLogHistoriesTest {
     assertEquals(3, plain.log().segments().getFirst().records());
   }
 
-  /// A switch to what was compacted must not undo what was added meanwhile.
+  /// Switching to the compacted segments must not lose concurrent additions.
   @Test
   void aCompactionWhileTheWriterAppends() {
     KeyedMachine slow =
@@ -113,7 +113,7 @@ final class KeyedLogHistoriesTest {
     assertEquals(sequence, slow.acknowledged());
   }
 
-  /// A tombstone that is merged without the older version that it hides must stay.
+  /// A tombstone must survive a compaction that excludes the older version it hides.
   @Test
   void aPartialCompactionOverATombstone() {
     machine.open();
@@ -131,7 +131,7 @@ final class KeyedLogHistoriesTest {
     assertEquals(Map.of("other", "x"), machine.found());
   }
 
-  /// A replica that has not passed the tombstone still has the value, and waits for the tombstone.
+  /// A replica that has not reached the tombstone still holds the value, so it needs the tombstone.
   @Test
   void aTombstoneStaysUntilAllHaveSeenIt() {
     machine.open();
@@ -163,7 +163,7 @@ final class KeyedLogHistoriesTest {
     }
 
     long seconds = Duration.ofNanos(slow.queue().nowNanos() - begun).toSeconds();
-    // 4,000 bytes are read, written, and all but the last piece of them read back.
+    // 4,000 bytes are read and written, and all but the last piece are read back.
     assertTrue(seconds >= 8 && seconds < 14, "it took " + seconds + " s");
     assertFalse(slow.effects(KeyedLogEffect.Progress.class).isEmpty());
   }
@@ -208,7 +208,7 @@ final class KeyedLogHistoriesTest {
     assertEquals(2, machine.acknowledged());
   }
 
-  /// Nothing that is damaged is taken for what was written.
+  /// Damaged data is never accepted as valid.
   @Test
   void aFlippedBitInAnyByteIsFoundAndNamed() {
     machine.open();
@@ -247,7 +247,7 @@ final class KeyedLogHistoriesTest {
     assertEquals(2, machine.log().segments().size(), "a compaction spreads no damage");
   }
 
-  /// What was written is read back before anything goes by it.
+  /// A compaction's output is read back and verified before it is used.
   @Test
   void anOutputThatTheDiskDidNotKeepIsNeverSwitchedTo() {
     machine.open();
@@ -268,7 +268,7 @@ final class KeyedLogHistoriesTest {
     machine.check(2);
   }
 
-  /// A deletion that is under way must not meet a new segment of the same name.
+  /// An in-flight deletion of a leftover file must not hit a new segment with the same name.
   @Test
   void whatACrashLeftIsNotTakenForANewSegment() {
     machine.open();

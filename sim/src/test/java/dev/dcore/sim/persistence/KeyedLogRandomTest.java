@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 
-/// Anything in any order, on a disk that fails, under processes that end: what was acknowledged is
-/// there, and nothing that was deleted comes back.
+/// Runs random operations under disk errors and crashes. Acknowledged writes must survive, and
+/// deleted values must not reappear.
 @Tag("soak")
 final class KeyedLogRandomTest {
   private static final AtomicInteger COMPACTED = new AtomicInteger();

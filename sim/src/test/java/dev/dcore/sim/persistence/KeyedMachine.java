@@ -23,12 +23,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A keyed log on a simulated disk, one process after another, beside a model of what was written.
+/// Runs a keyed log on a simulated disk across process restarts, and checks it against a model of
+/// the writes.
 final class KeyedMachine {
   static final String DIRECTORY = "keyed";
   static final LogIdentity IDENTITY = new LogIdentity(0x1234, 0x5678);
 
-  /// Small outputs, so that one compaction writes several.
+  /// Keeps segments small, so that one compaction writes several.
   static final KeyedLogConfig CONFIG =
       new KeyedLogConfig(400, Long.MAX_VALUE, KeyedMachine::concatenated);
 
@@ -59,7 +60,7 @@ final class KeyedMachine {
     return queue;
   }
 
-  /// What the log of this process said so far.
+  /// The effects that the current process's log has emitted.
   List<KeyedLogEffect> effects() {
     return effects;
   }
@@ -68,7 +69,7 @@ final class KeyedMachine {
     return effects.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 
-  /// How many operations completed for the process.
+  /// The number of disk operations completed so far.
   int operations() {
     return operations;
   }
@@ -81,12 +82,12 @@ final class KeyedMachine {
     return process().log();
   }
 
-  /// The process gets no completion after so many more.
+  /// Makes the process die after this many more disk completions.
   void dieAfter(long completions) {
     operationsLeft = completions;
   }
 
-  /// Runs this as soon as a log is open, before anything that the opening left to do.
+  /// Runs the action as soon as a log opens, before the remaining work of opening it has finished.
   void whenOpened(Runnable action) {
     onOpened = action;
   }
@@ -105,8 +106,8 @@ final class KeyedMachine {
     settle();
   }
 
-  /// As [#open], and what it finds must be what was written, up to something that was acknowledged
-  /// or later.
+  /// Like [#open], and checks that the log holds a prefix of the writes that includes every
+  /// acknowledged one.
   void reopen() {
     open();
     if (dead()) {
@@ -143,7 +144,7 @@ final class KeyedMachine {
     }
   }
 
-  /// Asks to add these, whose sequences follow what was written.
+  /// Starts adding these records. Their sequence numbers must follow those already written.
   void add(KeyedRecord... records) {
     long through = records[records.length - 1].sequence();
     if (!dead()) {
@@ -174,7 +175,7 @@ final class KeyedMachine {
     return acknowledged;
   }
 
-  /// What is in the log must be what the model holds up to this sequence.
+  /// Checks that the log's contents match the model up to this sequence number.
   void check(long through) {
     scanned.clear();
     step(new KeyedLogInput.Scan());

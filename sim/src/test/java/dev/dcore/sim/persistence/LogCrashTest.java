@@ -27,8 +27,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// A log that is killed, and loses its power, over and over, also while it recovers: what it
-/// acknowledged is there, in order and as it was.
+/// Repeatedly kills a log or cuts its power, including during recovery. Acknowledged records must
+/// survive, unchanged and in order.
 final class LogCrashTest {
   private static final int SEEDS = 300;
   private static final int LIVES = 12;
@@ -51,7 +51,7 @@ final class LogCrashTest {
     assertTrue(recovered > 0 && truncated > 0, recovered + " rewritten, " + truncated + " cut");
   }
 
-  /// One disk, the log on it, and what has to be in it.
+  /// A disk, its log, and a model of the log's expected contents.
   private static final class Machine {
     private final long seed;
     private final EventQueue queue = new EventQueue();

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/// A log whose disk fails it, or is full.
+/// Tests the log on a failing or full disk.
 final class LogFaultTest {
   private static final int SEEDS = 100;
   private static final LogConfig CONFIG =

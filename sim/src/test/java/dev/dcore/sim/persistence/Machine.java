@@ -50,7 +50,7 @@ final class Machine {
     settle();
   }
 
-  /// Runs one operation.
+  /// Runs one operation and returns its completion event.
   DiskEvent complete(Consumer<Disk> operation) {
     run(operation);
     return events.getLast();

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/// What the simulated disk leaves when the power goes, over many seeds.
+/// Tests what survives a power loss on the simulated disk, over many seeds.
 final class PowerLossTest {
   private static final int SEEDS = 200;
   private static final byte[] OLD = filled(100, 1);

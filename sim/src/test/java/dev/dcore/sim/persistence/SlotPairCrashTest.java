@@ -15,13 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A small value in two slots, at every crash point, from the first store in an empty directory on.
+/// Crashes a two-slot value at every point, starting with the first write to an empty directory.
 final class SlotPairCrashTest {
-  /// Random losses at each point: in one of them the first of two new names has to go, and the
-  /// content of the second.
+  /// Random power losses per crash point. At least one must lose both the first new file's name and
+  /// the second file's content.
   private static final int LOSSES = 300;
 
-  /// Numbers, which fit a byte.
+  /// The last number that was submitted, and the last that was acknowledged.
   static final class History {
     byte asked;
     byte saved;
@@ -86,7 +86,7 @@ final class SlotPairCrashTest {
       }
     }
 
-    /// What was read is stored once more before it counts.
+    /// The loaded value counts as saved only after it has been stored again.
     @Override
     public void check(CrashMachine machine, History history) {
       SlotProcess process = new SlotProcess(machine);

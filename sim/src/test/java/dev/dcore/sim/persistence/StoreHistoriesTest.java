@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.junit.jupiter.api.Test;
 
-/// Histories that stores of this kind have failed, on a node's whole store. Those of the log alone
-/// are in `LogHistoriesTest`, those of keyed logs in [KeyedLogHistoriesTest].
+/// Histories that have exposed bugs in similar stores, run against a node's whole store. See
+/// `LogHistoriesTest` for the log alone, and [KeyedLogHistoriesTest] for keyed logs.
 final class StoreHistoriesTest {
   private static final GroupRequest CHECKPOINT = new GroupRequest.Checkpoint(1);
   private static final GroupRequest COMPACT =
@@ -28,8 +28,8 @@ final class StoreHistoriesTest {
   private final EventQueue queue = new EventQueue();
   private final SimDisk disk = new SimDisk(queue, Choices.seeded(3, "disk"));
 
-  /// A log that goes by the entries that are left gives out an index twice, and the second restart
-  /// takes what was written between the two for what the checkpoint holds.
+  /// A log that derived its next index from the surviving entries would reuse an index. The second
+  /// restart would then assume that the checkpoint covers the write made between the restarts.
   @Test
   void compactCheckpointRestartWriteRestart() {
     StoredLife first = new StoredLife(queue, disk);
@@ -48,7 +48,7 @@ final class StoreHistoriesTest {
     assertEquals("after the restart", new StoredLife(queue, disk).content().get("key3"));
   }
 
-  /// No other node has what was in it, and the checkpoints are older.
+  /// No other node has the log's entries, and the checkpoints do not cover them.
   @Test
   void aMissingLogStopsTheStoreAtEachStart() {
     StoredLife life = new StoredLife(queue, disk);
@@ -104,7 +104,7 @@ final class StoreHistoriesTest {
     assertEquals(before, new StoredLife(queue, disk).content());
   }
 
-  /// The checkpoint before still has the key; the log has to have its deletion.
+  /// The older checkpoint still contains the key, so the log must keep the deletion.
   @Test
   void aPartialCompactionOverATombstone() {
     StoredLife life = new StoredLife(queue, disk);
@@ -124,7 +124,7 @@ final class StoreHistoriesTest {
     assertEquals(1, after.status().notes().size());
   }
 
-  /// No other node relies on its votes.
+  /// No other node relies on this node's votes.
   @Test
   void aStoreOfOneNodeNeedsNoBallot() {
     StoredLife life = new StoredLife(queue, disk);

@@ -40,7 +40,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// One life of a node's own store on a simulated disk, until its process ends.
+/// One incarnation of a node's standalone store on a simulated disk.
 final class StoredLife implements GroupReplica.Outputs {
   private static final GroupConfig SMALL =
       new GroupConfig(
@@ -55,7 +55,7 @@ final class StoredLife implements GroupReplica.Outputs {
 
   private static final long HOUR_NANOS = 3_600_000_000_000L;
 
-  /// An answer that may be yet to come.
+  /// An answer that may still be pending.
   static final class Asked<T> {
     private final List<T> answers = new ArrayList<>();
 
@@ -110,7 +110,7 @@ final class StoredLife implements GroupReplica.Outputs {
     return asked;
   }
 
-  /// Lets the world go on until the answer is there.
+  /// Runs the simulation until the answer arrives.
   <T> T await(Asked<T> asked) {
     for (int i = 0; i < 100_000 && !asked.answered(); i++) {
       runNext();
@@ -118,14 +118,14 @@ final class StoredLife implements GroupReplica.Outputs {
     return asked.answers.getFirst();
   }
 
-  /// Writes, and waits until it is done.
+  /// Waits for a write to succeed and returns its result.
   KvAnswer written(Asked<GroupAnswer> write) {
     GroupAnswer.Replied replied = assertInstanceOf(GroupAnswer.Replied.class, await(write));
     ClientReply.Written done = assertInstanceOf(ClientReply.Written.class, replied.reply());
     return answer(assertInstanceOf(Applied.Executed.class, done.applied()).result());
   }
 
-  /// Lets the disk complete an operation, or the time of the alarm come.
+  /// Advances to the next disk completion or the replica's next alarm.
   void runNext() {
     long deadline = replica.deadlineNanos();
     if (!queue.runNext(

@@ -17,8 +17,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
-/// Cases that run once on the real machine and once in a process, and must see the same results and
-/// the same types of exceptions. Each public method of a subclass is a case.
+/// Test cases that run once on the real machine and once in a simulated process. Both runs must
+/// produce the same results and exception types. Each public method of a subclass is one case.
 abstract class Contract {
   /// Long enough for the other thread to block, and harmless if it has not.
   static final int MOMENT_MILLIS = 30;
@@ -63,7 +63,8 @@ abstract class Contract {
         });
   }
 
-  /// Lets a platform thread block in a call, disturbs it, and sees how the call ends.
+  /// Blocks a platform thread in a call, applies `how` to the thread, and records how the call
+  /// ends.
   final void disturb(Callable<?> call, Function<Thread, Action> how) throws Exception {
     FutureTask<String> task = new FutureTask<>(() -> resultOf(call));
     Thread thread = Thread.ofPlatform().start(task);
@@ -96,7 +97,7 @@ abstract class Contract {
   private static void compare(Class<?> type, String name, Path directory) throws Exception {
     List<String> simulated =
         Trials.saidBy(Contract.class, type.getName(), name, directory.toString());
-    // It also shows that the process has left no real directory.
+    // This would fail if the simulated process had created the real directory.
     String real = run(type.getName(), name, directory);
 
     assertFalse(real.isEmpty());

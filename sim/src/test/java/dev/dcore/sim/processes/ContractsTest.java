@@ -7,7 +7,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Simulated sockets and files behave as those of Linux.
+/// Checks that simulated sockets, pipes and files behave like those of Linux.
 @Needs("linux")
 final class ContractsTest {
   @TempDir private Path directory;

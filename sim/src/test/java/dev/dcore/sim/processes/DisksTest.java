@@ -43,12 +43,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What crashes, power losses and disk faults do to a process's files.
+/// Tests how crashes, power losses and disk faults affect a process's files.
 @Tag("slow")
 final class DisksTest {
   private static final int SEEDS = 20;
 
-  /// Counts in a file, with one mistake or none, and checks its count at each start.
+  /// Keeps a counter in a file, optionally with a durability bug, and verifies it at each start.
   static final class Saves {
     private static final Path FILE = Path.of("/data/count");
     private static final Path NEXT = Path.of("/data/count.next");
@@ -199,7 +199,7 @@ final class DisksTest {
     assertFalse(Files.exists(Path.of(fresh)));
   }
 
-  /// Makes a file, and looks for it by its resolved names.
+  /// Creates a file, then looks it up by its canonical and real paths.
   static final class Resolves {
     void main(String[] directory) throws IOException {
       Path file = Files.createFile(Path.of(directory[0], "new"));
@@ -208,7 +208,7 @@ final class DisksTest {
     }
   }
 
-  /// The temporary directory of macOS lies below a link.
+  /// On macOS, the temporary directory is below a symbolic link.
   @Test
   @Needs("posix")
   void aFileBelowARealLinkIsFoundByItsResolvedName(@TempDir Path real) throws IOException {
@@ -219,7 +219,7 @@ final class DisksTest {
     assertEquals(List.of("true", "true"), Trials.saidBy(Resolves.class, link.toString()));
   }
 
-  /// Does what a node does with its data directory at each start.
+  /// Prepares a data directory the way a node does at startup.
   static final class KeepsPrivate {
     void main(String[] directory) throws IOException {
       Path home = Path.of(directory[0]);

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Nothing leaves a run unnoticed, even if the program catches the error.
+/// Every attempt to escape the simulation is reported, even if the program catches the error.
 @SuppressWarnings("AddressSelection") // Names are looked up as programs do it.
 final class EscapesTest {
   static final class Escapes {

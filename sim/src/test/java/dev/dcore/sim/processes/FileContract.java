@@ -49,7 +49,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
-/// Files through `java.nio.file` and `java.io`.
+/// Cases for file access through `java.nio.file` and `java.io`.
 final class FileContract extends Contract {
   private Path path(String name) {
     return directory.resolve(name);
@@ -460,7 +460,7 @@ final class FileContract extends Contract {
     see(() -> Files.readAllBytes(path("file")));
   }
 
-  /// The distinct events so far: the number of repeats depends on timing.
+  /// Returns the distinct events so far, because the number of repeats depends on timing.
   private Set<String> events(WatchService watcher) throws Exception {
     Files.delete(Files.createFile(path("end")));
     Set<String> events = new LinkedHashSet<>();

@@ -11,7 +11,7 @@ import dev.dcore.sim.persistence.SimDisk;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Crash points of the log's workload, spread over all of it; `./dcore sim crash` tries every one.
+/// Tests crash points sampled across the log's workload. `./dcore sim crash` tries all of them.
 @Tag("slow")
 final class LogCrashMatrixTest {
   @Test
@@ -23,7 +23,7 @@ final class LogCrashMatrixTest {
     assertTrue(report.cases().get("power lost, last write torn") > 100, report::toString);
   }
 
-  /// The newest one above all: nothing that follows tells of it.
+  /// The newest segment is the hardest case, because no later segment reveals that it existed.
   @Test
   void noSegmentIsLostUnnoticed() {
     LogWorkload workload = new LogWorkload();

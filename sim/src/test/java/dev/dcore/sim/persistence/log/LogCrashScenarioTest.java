@@ -6,7 +6,7 @@ import dev.dcore.sim.crash.CrashReport;
 import dev.dcore.sim.junit.Seeds;
 import org.junit.jupiter.api.Tag;
 
-/// Long random lives of a log.
+/// Runs a log through long random sequences of crashes and restarts.
 @Tag("soak")
 final class LogCrashScenarioTest {
   private static final String REPLAY = "./dcore sim crash --no-matrix --runs 1 --seed";

@@ -17,7 +17,7 @@ import dev.dcore.sim.persistence.SimDisk;
 import java.util.SortedMap;
 import org.junit.jupiter.api.Test;
 
-/// Histories that well-known logs do not survive, each by its name.
+/// Histories that break well-known log implementations, one per test.
 final class LogHistoriesTest {
   private static final LogConfig CONFIG =
       new LogConfig("wal", 8 << 10, 1_024, 400, SyncPolicy.EVERY_APPEND);
@@ -33,7 +33,7 @@ final class LogHistoriesTest {
     first.append(1, LogWorkload.bytes(history, 300));
     int written = 0;
     while (written < 300) {
-      // Until the write is there, and its sync is not.
+      // Advance until the write has completed but its sync has not.
       machine.crashAfter(1);
       try {
         machine.await(() -> history.acknowledged() == 4);
@@ -64,7 +64,7 @@ final class LogHistoriesTest {
     String file = image.firstKey();
     int found = 0;
     for (int at = 0; at + Long.BYTES <= image.get(file).length; at += Long.BYTES) {
-      // Each place that holds a small number: sequences, ordinals, marks.
+      // Edit every field that holds a small number: sequences, ordinals and marks.
       byte[] bytes = image.get(file);
       boolean small =
           bytes[at] == 0 && bytes[at + 6] == 0 && bytes[at + 7] > 0 && bytes[at + 7] < 9;
@@ -115,7 +115,7 @@ final class LogHistoriesTest {
       failing.disk().failWith(DiskFaults.NONE);
       failing.kill();
 
-      // The second process reads the record that the disk does not hold, and lets it count.
+      // The second process reads and accepts a record that never reached the disk.
       LogProcess second = new LogProcess(failing, CONFIG, own);
       second.openAndCheck();
       failing.losePower(PowerLoss.ofAllUnsynced());
@@ -135,7 +135,7 @@ final class LogHistoriesTest {
       try {
         opened();
       } catch (Crashed crashed) {
-        // It is what was wanted.
+        // The crash is expected.
       }
       machine.losePower(operations % 2 == 0 ? PowerLoss.ofAllUnsynced() : PowerLoss.ofNothing());
     }
@@ -149,7 +149,7 @@ final class LogHistoriesTest {
     append(first, 3, 100);
     machine.disk().capacity(3L * CONFIG.segmentBytes());
     while (first.append(1, new byte[400])) {
-      // Until the disk is full.
+      // Append until the disk is full.
     }
     assertInstanceOf(LogEffect.Full.class, first.ended());
     long kept = history.acknowledged();
@@ -161,7 +161,7 @@ final class LogHistoriesTest {
     append(second, 3, 100);
   }
 
-  /// Each attempt to open it would else leave a file of all the room that there was.
+  /// Opening the log on a full disk must not leave another file that takes up the remaining space.
   @Test
   void openedOnAFullDiskAgainAndAgain() {
     append(opened(), 19, 300);
@@ -179,7 +179,7 @@ final class LogHistoriesTest {
       files = machine.disk().image().size();
       machine.kill();
     }
-    // What is there already counts; the next segment takes room of its own.
+    // The existing file is reused, so only the next segment needs more space.
     machine.disk().capacity(before + CONFIG.segmentBytes());
 
     LogProcess writable = new LogProcess(machine, CONFIG, history);

@@ -21,8 +21,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// One byte of a log is another, at many offsets: what is read of it is as it was written, and it
-/// is known where the log ended, or that this is not known.
+/// Corrupts one byte of a log at a time, at many offsets. Salvage must return only intact records,
+/// and either find the end of the log or report that the end is unknown.
 final class LogSalvageTest {
   private static final LogConfig CONFIG =
       new LogConfig("wal", 8 << 10, 1_024, 400, SyncPolicy.EVERY_APPEND);
@@ -70,7 +70,7 @@ final class LogSalvageTest {
     assertTrue(kept > tried * 3 / 4, "most records are there after " + kept + " of " + tried);
   }
 
-  /// Records of two streams, truncations and power losses.
+  /// Writes a log with two streams, truncations and power losses, and returns the disk image.
   private SortedMap<String, byte[]> write() {
     SplittableRandom random = new SplittableRandom(1);
     LogHistory history = new LogHistory(SyncPolicy.EVERY_APPEND);
@@ -101,7 +101,7 @@ final class LogSalvageTest {
         new LogSalvage(CONFIG, LogProcess.IDENTITY, disk::buffer, this);
     private long lost;
 
-    /// The least sequence that the next record can have.
+    /// The lowest sequence number that the next record can have.
     private long next = 1;
 
     private Salvaged() {

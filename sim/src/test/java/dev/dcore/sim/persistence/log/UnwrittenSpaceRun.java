@@ -16,16 +16,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 
-/// A log whose batches are large and small in turn loses power after one disk operation, which the
-/// seed chooses. It recycles no segment, like the log of a replica.
+/// A log that alternates between large and small batches loses power after a disk operation chosen
+/// by the seed. Like a replica's log, it does not recycle segments.
 ///
-/// Besides [LogHistory], it checks the torn-write rule: a power loss that keeps or drops whole
-/// sectors never leaves the log in doubt whether it has lost synced records.
+/// In addition to [LogHistory], the run checks the torn-write rule: a power loss that keeps or
+/// drops whole sectors never makes the log suspect that it has lost synced records.
 public final class UnwrittenSpaceRun implements LongFunction<List<String>> {
   static final LogConfig CONFIG =
       new LogConfig("wal", 12 << 10, 2 << 10, 2 << 10, SyncPolicy.EVERY_APPEND);
 
-  /// More than the workload has, so that some runs complete it.
+  /// More operations than the workload performs, so that some runs finish it.
   static final int OPERATIONS = 200;
 
   /// Sectors, lengths, names and operations in flight survive independently. A dropped sector of
@@ -55,7 +55,7 @@ public final class UnwrittenSpaceRun implements LongFunction<List<String>> {
   private final List<String> allocated = new ArrayList<>();
   private int tornInUnwrittenSpace;
 
-  /// Public for the loader of mutants.
+  /// Public so that the mutant loader can call it.
   public UnwrittenSpaceRun() {}
 
   /// Returns the number of torn writes so far in segments that were not zero-filled.
@@ -63,7 +63,7 @@ public final class UnwrittenSpaceRun implements LongFunction<List<String>> {
     return tornInUnwrittenSpace;
   }
 
-  /// Appends large records, small ones, and large ones again, one for each batch.
+  /// Appends large, then small, then large records, one per batch.
   static void work(LogProcess process, LogHistory history) {
     append(process, history, 22, 1_800);
     append(process, history, 25, 150);
@@ -99,7 +99,7 @@ public final class UnwrittenSpaceRun implements LongFunction<List<String>> {
     try {
       work(first, history);
     } catch (Crashed _) {
-      // As planned.
+      // The crash is expected.
     }
     machine.losePower(new WholeSectors(choices.choice("lost")));
 

@@ -10,8 +10,8 @@ import dev.dcore.sim.junit.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Long random lives of a store, and crash points of its workload, spread over all of it; `./dcore
-/// sim crash` tries every one.
+/// Runs a store through long random sequences of crashes, and through crash points sampled across
+/// its workload. `./dcore sim crash` tries every crash point.
 final class StoreCrashScenarioTest {
   private static final String REPLAY = "./dcore sim crash --no-matrix --runs 1 --seed";
 
