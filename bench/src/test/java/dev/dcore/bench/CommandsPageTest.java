@@ -12,8 +12,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/// Keeps two golden files equal to the commands: the help that the launcher prints without a build,
-/// and the manual's list of commands. It is in this module because only here is `bench` a command.
+/// Keeps two golden files in sync with the commands: the help that the launcher prints without a
+/// build, and the manual's command list. The test is here because only this module has the `bench`
+/// command.
 @Tag("static")
 class CommandsPageTest {
   private static final Path HELP = Path.of("../scripts/help.md");
@@ -22,7 +23,7 @@ class CommandsPageTest {
   private static final String REWRITE =
       "./dcore test -pl bench -Dtest=CommandsPageTest -Ddcore.golden=rewrite";
 
-  /// What follows this heading is written by hand: commands that the launcher runs itself.
+  /// The text after this heading is handwritten. It covers commands that the launcher runs itself.
   private static final String BY_HAND = "# Working on the project\n";
 
   private static final String FENCE = "```text\n";
@@ -49,7 +50,7 @@ class CommandsPageTest {
     assertGolden(HELP, help + byHand());
   }
 
-  /// The list is the page's last block of text.
+  /// The list is the last `text` block on the page.
   @Test
   void theManualListsEachCommand() throws IOException {
     String built =

@@ -9,7 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// One part of `dcore bench all` cannot stop the others.
+/// Checks that a failing part of `dcore bench all` cannot stop the other parts.
 @Tag("real-time")
 class PublishedTest {
   @Test

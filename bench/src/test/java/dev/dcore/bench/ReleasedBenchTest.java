@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Scripts written for a release find the options of `dcore bench` and the fields of its rows.
+/// Checks that `dcore bench` keeps its released options and JSON fields, which scripts rely on.
 @Tag("static")
 class ReleasedBenchTest {
   private static final String FILE = "bench.txt";

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The store of a program that is no member, as `dcore lock` is: through an agent's admin API.
+/// Tests the store through an agent's admin API, as a non-member such as `dcore lock` uses it.
 @Tag("real-time")
 class ClientStoreTest extends LinearizableStoreContract {
   @TempDir private static Path directory;
@@ -34,7 +34,7 @@ class ClientStoreTest extends LinearizableStoreContract {
     agent.close();
   }
 
-  /// Only agents check rights, so no route offers this.
+  /// Only agents need a lease's keys, to check permissions, so no route exposes them.
   @Test
   @Override
   public void aLeaseListsTheKeysThatAreAttachedNow() {

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
-/// A test with two connections to one store. They share a prefix that no other test has.
+/// A test with two connections to one store. They share a key prefix that is unique to the test.
 interface Connected {
-  /// Longer than any test that does not wait for its end. ZooKeeper grants up to 15 seconds.
+  /// Outlasts any test that does not wait for it to expire. ZooKeeper grants up to 15 seconds.
   Duration LONG_LEASE = Duration.ofSeconds(12);
 
   Connection store();

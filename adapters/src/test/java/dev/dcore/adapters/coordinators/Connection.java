@@ -30,11 +30,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
-/// A connection to a store under test, whose calls wait for their answers.
+/// A blocking connection to the store under test.
 ///
-/// Names and values are texts with a character for each byte, from 0x00 to 0xFF.
+/// Names and values are strings with one character per byte, from 0x00 to 0xFF.
 ///
-/// @param prefix of all keys that the test uses
+/// @param prefix the prefix of all keys that the test uses
 public record Connection(KvStore store, String prefix) {
 
   static byte[] bytes(String text) {
@@ -57,7 +57,7 @@ public record Connection(KvStore store, String prefix) {
     await(CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new)));
   }
 
-  /// Why a request failed, in one sentence.
+  /// Asserts that the request is rejected with a readable one-line message, and returns it.
   static String refusal(CompletableFuture<?> request) {
     Throwable failure = assertThrows(ExecutionException.class, () -> await(request)).getCause();
     KvStoreFailed refused = assertInstanceOf(KvStoreFailed.class, failure);
@@ -68,8 +68,8 @@ public record Connection(KvStore store, String prefix) {
     return sentence;
   }
 
-  /// Systems differ in what they keep and number: what one has no means for, it refuses in a
-  /// sentence.
+  /// Checks the response, or accepts a rejection with a readable message: stores differ in what
+  /// they retain and number, and may reject what they cannot support.
   static void answeredOrRefused(
       CompletableFuture<KvAnswer> request, ThrowingConsumer<KvAnswer> check) throws Throwable {
     try {
@@ -89,7 +89,7 @@ public record Connection(KvStore store, String prefix) {
     return text(item.key()).substring(prefix.length());
   }
 
-  /// The keys of this test that begin so.
+  /// The range of this test's keys whose names begin with `start`.
   public KeyRange range(String start) {
     return KeyRange.ofPrefix(key(start));
   }
@@ -98,7 +98,7 @@ public record Connection(KvStore store, String prefix) {
     return await(store.execute(command));
   }
 
-  /// Executes a command that the store answers so.
+  /// Executes a command and asserts the type of its response.
   <A extends KvAnswer> A execute(Class<A> answer, KvMutation command) throws ExecutionException {
     return assertInstanceOf(answer, execute(command));
   }
@@ -119,7 +119,7 @@ public record Connection(KvStore store, String prefix) {
     return execute(KvAnswer.Stored.class, new KvOp.Put(key(name), bytes(value), lease));
   }
 
-  /// Puts keys that have their names as values.
+  /// Puts each key with its own name as the value.
   void putAll(String... names) throws ExecutionException {
     awaitAll(Stream.of(names).map(name -> store.execute(putting(name, name))));
   }
@@ -148,7 +148,7 @@ public record Connection(KvStore store, String prefix) {
     return found(ask(new KvQuery.Scan(range, limit, descending, 0)));
   }
 
-  /// Names of the first keys of a range.
+  /// The names of the first 1,000 keys in a range.
   List<String> names(KeyRange range) throws ExecutionException {
     return names(scan(range, 1_000, false));
   }
@@ -170,7 +170,7 @@ public record Connection(KvStore store, String prefix) {
     return assertInstanceOf(KvAnswer.Found.class, answer);
   }
 
-  /// Waits until a key is not there.
+  /// Waits until the key no longer exists.
   void awaitEnd(String name) throws ExecutionException {
     KvStore.Notices changes = watch(KvOp.only(key(name)), 0);
     while (item(name).isPresent()) {
@@ -182,7 +182,7 @@ public record Connection(KvStore store, String prefix) {
   /// @param from the first revision of interest, or 0 for the next one
   public KvStore.Notices watch(KeyRange range, long from) throws ExecutionException {
     if (from == 0) {
-      // A server that lags would begin with what was written before.
+      // Make a lagging server catch up, or the watch would report earlier writes.
       var _ = await(store.ask(new KvQuery.Scan(range, 1, false, 0), ReadLevel.FOLLOWER));
     }
     return await(store.watch(new KvWatch(range, from)));
@@ -199,7 +199,7 @@ public record Connection(KvStore store, String prefix) {
         .toList();
   }
 
-  /// Takes all notices up to that of a revision.
+  /// Collects notices until one reaches `revision`.
   public static List<WatchNotice> notices(KvStore.Notices changes, long revision)
       throws ExecutionException {
     List<WatchNotice> all = new ArrayList<>();

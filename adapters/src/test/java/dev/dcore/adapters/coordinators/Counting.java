@@ -32,11 +32,11 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// A counter that several programs raise through faults, and one watches.
+/// A counter that several clients increment during faults, while another client watches it.
 ///
-/// It is in one of two keys, and often moves to the other one: so these are deleted and created
-/// again all the time. Each step also leaves a trace, a key that no other step has. There are as
-/// many traces as the counter says, unless a step was lost or executed twice.
+/// The counter often moves between two keys, so both are constantly deleted and recreated. Each
+/// increment (a step) also writes a unique trace key. The number of trace keys equals the counter
+/// unless a step was lost or executed twice.
 final class Counting {
   private static final KeyRange ALL = KeyRange.ofPrefix(bytes("test/"));
   private static final String TRACE = "test/trace/";
@@ -47,7 +47,7 @@ final class Counting {
   private final KvStore.Notices notices;
   private final AtomicLong attempts = new AtomicLong();
 
-  /// Traces of steps, by what their programs were told.
+  /// The trace keys, grouped by the outcome that was reported to the client.
   private final Set<String> executed = ConcurrentHashMap.newKeySet();
 
   private final Set<String> refused = ConcurrentHashMap.newKeySet();
@@ -74,7 +74,7 @@ final class Counting {
     return watched;
   }
 
-  /// Tries to add one.
+  /// Tries to increment the counter.
   Void step(KvStore store) throws Exception {
     String trace = TRACE + attempts.incrementAndGet();
     try {
@@ -119,7 +119,7 @@ final class Counting {
     return new KvMutation.Txn(List.of(unchanged, value), steps, List.of());
   }
 
-  /// Keeps the copy up to date, until the last key comes.
+  /// Keeps the copy up to date until the `END` key arrives.
   Void watch() throws Exception {
     boolean hearsAll = own.guarantees().watches() == Guarantees.Watches.EVERY_CHANGE;
     while (!copy.containsKey(END)) {
@@ -155,7 +155,7 @@ final class Counting {
     }
   }
 
-  /// When the programs have stopped.
+  /// Checks the counter, the traces and the watcher's copy. Call it after the clients have stopped.
   void assertWhole(Future<?> watcher) throws Exception {
     var _ = Recovery.awaitWrite(own, put(END, ""));
     watcher.get(1, TimeUnit.MINUTES);

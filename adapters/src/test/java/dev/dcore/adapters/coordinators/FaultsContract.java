@@ -30,24 +30,24 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Promises of a store on three real servers whose leader is killed, frozen and cut off, whose
-/// connections break and whose history is compacted, and which are all killed in the end. Meanwhile
-/// programs read and write, count, watch, and take turns with a lock.
+/// Checks a store's guarantees on three real servers under faults. The leader is killed, frozen and
+/// partitioned, connections are dropped, the history is compacted, and finally all servers are
+/// killed. Meanwhile, clients read, write, increment a counter, watch, and contend for a lock.
 @Tag("soak")
 public abstract class FaultsContract {
   private static final int ROUNDS = Soak.size("dcore.faults.rounds", 1, 6);
 
-  /// Between two operations of a program.
+  /// The pause between two operations of a client.
   private static final int PAUSE_MILLIS = Soak.size("dcore.faults.pause", 40, 10);
 
   private static final int PROGRAMS = 3;
   private static final int DROPS = Soak.size("dcore.faults.drops", 1, 3);
 
-  /// Servers wait seconds for a silent leader. So the short form either freezes it or cuts it off,
-  /// and the long form does both.
+  /// Servers take seconds to detect an unresponsive leader, so a short run either freezes the
+  /// leader (0) or partitions it (1). A soak run does both.
   private static final long SHARE = Soak.FRESH_SEED % 2;
 
-  /// Shorter than an outage, so that sessions end in them.
+  /// Shorter than an outage, so that sessions expire during outages.
   private static final Duration LEASE = Duration.ofSeconds(3);
 
   protected final Links links = new Links();
@@ -63,15 +63,15 @@ public abstract class FaultsContract {
   /// Starts three servers that reach each other through the [#links].
   protected abstract List<? extends ServerProcess> start(Path directory) throws Exception;
 
-  /// Its port for programs.
+  /// The server's client port.
   protected abstract int port(int server);
 
-  /// What it says of itself; false when it does not answer.
+  /// Whether the server claims to be the leader; false if it does not respond.
   protected abstract boolean leads(int server) throws Exception;
 
   protected abstract KvStore connect(List<String> endpoints) throws Exception;
 
-  /// Has the servers forget what was before this revision, if they keep such a history.
+  /// Discards the history before this revision, if the servers keep one.
   protected void compact(long revision) throws Exception {}
 
   @AfterEach
@@ -105,7 +105,7 @@ public abstract class FaultsContract {
       repeat(() -> counting.step(store));
       loads.add(threads.submit(() -> contend(store, name)));
     }
-    // The others leave a server that is in trouble, and so would not get its old answers.
+    // Pin a reader to each server: other clients fail over and would miss its stale reads.
     for (int i = 0; i < servers.size(); i++) {
       KvStore store = open(List.of(links.ofProgram("reader", port(i))));
       RecordingClient reader = new RecordingClient(PROGRAMS + i, new Connection(store, "history/"));
@@ -177,7 +177,7 @@ public abstract class FaultsContract {
     compact(counting.watched());
     cutOffAHolder();
 
-    // It has old answers, and does not know yet.
+    // Partition a follower, whose data becomes stale before it notices.
     links.cutOff((leader(-1) + 1) % servers.size());
     awaitWork();
     links.heal();
@@ -207,7 +207,8 @@ public abstract class FaultsContract {
     awaitWork();
   }
 
-  /// No lock outlives its session, and its holder knows first.
+  /// Checks that a lock ends with its session, and that its holder is notified before the next one
+  /// acquires it.
   private void cutOffAHolder() throws Exception {
     Duration lease = LEASE.multipliedBy(2);
     try (LinearizableStore holder = new LinearizableStore(open("holder"), "holder", lease);
@@ -227,9 +228,9 @@ public abstract class FaultsContract {
     }
   }
 
-  /// Waits until one server says that it leads, and no other.
+  /// Waits until exactly one server claims to be the leader, and returns its index.
   ///
-  /// @param not one that is not asked, or -1
+  /// @param not the index of a server to skip, or -1
   private int leader(int not) throws Exception {
     return Recovery.await("one server leads", () -> leaders(not), all -> all.size() == 1)
         .getFirst();
@@ -245,7 +246,7 @@ public abstract class FaultsContract {
     return all;
   }
 
-  /// Waits until the lock has changed hands, and the counter has risen.
+  /// Waits until the lock has changed hands and the counter has increased.
   private void awaitWork() throws Exception {
     var _ = Recovery.awaitWrite(own, new KvOp.Put(new byte[] {1}, new byte[0]));
     int steps = counting.steps();

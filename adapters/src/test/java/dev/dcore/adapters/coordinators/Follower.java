@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 
-/// Keys of a range with their revisions, which notices keep up to date; after a
-/// [WatchNotice.Resync] it is read again.
+/// A copy of a range's keys and revisions that a watch keeps up to date. It rereads the range after
+/// a [WatchNotice.Resync].
 final class Follower {
   private final Connection store;
   private final KeyRange range;
@@ -21,14 +21,14 @@ final class Follower {
   private Map<String, Long> copy = new TreeMap<>();
   private long revision;
 
-  /// @param range without any keys yet
+  /// @param range a range that is still empty
   Follower(Connection store, KeyRange range) throws ExecutionException {
     this.store = store;
     this.range = range;
     this.changes = store.watch(range, 0);
   }
 
-  /// Takes notices up to that of the last write.
+  /// Applies notices up to revision `lastWrite`, then asserts that the copy matches the store.
   void assertFollows(long lastWrite) throws ExecutionException {
     while (revision < lastWrite) {
       for (WatchNotice notice : Connection.await(changes.next())) {

@@ -34,9 +34,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// What every store promises of single keys and of ranges.
+/// The contract for single keys and ranges that every store must meet.
 interface KeysContract extends Connected {
-  /// Names of keys that a system may take for something else, of all bytes.
+  /// Key names that a store might misinterpret, including one with every byte value.
   List<String> NAMES =
       List.of(
           "a",
@@ -364,7 +364,7 @@ interface KeysContract extends Connected {
 
   @Test
   default void theKeyThatWasCreatedBeforeIsFound() throws Exception {
-    // In another order than that of their names.
+    // Create the keys out of alphabetical order.
     long[] created = new long[5];
     String[] names = {"c", "a", "e", "b", "d"};
     for (int i = 0; i < names.length; i++) {

@@ -17,12 +17,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Promises of every [KvStore], whatever system answers. What a store declares in its guarantees is
-/// tested as it declares it; what a system has no means for may be refused in a sentence.
+/// The contract of every [KvStore], whatever its backend. A store is tested against the guarantees
+/// that it declares, and may reject an unsupported feature with a readable message.
 ///
-/// Each test uses keys of its own, so that a server can serve all of them. Tests that wait for a
-/// lease run concurrently with the rest. The rest run one at a time, because some compact the
-/// history that others read.
+/// Each test uses its own keys, so that all tests can share a server. Tests that wait for a lease
+/// run concurrently with the rest. The rest run one at a time, because some compact the history
+/// that others read.
 public abstract class KvStoreContract
     implements KeysContract, TransactionsContract, LeasesContract, WatchesContract {
   private Connection store;

@@ -27,7 +27,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 
-/// What every store promises of leases. The tests that wait for a lease to expire run concurrently.
+/// The contract for leases that every store must meet. Tests that wait for a lease to expire run
+/// concurrently.
 interface LeasesContract extends Connected {
   /// The shortest lease that all systems grant.
   Duration SHORT = Duration.ofSeconds(2);
@@ -165,7 +166,7 @@ interface LeasesContract extends Connected {
     }
     KvMutation part = new KvMutation.EndLeasePart(lease, 0, 2);
 
-    // A system that ends it at once may say so, or that there is no such lease any more.
+    // A store that revokes the whole lease at once may report that, or NO_SUCH_LEASE.
     int parts = 0;
     while (store().execute(part) instanceof Revoked(long _, int keys) && keys >= 2) {
       assertTrue(++parts < 3, "no part was the last one");
@@ -225,10 +226,10 @@ interface LeasesContract extends Connected {
     assertIsThereUntilItExpires("timed", before, SHORT.toNanos());
   }
 
-  /// Waits until a key has expired. It must be seen in the second half of its time, and must not
+  /// Waits until a key has expired. It must be visible in the second half of its TTL, and must not
   /// expire early.
   ///
-  /// @param beforeNanos a moment before its time began
+  /// @param beforeNanos a time before the TTL started
   private void assertIsThereUntilItExpires(String name, long beforeNanos, long ttlNanos)
       throws Exception {
     AtomicBoolean seenLate = new AtomicBoolean();
@@ -251,7 +252,7 @@ interface LeasesContract extends Connected {
   default void aLeaseThatIsKeptAliveStays() throws Exception {
     long lease = store().grant(SHORT).lease();
     store().put("kept", "1", lease);
-    // It measures the time by the store's own clock.
+    // This key acts as a timer on the store's own clock.
     putFor(SHORT.multipliedBy(2), "timer");
 
     do {

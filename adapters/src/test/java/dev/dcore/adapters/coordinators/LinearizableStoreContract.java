@@ -44,11 +44,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 
-/// Locks, elections and the like on a store that passes the contract of stores. Each program has
-/// its own connection and session. A test that runs concurrently uses names that no other has.
+/// Tests locks, elections and similar primitives, in addition to the basic store contract. Each
+/// client has its own connection and session. Tests that run concurrently use unique names.
 @Tag("soak")
 public abstract class LinearizableStoreContract extends KvStoreContract {
-  /// Of etcd or ZooKeeper.
+  /// The number of etcd or ZooKeeper servers to start.
   public static final int SERVERS = Soak.size("dcore.servers", 1, 3);
 
   private static final Duration NONE = Duration.ZERO;
@@ -59,7 +59,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
   private LinearizableStore one;
   private LinearizableStore two;
 
-  /// How often two contenders take turns: as many as take a few seconds, and more in a soak.
+  /// How often each of two contenders takes the lock: enough for a few seconds, or more in a soak.
   protected int rounds() {
     return Soak.size("dcore.lock.rounds", 50, 5_000);
   }
@@ -129,7 +129,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
     two.election("v").lead(PATIENCE).close();
   }
 
-  /// `a` would see the contenders of `a/b`.
+  /// With a plain prefix scan, lock `a` would see the contenders for `a/b`.
   @Test
   void nestedNamesAreIndependent() throws Exception {
     try (Grant _ = one.lock("a/b").acquire(PATIENCE)) {
@@ -173,7 +173,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
     two.lock("l").acquire(NONE).close();
   }
 
-  /// As an operator may do it. The one after it does not wait for it any more.
+  /// An operator may delete a contender's key. The next contender then stops waiting for it.
   @Test
   void aContenderWhoseKeyWasDeletedDoesNotAcquire() throws Exception {
     Grant held = one.lock("d").acquire(PATIENCE);
@@ -401,7 +401,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
     }
   }
 
-  /// As when a party is slow to leave, or its request to is lost.
+  /// This happens when a party is slow to leave, or its request to leave is lost.
   @Test
   void aPartyOfAnEarlierRoundOfABarrierDoesNotCount() throws Exception {
     SilentStore silent = new SilentStore(ownOfOne);
@@ -471,7 +471,7 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
     var _ = Recovery.await("it is gone", two.group("g")::participants, List::isEmpty);
   }
 
-  /// The store is silent, and the holder has to stop before the lease can end.
+  /// The store stops responding, so the holder must stop before its lease can expire.
   @Test
   @Execution(CONCURRENT)
   void aDisconnectedHolderIsNotifiedBeforeAnotherAcquires() throws Exception {

@@ -11,15 +11,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// Ports of loopback in front of those of servers, which a test cuts without being root. What is
-/// sent over a link that is cut arrives when it is healed, as with TCP in a real network.
+/// Loopback proxies in front of the servers' ports, which let a test partition the network without
+/// root. Data sent over a cut link arrives once the link heals, as with TCP on a real network.
 ///
-/// A party is a server's number, or a program's name.
+/// A party is identified by a server's index or a client's name.
 public final class Links implements AutoCloseable {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
   private static final String HOST = "127.0.0.1:";
 
-  /// A port of a server, and the one in front of it.
+  /// A server's real port and the port of its proxy.
   private record Front(int server, int port, int front) {}
 
   private final List<Front> fronts = new CopyOnWriteArrayList<>();
@@ -29,26 +29,26 @@ public final class Links implements AutoCloseable {
   /// Guarded by this.
   private Set<Object> cut = Set.of();
 
-  /// The port by which all other servers reach this one. Each says in its requests where it listens
-  /// itself, and is known by that.
+  /// Opens the proxy port through which all other servers reach this one. The proxy identifies a
+  /// caller by the listen address that it advertises in its requests.
   public int toServer(int server, int port) throws IOException {
     int front = listen(List.of(server), port);
     fronts.add(new Front(server, port, front));
     return front;
   }
 
-  /// The port by which one server reaches another.
+  /// Opens a proxy port through which one server reaches another.
   public int between(int from, int to, int port) throws IOException {
     return listen(List.of(from, to), port);
   }
 
-  /// An endpoint for one program.
+  /// Opens a proxy for one client and returns its endpoint.
   String ofProgram(String program, int port) throws IOException {
     return HOST + listen(List.of(program), port);
   }
 
-  /// Cuts a server off from the other servers, or a program from all of them. Programs still reach
-  /// such a server.
+  /// Partitions a server from the other servers, or a client from all servers. Clients can still
+  /// reach a partitioned server.
   synchronized void cutOff(Object party) {
     cut = Set.of(party);
   }
@@ -58,7 +58,7 @@ public final class Links implements AutoCloseable {
     notifyAll();
   }
 
-  /// Breaks the connections of all programs, whatever is under way in them.
+  /// Closes all client connections, even with requests in flight.
   void drop() throws IOException {
     for (Socket each : ofPrograms) {
       each.close();
@@ -76,7 +76,7 @@ public final class Links implements AutoCloseable {
               Thread.startVirtualThread(() -> connect(caller, parties, target));
             }
           } catch (IOException _) {
-            // It was closed.
+            // The listener was closed.
           }
         });
     return listener.getLocalPort();
@@ -100,7 +100,7 @@ public final class Links implements AutoCloseable {
     }
   }
 
-  /// @param ofServer whether a server calls
+  /// @param ofServer whether the data comes from a server that opened the connection
   private void carry(Socket from, Socket to, List<Object> parties, boolean ofServer) {
     byte[] buffer = new byte[16 << 10];
     try (from;
@@ -118,14 +118,14 @@ public final class Links implements AutoCloseable {
         to.getOutputStream().write(part);
       }
     } catch (IOException _) {
-      // One of both ends has closed it.
+      // One of the two ends closed the connection.
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /// Adds the server that names itself. ZooKeeper is called back at the port that it names, so it
-  /// gets the one in front of that, which has as many digits.
+  /// Adds the server whose address appears in the request to `parties`. ZooKeeper connects back to
+  /// the advertised port, so this replaces it with the proxy's port, which has as many digits.
   private byte[] recognize(byte[] request, List<Object> parties) {
     String text = Connection.text(request);
     for (Front each : fronts) {

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// Programs of one JVM that take turns with a lock, and note when each believed that it held it.
+/// Lets clients in one JVM take turns with a lock, and records when each believed it held the lock.
 final class LockTurns {
   private static final Duration ACQUIRE_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration HOLD = Duration.ofMillis(20);
 
-  /// The grant was held at both times, and so between them.
+  /// The grant was held at both instants, and therefore throughout the interval.
   private record Turn(long token, long fromNanos, long untilNanos) {}
 
   private final Queue<Turn> turns = new ConcurrentLinkedQueue<>();

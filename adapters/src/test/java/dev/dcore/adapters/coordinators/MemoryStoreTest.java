@@ -43,8 +43,8 @@ class MemoryStoreTest extends LinearizableStoreContract implements RegistryContr
     return Soak.size("dcore.lock.rounds", 500, 5_000);
   }
 
-  /// A contender that leaves the gate's queue to count the permits loses its place. In a crowd at a
-  /// slow store, none would reach the head if all did so twice a second.
+  /// A contender that leaves the gate's queue to count the permits loses its place. If many
+  /// contenders on a slow store all did so twice a second, none would reach the head.
   @Test
   void aContenderForAFreePermitKeepsItsPlaceForLongerEachTime() throws Exception {
     byte[] ahead = Connection.bytes("dcore/gate/slow/ahead");

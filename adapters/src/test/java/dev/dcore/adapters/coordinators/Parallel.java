@@ -13,7 +13,7 @@ final class Parallel {
 
   private Parallel() {}
 
-  /// Runs a task in several threads at once, each with its number, and waits for all of them.
+  /// Runs a task on several threads, passing each its index, and waits for all of them.
   static void run(int threads, Task task) throws Exception {
     List<FutureTask<Void>> running = new ArrayList<>();
     for (int i = 0; i < threads; i++) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
-/// The store of three nodes; each connection is another node.
+/// Tests the store of a three-node cluster. Connections are assigned to the nodes round-robin.
 @Tag("real-time")
 class RaftStoreTest extends LinearizableStoreContract implements RegistryContract {
   private static final AtomicInteger connections = new AtomicInteger();

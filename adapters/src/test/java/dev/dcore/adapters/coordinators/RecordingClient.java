@@ -20,11 +20,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 
-/// A client that uses few keys at random, and records what it was answered and when.
+/// A client that runs random operations on a few keys, and records their results and timing.
 final class RecordingClient {
   private static final int KEYS = 3;
 
-  /// Time after which one of them gives way to a new one.
+  /// How often one of the keys is replaced with a new one.
   private static final long KEY_NANOS = Duration.ofSeconds(10).toNanos();
 
   private static final long BEGIN_NANOS = System.nanoTime();
@@ -33,7 +33,7 @@ final class RecordingClient {
   private final Connection store;
   private final Random random;
 
-  /// Values that the client saw last, so that some of its comparisons hold.
+  /// The last value that the client saw for each key, so that some of its comparisons succeed.
   private final Map<String, String> seen = new HashMap<>();
 
   private final List<Operation<Input, Output>> history = new ArrayList<>();
@@ -52,7 +52,7 @@ final class RecordingClient {
     return history;
   }
 
-  /// One operation, at a store that may fail.
+  /// Runs one random operation and tolerates a store failure.
   Void attempt() {
     return attempt(input());
   }
@@ -98,7 +98,7 @@ final class RecordingClient {
 
   private Input input() {
     String value = number + "." + inputs++;
-    // An operation of unknown outcome burdens the search for all later ones on its key.
+    // Rotate keys: an unknown outcome slows the search for all later operations on its key.
     String key = "k" + ((System.nanoTime() - BEGIN_NANOS) / KEY_NANOS + random.nextInt(KEYS));
     return switch (random.nextInt(6)) {
       case 0 -> new Input.Put(key, value);

@@ -12,14 +12,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 
-/// The time after a fault, in which servers elect a leader and clients connect again.
+/// Waits for recovery from a fault, while servers elect a leader and clients reconnect.
 public final class Recovery {
 
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   private Recovery() {}
 
-  /// Looks until it sees what is wanted.
+  /// Polls `look` until its result satisfies `wanted`.
   public static <T> T await(String what, Callable<T> look, Predicate<T> wanted) throws Exception {
     long began = System.nanoTime();
     for (long pauseMillis = 1; ; pauseMillis = Math.min(2 * pauseMillis, PAUSE.toMillis())) {
@@ -32,7 +32,7 @@ public final class Recovery {
     }
   }
 
-  /// Waits until the store takes a write. It may be executed more than once.
+  /// Retries a write until the store accepts it. The write may be executed more than once.
   public static KvAnswer awaitWrite(KvStore store, KvOp.Put put) throws Exception {
     long began = System.nanoTime();
     while (true) {

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 
-/// Promises of every [Registry], as nodes use it. All of them hold eventually.
+/// The contract of every [Registry], as nodes use it. All of its guarantees are eventual.
 public interface RegistryContract {
   Coordinator<? extends Registry> coordinator();
 

@@ -11,16 +11,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// A server of another coordinator in a process of its own, which tests kill, freeze and start
-/// again.
+/// The process of an external coordinator's server, which tests kill, freeze and restart.
 public class ServerProcess {
   private final List<String> command;
   private final Path log;
   private Process process;
 
-  /// Does not start it.
+  /// Does not start the process.
   ///
-  /// @param log the file to which all that it prints is appended
+  /// @param log the file to which all of the server's output is appended
   public ServerProcess(List<String> command, Path log) {
     this.command = List.copyOf(command);
     this.log = log;
@@ -32,11 +31,11 @@ public class ServerProcess {
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .start();
-    // A suite whose servers start only in part has none to stop.
+    // If only some of a suite's servers start, the suite has no handle with which to stop them.
     Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
   }
 
-  /// The last lines that it has printed, for a failure to show.
+  /// The last lines of the server's log, for use in failure messages.
   public final String lastWords() throws IOException {
     List<String> lines = Files.readAllLines(log, StandardCharsets.ISO_8859_1);
     return String.join("\n", lines.subList(Math.max(0, lines.size() - 10), lines.size()));
@@ -47,7 +46,7 @@ public class ServerProcess {
     assertTrue(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS), "a killed process ends");
   }
 
-  /// Stops it in the middle of what it does, until [#resume].
+  /// Suspends the process until [#resume] is called.
   public final void freeze() throws IOException, InterruptedException {
     signal("STOP");
   }

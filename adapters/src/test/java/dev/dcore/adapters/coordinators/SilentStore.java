@@ -11,7 +11,7 @@ import dev.dcore.kernel.store.ReadLevel;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A store that can be cut off: then it answers nothing, as behind a broken link.
+/// A store that can be made to stop responding, as if its network link were down.
 final class SilentStore implements KvStore {
   private final KvStore store;
   private final AtomicInteger refusals = new AtomicInteger();
@@ -25,7 +25,7 @@ final class SilentStore implements KvStore {
     silent = true;
   }
 
-  /// Fails so many questions, as when an agent is gone.
+  /// Fails the given number of upcoming queries, as if the agent were down.
   void refuse(int questions) {
     refusals.set(questions);
   }

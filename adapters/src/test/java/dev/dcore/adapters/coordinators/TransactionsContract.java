@@ -33,7 +33,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// What every store promises of comparisons and transactions.
+/// The contract for comparisons and transactions that every store must meet.
 interface TransactionsContract extends Connected {
 
   @Test

@@ -16,7 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// What every store promises of watches.
+/// The contract for watches that every store must meet.
 interface WatchesContract extends Connected {
 
   @Test
@@ -134,7 +134,7 @@ interface WatchesContract extends Connected {
   @Test
   default void aSlowWatcherLearnsThatItMissedSomething() throws Exception {
     Follower follower = new Follower(store(), store().range(""));
-    // One at a time, since a request's timeout includes its wait behind earlier ones.
+    // Write sequentially, because a request's timeout includes the time that it is queued.
     for (int i = 0; i < 24; i++) {
       store().put("a", "v".repeat(512 << 10));
     }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Real servers of etcd on this machine, which tests kill, freeze and start again.
+/// Real etcd servers on this machine, which tests kill, freeze and restart.
 final class EtcdEnsemble {
   private final List<EtcdServer> servers = new ArrayList<>();
   private final List<ServerProcess> running = new ArrayList<>();
@@ -29,9 +29,10 @@ final class EtcdEnsemble {
     this(directory, size, links, EtcdEnsemble::open);
   }
 
-  /// @param directory for data and logs
-  /// @param access for clients that may read the keys of no space
-  /// @param options of all servers, beside those that they need
+  /// @param directory the directory for data and logs
+  /// @param access maps endpoints to the settings of a client that may read keys outside any
+  ///   namespace
+  /// @param options extra options for all servers
   EtcdEnsemble(
       Path directory, int size, Function<List<String>, KvServers> access, String... options)
       throws Exception {
@@ -55,7 +56,7 @@ final class EtcdEnsemble {
       int port = Ports.free();
       servers.add(new EtcdServer(directory.resolve("data" + i), port, i, peers));
       List<String> command = command(servers.getLast(), tls, options);
-      // The last of two such options counts.
+      // If an option is repeated, the last value wins.
       command.add("--listen-peer-urls=http://127.0.0.1:" + listening.get(i));
       running.add(new ServerProcess(command, directory.resolve("log" + i)));
       running.getLast().start();
@@ -74,7 +75,7 @@ final class EtcdEnsemble {
     return KvServers.of(endpoints, "");
   }
 
-  /// The command of a server, with the options of this ensemble.
+  /// A server's command line, including this ensemble's options.
   private static List<String> command(EtcdServer server, boolean tls, String... options) {
     List<String> command = new ArrayList<>(server.command());
     if (tls) {

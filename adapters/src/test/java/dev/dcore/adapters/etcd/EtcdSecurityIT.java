@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A server that wants a certificate and a password of its clients.
+/// Tests against a server that requires a client certificate and a password.
 @Tag("real-time")
 @Needs("etcd")
 @Tag("soak")
@@ -89,7 +89,7 @@ class EtcdSecurityIT {
     server.close();
   }
 
-  /// Makes an authority, and the files of a client or server that it knows.
+  /// Creates a CA, and issues a certificate and key that a client or a server can use.
   private static Path certificate(Path directory) throws IOException {
     Path authority = directory.resolve("authority");
     Authority _ = Authority.create(authority, "test");
@@ -97,8 +97,8 @@ class EtcdSecurityIT {
     return directory;
   }
 
-  /// @param authority the directory with the authority that is trusted
-  /// @param certificate the directory with the client's own
+  /// @param authority the directory with the trusted CA certificate
+  /// @param certificate the directory with the client's certificate and key
   private static KvServers access(
       List<String> endpoints, String user, String password, Path authority, Path certificate) {
     return new KvServers(
@@ -117,7 +117,7 @@ class EtcdSecurityIT {
     KvServers servers = access(server.endpoints(), "root", "secret", own, own);
     try (KvStore store = new EtcdConnector().connect(servers)) {
       KvStore.Notices notices = store.watch(new KvWatch(KeyRange.ALL, 0)).get();
-      // Its tokens are in its memory only.
+      // The server keeps auth tokens only in memory.
       server.server(0).kill();
       certificate(renewed);
       for (String file : List.of("authority.pem", "node.pem", "node-key.pem")) {
@@ -126,7 +126,7 @@ class EtcdSecurityIT {
       server.server(0).start();
       KvAnswer.Stored stored = assertInstanceOf(KvAnswer.Stored.class, putAgain(store));
 
-      // A write whose answer did not come may have been executed before it.
+      // An earlier attempt that got no response may also have been executed.
       long heard = 0;
       while (heard < stored.revision()) {
         heard = notices.next().get(PATIENCE_SECONDS, TimeUnit.SECONDS).getLast().revision();
@@ -135,7 +135,7 @@ class EtcdSecurityIT {
     }
   }
 
-  /// As when its token could not be renewed.
+  /// A client has no token after a failed renewal, for example.
   @Test
   void aProgramWithoutATokenSignsInWhenTheServerWantsOne(@TempDir Path directory) throws Exception {
     EtcdEnsemble plain = new EtcdEnsemble(directory, 1);
@@ -149,7 +149,7 @@ class EtcdSecurityIT {
     }
   }
 
-  /// The first one may go to the connection that has just broken.
+  /// Retries the put, because the first attempt may use the connection that has just broken.
   private static KvAnswer putAgain(KvStore store) throws Exception {
     while (true) {
       try {

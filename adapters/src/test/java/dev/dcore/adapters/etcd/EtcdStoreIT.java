@@ -138,7 +138,7 @@ class EtcdStoreIT extends LinearizableStoreContract implements RegistryContract 
     return notices.next().get(PATIENCE_SECONDS, TimeUnit.SECONDS).getFirst();
   }
 
-  /// More than a message may have, were they sent at once.
+  /// Together, the values exceed the maximum message size.
   @Test
   void largeValuesAreReadInPages() throws Exception {
     int keys = 30;

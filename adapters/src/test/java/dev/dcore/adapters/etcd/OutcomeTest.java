@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class OutcomeTest {
-  /// What the source of etcd's server says of each error.
+  /// The expected outcomes are taken from the source code of the etcd server.
   @ParameterizedTest
   @CsvSource({
     "UNAVAILABLE, etcdserver: no leader, NOT_EXECUTED",

@@ -63,7 +63,7 @@ class KeptStateTest extends OrderedBytesContract {
     }
   }
 
-  /// Else the next start would open the one before, while its log has gone.
+  /// Otherwise a restart would open the previous state, whose log entries are already deleted.
   @Test
   void aFlushCountsOnlyWhenTheStateBeforeIsGone() throws IOException {
     write(1);
@@ -123,7 +123,7 @@ class KeptStateTest extends OrderedBytesContract {
     return directory.resolve(OrderedBytes.DIRECTORY).resolve(name);
   }
 
-  /// A backup is read on a thread of its own when a node ends.
+  /// Another thread may still be reading a backup when the node shuts down.
   @Test
   void aSnapshotEndsWithItsState() {
     write(1);

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rocksdb.RocksDB;
 
-/// What a user is told on a system whose native library the adapters do not bring.
+/// Tests the error message on a platform whose native library is not bundled with the adapters.
 final class NativeLibraryTest {
   @ParameterizedTest
   @CsvSource({

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// States that a released commit kept in RocksDB open whole, and are written to.
+/// Checks that RocksDB state written by a release opens intact and accepts writes.
 @Needs("linux")
 class ReleasedStateTest {
   private static final int POSITIONS = 59;
@@ -50,7 +50,7 @@ class ReleasedStateTest {
     }
   }
 
-  /// The released commit called this with 1 to 59, then `flush()`.
+  /// To create the fixture, the release called this with positions 1 to 59, then `flush()`.
   static void write(StateStore store, int position) {
     byte[] key = bytes(String.valueOf(position % 10));
     Change change =

@@ -105,7 +105,7 @@ class RocksBytesTest extends StateStoreContract {
     }
   }
 
-  /// RocksDB itself takes it for a crash, opens an earlier state and deletes the later table.
+  /// On its own, RocksDB would assume a crash, open an earlier state and delete the newer table.
   @Test
   void tablesOutliveAManifestThatHasLostItsEnd() throws IOException {
     Path state = directory.resolve("state");
@@ -127,7 +127,7 @@ class RocksBytesTest extends StateStoreContract {
     }
   }
 
-  /// Without the warning, a write would wait for the disk for ever.
+  /// Without the congestion signal, a write would block on the disk forever.
   @Test
   void saysThatItIsCongestedBeforeAWriteBlocks() throws Exception {
     RocksDB db = ((RocksBytes) bytes).db();
@@ -186,7 +186,7 @@ class RocksBytesTest extends StateStoreContract {
     assertTrue(dump(memory).equals(dump(bytes)), "both backends hold the same");
   }
 
-  /// What the deletion reads decides how long it stalls the node's loop.
+  /// The amount that a deletion reads determines how long it stalls the node's event loop.
   @Test
   void aHugeDeletionReadsNoMoreThanTheHistoryWouldKeep() {
     StateStore store = StateStore.late(bytes, 's');

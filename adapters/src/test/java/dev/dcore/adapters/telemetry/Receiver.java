@@ -13,26 +13,25 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.zip.GZIPInputStream;
 
-/// A collector that keeps what it gets.
+/// An OTLP collector that records what it receives.
 final class Receiver implements AutoCloseable {
   final List<ExportMetricsServiceRequest> metrics = new CopyOnWriteArrayList<>();
   final List<ExportLogsServiceRequest> logs = new CopyOnWriteArrayList<>();
   final List<ExportTraceServiceRequest> spans = new CopyOnWriteArrayList<>();
 
-  /// Of its answers; it keeps nothing unless this is 200.
+  /// The response status. Payloads are recorded only while it is 200.
   volatile int status = 200;
 
-  /// Of its answers.
   volatile byte[] answerBody = {};
 
   volatile String retryAfter = "";
 
-  /// The header `Authorization` of each request, refused ones included.
+  /// The `Authorization` header of each request, including rejected requests.
   final List<String> authorizations = new CopyOnWriteArrayList<>();
 
   private final HttpServer server;
 
-  /// @param port 0 takes any that is free
+  /// @param port the port to listen on, or 0 for any free port
   Receiver(int port) throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
     server.createContext("/", this::take);

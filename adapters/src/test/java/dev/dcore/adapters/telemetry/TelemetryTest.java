@@ -63,7 +63,7 @@ class TelemetryTest {
     return metrics(receiver).map(each -> each.getSum().getDataPoints(0).getAsDouble()).toList();
   }
 
-  /// The collector is gone, then it is there and busy, then it is well.
+  /// The collector goes down, comes back overloaded, and then recovers.
   @Test
   void aCollectorGetsEachPointOnceAlsoAfterAnOutage() throws Exception {
     Counter counter = registry.counter("jobs");
@@ -105,7 +105,7 @@ class TelemetryTest {
         await(() -> points(receiver).contains(100.0));
         List<Double> points = points(receiver);
         assertTrue(points.size() < 20, points::toString);
-        // The first can be an older one, which was under way when it was dropped.
+        // The first point may be an older one that was in flight when it was dropped.
         List<Double> kept = points.subList(1, points.size());
         assertEquals(
             IntStream.rangeClosed(101 - kept.size(), 100).mapToObj(each -> (double) each).toList(),
@@ -127,7 +127,7 @@ class TelemetryTest {
         Telemetry telemetry = to(receiver.address(), Outbox.BYTES_MAX)) {
       telemetry.metrics(registry);
       await(() -> !receiver.metrics.isEmpty());
-      // This registry has a gauge for each bucket too.
+      // This registry also has a gauge for each bucket.
       List<Metric> metrics =
           metrics(receiver).filter(each -> !each.getName().equals("wait.histogram")).toList();
       assertEquals(List.of("room", "wait"), metrics.stream().map(Metric::getName).toList());
@@ -140,12 +140,12 @@ class TelemetryTest {
     }
   }
 
-  /// What a program says last counts most.
+  /// A program's last messages matter most.
   @Test
   void logsAndSpansArriveBeforeItIsClosed() throws Exception {
     try (Receiver receiver = new Receiver(0)) {
       try (Telemetry telemetry = to(receiver.address(), Outbox.BYTES_MAX)) {
-        // Closing waits for two seconds, which must not go into loading the HTTP client.
+        // Warm up the HTTP client, so that loading it does not use up the 2 s close timeout.
         telemetry.metrics(registry);
         await(() -> !receiver.metrics.isEmpty());
 

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/// The servers of all suites that do them no harm. The first suite starts them, and they end with
-/// the run. Each suite has a space of its own.
+/// Servers shared by all suites that do not disrupt them. The first suite starts them, and they
+/// stop when the test run ends. Each suite uses its own namespace.
 final class SharedServers implements AutoCloseable {
   private final Links links = new Links();
   private final Path directory = Files.createTempDirectory("zookeeper");
@@ -28,7 +28,7 @@ final class SharedServers implements AutoCloseable {
     return servers.stream().map(each -> each.server.endpoint()).toList();
   }
 
-  /// A way to the first server that a test controls.
+  /// Opens a test-controlled proxy to the first server.
   Wire wire() throws IOException {
     return new Wire(servers.getFirst().server.port());
   }
@@ -54,7 +54,7 @@ final class SharedServers implements AutoCloseable {
     }
   }
 
-  /// Passes the servers to a method that has a parameter for them.
+  /// Injects the servers into methods that declare a parameter of this type.
   static final class Resolver implements ParameterResolver {
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {

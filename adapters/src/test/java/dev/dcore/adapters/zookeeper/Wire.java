@@ -17,9 +17,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A connection to a server that can hold a request back, or lose its answer.
+/// A proxy to a server that can delay a request or drop its response.
 final class Wire implements AutoCloseable {
-  /// Requests that write: `setData` and `multi`.
+  /// The opcodes of the write requests `setData` and `multi`.
   private static final int SET_DATA = 5;
 
   private static final int MULTI = 14;
@@ -30,7 +30,7 @@ final class Wire implements AutoCloseable {
   private final int port;
   private final ServerSocket listener = new ServerSocket(0, 16, InetAddress.getLoopbackAddress());
 
-  /// Messages to the server so far.
+  /// The number of messages sent to the server so far.
   final AtomicInteger requests = new AtomicInteger();
 
   private volatile Hold hold;
@@ -38,7 +38,7 @@ final class Wire implements AutoCloseable {
   private volatile CountDownLatch directories = new CountDownLatch(0);
   private volatile boolean holdsAnswers;
 
-  /// The next answer is that of the write.
+  /// Whether the next response belongs to the write and must be dropped.
   private volatile boolean executes;
 
   /// A request that is held back.
@@ -60,7 +60,7 @@ final class Wire implements AutoCloseable {
     }
   }
 
-  /// @param port of the server
+  /// @param port the server's port
   Wire(int port) throws IOException {
     this.port = port;
     Thread.startVirtualThread(this::accept);
@@ -71,7 +71,7 @@ final class Wire implements AutoCloseable {
     return new ZooKeeperConnector().connect(KvServers.of(endpoints, space));
   }
 
-  /// Holds the next transaction back.
+  /// Holds back the next transaction.
   Hold hold() {
     return hold(MULTI);
   }
@@ -82,7 +82,7 @@ final class Wire implements AutoCloseable {
     return next;
   }
 
-  /// Holds the next read of several nodes back.
+  /// Holds back the next multi-node read.
   Hold holdRead() {
     return hold(MULTI_READ);
   }
@@ -92,7 +92,8 @@ final class Wire implements AutoCloseable {
     loses = true;
   }
 
-  /// After a directory was asked for, holds all answers back until so many were.
+  /// After the first request to create a directory, holds back all responses until `count` such
+  /// requests have arrived.
   void holdAnswersFor(int count) {
     directories = new CountDownLatch(count);
   }
@@ -108,7 +109,7 @@ final class Wire implements AutoCloseable {
         Thread.startVirtualThread(() -> carry(server, client, false));
       }
     } catch (IOException _) {
-      // It was closed.
+      // The listener was closed.
     }
   }
 
@@ -147,7 +148,7 @@ final class Wire implements AutoCloseable {
         out.flush();
       }
     } catch (IOException _) {
-      // One of both ends has closed it.
+      // One of the two ends closed the connection.
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

@@ -36,7 +36,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Leases as nodes: their races, what they leave behind, and the writes of release 0.2 beside them.
+/// Tests leases, which are stored as znodes: races, cleanup, and coexistence with writes from
+/// release 0.2.
 @Tag("real-time")
 @Needs("zookeeper")
 @ExtendWith(SharedServers.Resolver.class)
@@ -88,7 +89,7 @@ class ZooKeeperLeasesIT {
     assertInstanceOf(KvAnswer.Granted.class, get(store.keepAlive(left.getFirst().lease())));
   }
 
-  /// The test shortens the lease and then renews it by hand, so no other timer ends it.
+  /// The test shortens the lease and then renews it manually, so that no other timer expires it.
   @Test
   void aLeaseThatIsKeptAliveWhileItsExpiryIsInFlightStays() throws Exception {
     long lease = grant(LONG);
@@ -192,7 +193,7 @@ class ZooKeeperLeasesIT {
     assertEquals(lease, items().getFirst().lease());
   }
 
-  /// Its short form is [#aLeaseExpiresAfterItsProgramHasGone].
+  /// The quick version of this test is [#aLeaseExpiresAfterItsProgramHasGone].
   @Test
   @Tag("soak")
   @Tag("soak-only")
@@ -213,7 +214,7 @@ class ZooKeeperLeasesIT {
             gone -> gone);
   }
 
-  /// Its short form is [#aLargeLeaseEndsWithAllItsKeys].
+  /// The quick version of this test is [#aLargeLeaseEndsWithAllItsKeys].
   @Test
   @Tag("soak")
   @Tag("soak-only")

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A server of the installed package.
+/// A ZooKeeper server run from the installed system package.
 final class ZooKeeperProcess extends ServerProcess {
   private static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
   private static final String MEMBER = "server.%d=127.0.0.1:%d:%d";
@@ -28,14 +28,14 @@ final class ZooKeeperProcess extends ServerProcess {
 
   private static List<String> command(ZooKeeperServer server) {
     List<String> command = new ArrayList<>(server.command(JAVA.toString()));
-    // The package forgets what the server needs for TLS.
+    // The package's class path omits the Netty jars that TLS needs.
     command.replaceAll(each -> each.endsWith(".jar") ? each + ":" + NETTY : each);
-    // It does not live long enough for C2 to pay off.
+    // The server does not run long enough for C2 to pay off.
     command.add(1, "-XX:TieredStopAtLevel=1");
     return command;
   }
 
-  /// A server that is ready.
+  /// Starts a server and waits until it is ready.
   static ZooKeeperProcess start(Path directory, String configuration) throws Exception {
     ZooKeeperProcess started = start(Ports.free(), directory, configuration);
     started.awaitReady();
@@ -50,7 +50,7 @@ final class ZooKeeperProcess extends ServerProcess {
     return started;
   }
 
-  /// Servers of one ensemble that are ready, and reach each other through these links.
+  /// Starts an ensemble whose servers communicate through `links`, and waits until it is ready.
   static List<ZooKeeperProcess> ensemble(Path directory, int servers, Links links)
       throws Exception {
     List<Integer> quorum = Ports.free(servers);

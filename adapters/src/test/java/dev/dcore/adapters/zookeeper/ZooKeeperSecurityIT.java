@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A server that wants a certificate of its clients, and keys that have an owner.
+/// Tests against a server that requires client certificates, with keys that belong to a user.
 @Tag("real-time")
 @Needs("zookeeper")
 @Tag("soak")
@@ -80,7 +80,7 @@ class ZooKeeperSecurityIT {
             ssl.trustStore.type=PEM
             """
                 .formatted(port, both, own.resolve("authority.pem")));
-    // The first handshake loads TLS at both ends. No test's connect should pay for that.
+    // Warm up TLS on both ends, so that no test pays for the slow first handshake.
     String _ =
         Recovery.await(
             "a first handshake", () -> trouble(access("secret", own, own)), String::isEmpty);
@@ -103,7 +103,7 @@ class ZooKeeperSecurityIT {
     assertTrue(sentence.contains(reason), sentence);
   }
 
-  /// Why a client does not get in; empty if it does.
+  /// Tries to connect, and returns the error message, or an empty string on success.
   private static String trouble(KvServers servers) throws InterruptedException {
     try (KvStore _ = new ZooKeeperConnector().connect(servers)) {
       return "";
@@ -117,7 +117,7 @@ class ZooKeeperSecurityIT {
     server.kill();
   }
 
-  /// Makes an authority, and the files of a client or server that it knows.
+  /// Creates a CA, and issues a certificate and key that a client or a server can use.
   private static Path certificate(Path directory) throws IOException {
     Path authority = directory.resolve("authority");
     Authority _ = Authority.create(authority, "test");
@@ -125,8 +125,8 @@ class ZooKeeperSecurityIT {
     return directory;
   }
 
-  /// @param authority the directory with the authority that is trusted
-  /// @param certificate the directory with the client's own
+  /// @param authority the directory with the trusted CA certificate
+  /// @param certificate the directory with the client's certificate and key
   private static KvServers access(String password, Path authority, Path certificate) {
     return new KvServers(
         List.of(secure),

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// The cases in which [Guarantees.Watches#LATEST_CHANGE] differs from every change. A watcher reads
-/// each key that has changed; the tests cause each case by holding that read back.
+/// Tests the cases in which [Guarantees.Watches#LATEST_CHANGE] does not deliver every change. A
+/// watcher reads each changed key, and the tests trigger each case by delaying that read.
 @Tag("real-time")
 @Needs("zookeeper")
 @ExtendWith(SharedServers.Resolver.class)
@@ -85,7 +85,7 @@ class ZooKeeperWatchesIT {
     assertHeard(List.of("a is gone", "b=1"), List.of(created));
   }
 
-  /// Asserts all that is heard before a write that this method makes.
+  /// Writes a marker key, and checks all events that the watcher receives before the marker.
   private void assertHeard(List<String> changes, List<Long> revisions) throws Exception {
     List<WatchNotice> all = Connection.notices(notices, writer.put("last", "1").revision());
     List<WatchNotice> before = all.subList(0, all.size() - 1);

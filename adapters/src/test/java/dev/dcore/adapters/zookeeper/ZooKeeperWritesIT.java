@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Writes of which a message comes late, or is lost.
+/// Tests writes whose messages are delayed or lost.
 @Tag("real-time")
 @Needs("zookeeper")
 @ExtendWith(SharedServers.Resolver.class)
@@ -136,7 +136,7 @@ class ZooKeeperWritesIT {
 
   @Test
   void aLongQueueIsSearchedWithFewMessages() throws Exception {
-    // Their names have more bytes than ZooKeeper's client takes by default.
+    // Together, the key names exceed the ZooKeeper client's default response size limit.
     String queue = text(key) + "/" + "a".repeat(900);
     long revision = 0;
     for (int i = 0; i < 10; i++) {

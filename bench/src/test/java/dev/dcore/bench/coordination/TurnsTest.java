@@ -16,7 +16,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Each load is what it says, and what fails is no figure.
+/// Checks that each workload does what it claims, and that a failed run produces no result.
 @Tag("real-time")
 class TurnsTest {
   private static final Duration TURN = Duration.ofMillis(100);
@@ -68,7 +68,7 @@ class TurnsTest {
   void aWaiterThatAcquiresBeforeTheReleaseFailsTheTurn() {
     Locks open = _ -> () -> {};
 
-    // The turn ends at the first waiter that runs within the hold.
+    // The turn ends as soon as a waiter acquires the lock while it is still held.
     assertThrows(IOException.class, () -> new ReleaseTurns(open, open).run(Duration.ofMinutes(1)));
   }
 

@@ -16,7 +16,7 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The benchmark notices members that do not hold the same data.
+/// Checks that the benchmark detects members whose data differs.
 @Tag("static")
 class WorkloadTest {
   private static final int ENTRIES = 5 * Workload.BATCH;
@@ -65,7 +65,7 @@ class WorkloadTest {
     return new Workload(new InMemory(entries)).checksum(ENTRIES);
   }
 
-  /// A member alone, whose data the test can damage.
+  /// A standalone member whose data the test can corrupt.
   private record InMemory(Map<String, byte[]> entries) implements Replica {
     @Override
     public void join(int port) {}

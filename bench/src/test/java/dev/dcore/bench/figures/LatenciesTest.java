@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Latencies in buckets.
+/// Tests the latency histogram.
 @Tag("static")
 class LatenciesTest {
   @Test

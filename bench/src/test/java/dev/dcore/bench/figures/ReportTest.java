@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The table that grows part by part.
+/// Tests the results table, which is updated one benchmark part at a time.
 @Tag("static")
 class ReportTest {
   @TempDir private Path directory;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What a benchmark prints.
+/// Tests a benchmark's table and JSON output.
 @Tag("static")
 class RowTest {
   private static final Figure START = Figure.atMost("start", "s", 4);

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// How turns and starts become one figure.
+/// Tests how the samples of several turns and starts are combined into one result.
 @Tag("static")
 class StartsTest {
   private static final Figure WRITES = Figure.atLeast("writes", "/s", Figure.NONE);

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/// How `dcore bench ground` makes figures of what commands print, none of which is started here.
+/// Tests how `dcore bench ground` derives results from command output, without running the
+/// commands.
 @Tag("real-time")
 class GroundTest {
   @Test

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The load is what it says, and what fails is counted as such.
+/// Checks that the workload does what it claims, and that failures are counted as errors.
 @Tag("real-time")
 class KvLoadTest {
   private static final long TURN = Duration.ofMillis(200).toNanos();
@@ -24,7 +24,7 @@ class KvLoadTest {
   private final KvRecords records = new KvRecords();
   private final InMemory store = new InMemory();
 
-  /// Answers after a moment, once as many writes as expected have been in flight.
+  /// Responds after a short delay, but only once `OUTSTANDING` writes have started.
   private final class InMemory implements KvClient {
     private final Map<String, byte[]> values = new ConcurrentHashMap<>();
     private final AtomicInteger underWay = new AtomicInteger();
@@ -71,7 +71,7 @@ class KvLoadTest {
 
   @Test
   void anOpenLoopStartsWritesThoughNoneHasEnded() throws InterruptedException {
-    // The store answers only once the last write has begun, four periods after the first was due.
+    // The store responds only once the last write starts, four periods after the first was due.
     KvMeasured measured = KvLoad.paced(store, records, 5 * OUTSTANDING, TURN);
 
     assertEquals(OUTSTANDING, store.mostUnderWay.get());
@@ -106,7 +106,7 @@ class KvLoadTest {
           @Override
           public void close() {}
         };
-    // Far more than a stack has frames for.
+    // Enough to overflow the stack if each write added a frame.
     int writes = 100_000;
 
     KvMeasured measured =

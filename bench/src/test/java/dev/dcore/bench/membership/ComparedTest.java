@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Figures with what stands beside them.
+/// Tests results that are reported together with their baselines.
 @Tag("static")
 class ComparedTest {
   private static final Samples THOUSAND =

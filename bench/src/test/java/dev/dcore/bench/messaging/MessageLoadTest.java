@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The load is what it says, and what fails is no figure.
+/// Checks that the workload does what it claims, and that a failed run produces no result.
 @Tag("real-time")
 class MessageLoadTest {
   private static final Duration TURN = Duration.ofMillis(50);
@@ -21,7 +21,7 @@ class MessageLoadTest {
   private final AtomicInteger mostInFlight = new AtomicInteger();
   private final AtomicLong sent = new AtomicLong();
 
-  /// Answers after a moment, and handles messages at once.
+  /// Answers requests after a short delay, and handles one-way messages immediately.
   private final class Direct implements Link {
     @Override
     public byte[] request(byte[] body) throws IOException {
@@ -46,7 +46,7 @@ class MessageLoadTest {
 
   @Test
   void theRequestedNumberOfRequestsIsInFlight() throws Exception {
-    // Long enough for all threads to begin.
+    // Long enough for all threads to start.
     long answered = new MessageLoad(new Direct()).requests(5, Duration.ofSeconds(1)).count();
 
     assertTrue(answered > 0);
@@ -74,7 +74,7 @@ class MessageLoadTest {
           public void send(byte[] body) {}
         };
 
-    // The first answer ends it.
+    // The first response ends the turn early.
     Duration turn = Duration.ofSeconds(20);
     assertThrows(IOException.class, () -> new MessageLoad(shortens).requests(1, turn));
   }

@@ -11,12 +11,12 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The published figures are those of the saved results.
+/// Checks that the published figures match the saved results.
 @Tag("static")
 class BenchmarksPageTest {
   private static final Path ROOT = Path.of("..");
 
-  /// `-Ddcore.golden=rewrite` writes the files first.
+  /// `-Ddcore.golden=rewrite` regenerates the files first.
   @Test
   void thePageAndTheReadmeShowTheResults() throws IOException {
     if ("rewrite".equals(System.getProperty("dcore.golden"))) {
@@ -56,7 +56,7 @@ class BenchmarksPageTest {
     assertEquals("cold", printed("'value': null, 'runs': 0, 'cold': true"));
   }
 
-  /// The last cell of the table for a ratio whose row has these fields.
+  /// Renders the table for a ratio row with these fields, and returns its last cell.
   private static String printed(String fields) throws IOException {
     String json =
         """

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What fails while logs are measured is said, and is no figure.
+/// Checks that a failure in the log benchmark is reported and produces no result.
 @Tag("real-time")
 class WalTest {
   private static final long MOMENT = Duration.ofMillis(1).toNanos();

@@ -11,18 +11,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/// Reads what the agents print, as their operator would. A supervisor restarts an agent that fails,
-/// and Netty logs what a handler throws, so neither would fail the run by itself.
+/// Scans the agents' output for errors, as an operator would. A supervisor restarts a crashed
+/// agent, and Netty only logs a handler's exception, so neither would otherwise fail the run.
 final class AgentLogs implements Observer {
   /// The first line of a stack trace.
   private static final Pattern THROWN =
       Pattern.compile("[a-z]\\w*\\.[\\w.$]+(Exception|Error|Violation)(: .*)?");
 
-  /// How an agent reports the disk faults.
+  /// Matches an agent's reports of the injected disk faults.
   private static final Pattern OF_DISK =
       Pattern.compile("Input/output error|No space left on device");
 
-  /// A replica stops for good when its disk has failed or is full.
+  /// A replica logs this when it stops permanently because its disk has failed or is full.
   private static final String ASKS_FOR_RESTART = "start this node again";
 
   private final List<String> bugs = new ArrayList<>();
@@ -50,7 +50,7 @@ final class AgentLogs implements Observer {
     }
   }
 
-  /// @return whether the line shows a bug
+  /// @return whether the line indicates a bug
   private boolean onLine(String agent, String line) {
     if (line.contains(ASKS_FOR_RESTART)) {
       stopped.add(agent);
@@ -63,8 +63,9 @@ final class AgentLogs implements Observer {
     return alarming && !released.contains(agent) && !OF_DISK.matcher(line).find();
   }
 
-  /// An agent of 0.3 logs an exception when a peer resets a connection during the TLS handshake. A
-  /// release cannot be changed, so only its threads are watched.
+  /// Records whether an agent runs an old release. Release 0.3 logs an exception when a peer resets
+  /// a connection during the TLS handshake. A release cannot be fixed, so such an agent is checked
+  /// only for threads that die.
   void runsRelease(String agent, boolean runs) {
     var _ = runs ? released.add(agent) : released.remove(agent);
   }

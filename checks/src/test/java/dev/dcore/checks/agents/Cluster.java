@@ -28,16 +28,16 @@ final class Cluster {
       "agent --name %s --bind %1$s:7000 --etcd %1$s:%d --data-dir %s"
           + " --join n1:7000,n2:7000,n3:7000 --expect 3 --history 1h";
 
-  /// After a long fault, the backoffs of TCP and gRPC can each take half a minute.
+  /// After a long fault, TCP and gRPC can each back off for half a minute.
   private static final int RECOVERY_SECONDS_MAX = 90;
 
-  /// So many answers show that the cluster serves.
+  /// The number of completed operations that shows that the cluster is serving.
   private static final int PROGRESS = 20;
 
   private final History history = new History();
   private final AgentLogs logs;
 
-  /// Of the agents that are tested.
+  /// The class path of the agents under test.
   private final String classPath;
 
   private String command = AGENT;
@@ -67,8 +67,8 @@ final class Cluster {
     healAndCheck();
   }
 
-  /// Replaces the agents one by one, without waiting for faults to pass. Release 0.3 cannot issue
-  /// its own certificate.
+  /// Upgrades the agents one by one during faults. Certificates are issued in advance, because an
+  /// agent of release 0.3 cannot issue its own.
   void upgradeFrom(String oldClassPath) throws IOException, InterruptedException {
     prepare();
     for (String agent : AGENTS) {
@@ -98,7 +98,7 @@ final class Cluster {
     }
   }
 
-  /// Gives the agents' machines the authority, and starts the clients.
+  /// Copies the CA to the agents' machines, and starts the clients.
   private void prepare() throws IOException, InterruptedException {
     Simulated.heal();
     SimulatedMachine first = Simulated.machine(AGENTS.getFirst());
@@ -116,7 +116,7 @@ final class Cluster {
     }
   }
 
-  /// As `dcore certs init` and `dcore certs client`, which would load the command line twice.
+  /// Does the work of `dcore certs init` and `dcore certs client` without loading the CLI twice.
   static final class Certificates {
     public static void main(String[] arguments) throws IOException {
       Credentials.makeAuthority(Path.of(AUTHORITY), "dcore");
@@ -133,7 +133,7 @@ final class Cluster {
     }
   }
 
-  /// With the system properties that the launcher sets.
+  /// Starts an agent with the system properties that the launcher would set.
   private void start(String agent, String jars) throws IOException {
     SimulatedMachine machine = Simulated.machine(agent).classPath(jars);
     try (InputStream in = Cluster.class.getResourceAsStream("/dev/dcore/cli/jvm-agent.flags")) {
@@ -170,7 +170,7 @@ final class Cluster {
     await("the clients make no progress", () -> history.completed() >= enough);
   }
 
-  /// Meanwhile it restarts the agents that ask for it.
+  /// Waits for the condition, restarting any agent whose log asks for a restart.
   private void await(String failure, BooleanSupplier condition)
       throws IOException, InterruptedException {
     for (int second = 0; !condition.getAsBoolean(); second++) {

@@ -41,11 +41,11 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// A process that calls all agents in turn through jetcd, over TLS, and records a [History].
+/// A process that calls the agents round-robin through jetcd over TLS, and records a [History].
 final class EtcdClient {
   static final String REGISTER = "register";
 
-  /// The directory of its certificate.
+  /// The directory with the client's certificate.
   static final String FILES = "/etc/client";
 
   private static final String LEDGER = "ledger/";
@@ -54,7 +54,7 @@ final class EtcdClient {
   private static final int PAUSE_MILLIS_MAX = 400;
   private static final int LEASE_SECONDS = 5;
 
-  /// After this silence a watch is opened again, in case its agent is cut off.
+  /// A watch that is idle for this long is reopened, in case its agent is partitioned.
   private static final int WATCH_SECONDS = 5;
 
   private final History history = Simulated.shared("history", History.class);
@@ -89,7 +89,7 @@ final class EtcdClient {
     }
   }
 
-  /// Netty would read the files too, but load Bouncy Castle's provider for that at every start.
+  /// Netty could read the files itself, but would load the Bouncy Castle provider on every start.
   private static X509Certificate certificate(String file)
       throws IOException, GeneralSecurityException {
     return (X509Certificate)
@@ -106,7 +106,7 @@ final class EtcdClient {
     return Base64.getMimeDecoder().decode(pem.replaceAll("-----.*-----", ""));
   }
 
-  /// A retry could apply a write twice, which the history would not show.
+  /// Disables retries: a retry could apply a write twice without the history recording that.
   private Client connect(List<String> agents) {
     return Client.builder()
         .endpoints(
@@ -179,7 +179,7 @@ final class EtcdClient {
     history.appended(key);
   }
 
-  /// Only load: it gives the agents a stream to serve, and a key to expire.
+  /// Only generates load: a keep-alive stream to serve, and a key to expire.
   private void lease() throws InterruptedException, ExecutionException, TimeoutException {
     long lease = await(client.getLeaseClient().grant(LEASE_SECONDS)).getID();
     PutOption leased = PutOption.builder().withLeaseId(lease).build();
@@ -187,7 +187,7 @@ final class EtcdClient {
     var _ = await(client.getLeaseClient().keepAliveOnce(lease));
   }
 
-  /// Follows the ledger from its beginning, and resumes after the last revision that it has seen.
+  /// Watches the ledger from the first revision, and resumes after the last revision seen.
   @SuppressWarnings("try")
   private void watch() {
     List<String> keys = history.newWatch();
@@ -209,7 +209,7 @@ final class EtcdClient {
     }
   }
 
-  /// Reads the ledger through one agent, unless another client has.
+  /// Reads the ledger through one agent, unless another client has already done so.
   private void list(String agent) throws InterruptedException {
     GetOption all = GetOption.builder().isPrefix(true).build();
     while (!history.hasLedgerOf(agent)) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What the clients have asked and seen. In addition to the register, they use a ledger of keys
+/// The clients' requests and results. In addition to the register, the clients use a ledger of keys
 /// that are written once and never deleted.
 public final class History extends RegisterHistory {
   private final List<String> acknowledged = new ArrayList<>();
@@ -14,7 +14,7 @@ public final class History extends RegisterHistory {
   /// The keys of the ledger that each watch has reported, in order.
   private final List<List<String>> watches = new ArrayList<>();
 
-  /// The whole ledger in the order of its revisions, as each agent has it at the end.
+  /// Each agent's final ledger, in revision order.
   private final Map<String, List<String>> ledgers = new TreeMap<>();
 
   private int names;
@@ -27,20 +27,20 @@ public final class History extends RegisterHistory {
     return String.valueOf(++names);
   }
 
-  /// A write that is acknowledged after the end does not count: a listing may have preceded it.
+  /// Ignores a write acknowledged after the end, because the ledger may already have been listed.
   public void appended(String key) {
     if (!over) {
       acknowledged.add(key);
     }
   }
 
-  /// @return the list for the keys of a watch that begins with the first revision
+  /// @return the list in which a new watch records its keys, starting at the first revision
   public List<String> newWatch() {
     watches.add(new ArrayList<>());
     return watches.getLast();
   }
 
-  /// Whether the clients are to stop, and to list the ledger.
+  /// Whether the clients should stop and list the ledger.
   public boolean isOver() {
     return over;
   }
@@ -64,8 +64,8 @@ public final class History extends RegisterHistory {
     return watches.stream().anyMatch(each -> each.containsAll(acknowledged));
   }
 
-  /// A write whose outcome is unknown can take effect between two listings, so these only have to
-  /// agree as far as both go.
+  /// A write with an unknown outcome can take effect between two listings, so one listing only has
+  /// to be a prefix of the other.
   void check() {
     ledgers.forEach(
         (agent, ledger) -> {

@@ -14,8 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/// A mutant of [FileDisk] that only pretends to write, from a few seconds after its start. A mutant
-/// without syncs would leave torn logs, and the agents would refuse to serve instead.
+/// A mutant of [FileDisk] that silently drops writes, starting a few seconds after startup. Merely
+/// skipping syncs would leave torn logs, and the agents would refuse to serve instead.
 public final class LyingDisk {
   static final Duration HONEST = Duration.ofSeconds(4);
 
@@ -33,7 +33,7 @@ public final class LyingDisk {
     return count;
   }
 
-  /// Writes the mutant to a directory, which belongs before the agent's jars on the class path.
+  /// Writes the mutant to a directory, which must precede the agent's jars on the class path.
   static void writeTo(Path classes) throws IOException {
     CodeTransform redirect =
         (code, element) -> {

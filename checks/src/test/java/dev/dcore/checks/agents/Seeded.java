@@ -15,8 +15,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Runs seeds of a [Cluster]. Every start of an agent loads its classes afresh, so a seed takes
-/// about half a minute, and is fastest in a JVM without the optimizing compiler.
+/// Runs a [Cluster] with a series of seeds. An agent reloads its classes on every start, so a seed
+/// takes about half a minute, and runs fastest without the optimizing compiler.
 final class Seeded {
   /// The class path of this build's agents.
   static final String JARS = jarsOf(Path.of("").toAbsolutePath().getParent());
@@ -30,7 +30,7 @@ final class Seeded {
 
   private Seeded() {}
 
-  /// @param root of a checkout that has been built
+  /// @param root the root of a built checkout
   static String jarsOf(Path root) {
     return root.resolve("cli/target/lib") + "/*";
   }
@@ -44,10 +44,11 @@ final class Seeded {
         () -> scenario.run(new Cluster(logs, jars)));
   }
 
-  /// Runs seeds in a new JVM until the time is up, and at least one. All must pass.
+  /// Runs seeds in a new JVM until the time is up, and asserts that all pass. At least one seed
+  /// runs.
   ///
   /// @param oldJars the class path to upgrade from, or empty for no upgrade
-  /// @return a line for each: the seed, its trace and its faults
+  /// @return one line per seed, with its trace hash and its faults
   static List<String> pass(long first, Duration time, String oldJars) throws TestbedFailed {
     List<String> command = new ArrayList<>();
     command.add(Child.ofJdk("java"));

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three agents serve jetcd under all faults, while their threads are preempted. One seed costs too
-/// much for `check`, where `ProductScenarioTest` and `EtcdScenarioTest` simulate whole nodes.
+/// Three agents serve jetcd under all faults and thread preemption. Even one seed is too slow for
+/// `check`, which relies on `ProductScenarioTest` and `EtcdScenarioTest` to simulate whole nodes.
 @Tag("slow")
 @Tag("soak")
 @Tag("soak-only")
@@ -22,7 +22,7 @@ class SimulatedAgentsIT {
   private static final Duration TIME =
       Duration.ofSeconds(Integer.getInteger("dcore.agents.seconds", 600));
 
-  /// The seed that is repeated has had others before it in the first JVM.
+  /// In the first JVM, the repeated seed runs after other seeds. In the second, it runs alone.
   @Test
   void freshSeedsPassAndTheLastRepeatsInAnotherJvm() throws Exception {
     List<String> runs = Seeded.pass(Soak.FRESH_SEED, TIME, "");
@@ -31,7 +31,7 @@ class SimulatedAgentsIT {
     assertEquals(List.of(runs.getLast()), Seeded.pass(last, Duration.ZERO, ""));
   }
 
-  /// The checker's mutant.
+  /// Uses a mutant to show that the checker can fail.
   @Test
   void agentsThatDoNotWriteTheirLogsLoseAcknowledgedWrites(@TempDir Path classes)
       throws IOException {

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Keeps the API apart from the internals, and documented. Each rule is shown to fail on a fixture
-/// that breaks it.
+/// Checks that the API is documented and separate from the internals. Each rule is also tested on a
+/// fixture that violates it.
 @Tag("static")
 class ApiMarksTest {
   private static final List<String> LIBRARIES =
@@ -129,7 +129,7 @@ class ApiMarksTest {
         sentences.stream().map(each -> each.substring(0, each.indexOf(' '))).sorted().toList());
   }
 
-  /// The manual, the examples, and the templates and lessons that commands write.
+  /// The manual, the examples, and the templates and lessons that the CLI generates.
   private static List<Path> filesForUsers() {
     return Stream.concat(
             Stream.of(Project.ROOT.resolve("README.md")),

@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Holds the class files of all modules to the tables of allowed imports and to the rules of
-/// determinism. Each rule is shown to fail on a fixture that breaks it.
+/// Checks the class files of all modules against the tables of allowed imports and the determinism
+/// rules. Each rule is also tested on a fixture that violates it.
 @Tag("static")
 class ArchitectureTest {
   private static final List<ClassFacts> CLASSES = Project.mainClasses();
 
-  /// Names of nested classes of [Offenders], by the rule that they break.
+  /// The nested classes of [Offenders], keyed by the name of the rule that each violates.
   private static final Map<String, Class<?>> OFFENDERS =
       new TreeMap<>(
           Map.of(

@@ -26,15 +26,15 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What the rules ask of one class file.
+/// The facts about a class file that the rules check.
 ///
-/// @param name binary, with dots
-/// @param types binary names of all classes that it names: used, extended, in a signature
-/// @param members methods and fields that it uses, also by reference, as `owner.name`
-/// @param signatures the same, each followed by its descriptor
+/// @param name the binary name, with dots
+/// @param types the binary names of all classes that it uses, extends or has in a signature
+/// @param members the methods and fields that it uses, including method references, as `owner.name`
+/// @param signatures the same members, each followed by its descriptor
 /// @param texts its string constants
-/// @param locks whether it is synchronized anywhere
-/// @param methodLines its methods' bodies, from the first line with code to the last
+/// @param locks whether it has a synchronized method or block
+/// @param methodLines the length of each method body, from the first line of code to the last
 record ClassFacts(
     String module,
     String name,
@@ -91,7 +91,7 @@ record ClassFacts(
     return className.substring(0, className.lastIndexOf('.'));
   }
 
-  /// The top-level class that a class is nested in, or itself.
+  /// The enclosing top-level class, or the class itself if it is not nested.
   static String outermost(String className) {
     int nested = className.indexOf('$');
     return nested < 0 ? className : className.substring(0, nested);
@@ -124,7 +124,7 @@ record ClassFacts(
     return element instanceof MonitorInstruction;
   }
 
-  /// Constructors hold the lines of all fields' initial values, so they are left out.
+  /// Skips constructors, because their line numbers include those of all field initializers.
   private static Map<String, Integer> methodLines(ClassModel model) {
     Map<String, Integer> lines = new TreeMap<>();
     for (MethodModel method : model.methods()) {

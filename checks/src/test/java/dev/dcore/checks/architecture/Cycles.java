@@ -9,18 +9,18 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Finds cycles of dependencies between packages.
+/// Finds dependency cycles between packages.
 final class Cycles {
-  /// For each package the packages that it uses, each with a use that shows it.
+  /// Maps each package to the packages that it uses, with one example of each use.
   private final SortedMap<String, SortedMap<String, String>> uses = new TreeMap<>();
 
-  /// Says that one class names another.
+  /// Records that one class refers to another.
   void add(String user, String used) {
     uses.computeIfAbsent(ClassFacts.packageOf(user), _ -> new TreeMap<>())
         .putIfAbsent(ClassFacts.packageOf(used), simple(user) + " > " + simple(used));
   }
 
-  /// One sentence for each two packages that reach each other.
+  /// Returns one message for each pair of packages that depend on each other, even indirectly.
   List<String> found() {
     List<String> found = new ArrayList<>();
     Map<String, Map<String, String>> paths = new HashMap<>();
@@ -37,7 +37,7 @@ final class Cycles {
     return found;
   }
 
-  /// The shortest path to each package that this one reaches.
+  /// The shortest path to each package that is reachable from `from`.
   private Map<String, String> pathsFrom(String from) {
     Map<String, String> paths = new HashMap<>(Map.of(from, ""));
     Deque<String> next = new ArrayDeque<>(List.of(from));

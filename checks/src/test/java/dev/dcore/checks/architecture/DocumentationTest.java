@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Documents say what is there.
+/// Checks that the documentation matches the repository.
 @Tag("static")
 class DocumentationTest {
   private static final Pattern LINK = Pattern.compile("\\[([^\\]]*)\\]\\(([^)\\s]+)\\)");
@@ -40,7 +40,7 @@ class DocumentationTest {
       Pattern.compile(
           "dcore|(scripts|deploy|dist|cli/src/dist)/[^.].*|.*/src/main/.*\\.(java|js|html|md|txt)");
 
-  /// Directories that only some machine has. Written in pieces, since this file is read too.
+  /// Matches machine-specific directories. The literal is split because this file is scanned too.
   private static final Pattern MACHINE_PATH =
       Pattern.compile("(?<![\\w.}\\])*-])/(wo" + "rk|ho" + "me|ro" + "ot|Us" + "ers)/\\w");
 
@@ -204,7 +204,8 @@ class DocumentationTest {
     return (file.isEmpty() ? document : document.resolveSibling(file)).normalize();
   }
 
-  /// GitHub's rule: lower case, no punctuation, a hyphen for each space, and a number for repeats.
+  /// Follows GitHub: lowercase, no punctuation, hyphens for spaces, and a numeric suffix on
+  /// duplicates.
   static Set<String> anchors(String text) {
     Set<String> anchors = new TreeSet<>();
     for (Matcher heading = HEADING.matcher(prose(text)); heading.find(); ) {
@@ -222,7 +223,7 @@ class DocumentationTest {
     return CODE_BLOCK.matcher(text).replaceAll("");
   }
 
-  /// The files to which none of the documents links.
+  /// The files that no document links to.
   private static List<String> unlinked(Stream<Path> files, List<Path> documents) {
     Set<Path> linked = new TreeSet<>();
     for (Path document : documents) {
@@ -236,7 +237,7 @@ class DocumentationTest {
         .toList();
   }
 
-  /// All files of the project, what is built and what is hidden left out.
+  /// All project files with this suffix, excluding build output and most hidden directories.
   static List<Path> projectFiles(String suffix) {
     List<Path> files = new ArrayList<>();
     SimpleFileVisitor<Path> visitor =

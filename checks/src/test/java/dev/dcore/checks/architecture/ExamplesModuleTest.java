@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// An IDE that imports the root `pom.xml` sees the sources of the examples.
+/// Checks that an IDE that imports the root `pom.xml` sees the examples' sources.
 @Tag("static")
 class ExamplesModuleTest {
   private static final Path EXAMPLES = Project.ROOT.resolve("examples");

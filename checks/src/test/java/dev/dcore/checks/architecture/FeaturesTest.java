@@ -20,20 +20,20 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Checks that no packages form a cycle, and the tiers of the module `node`.
+/// Checks that no packages form a cycle, and that the `node` module keeps its layering.
 @Tag("static")
 class FeaturesTest {
   private static final String NODE = "dev.dcore.node";
   private static final List<ClassFacts> CLASSES = Project.classesOf("node");
   private static final List<ClassFacts> COMMANDS = Project.classesOf("cli");
 
-  /// The packages that are not exported and lie among the API, because its classes use them.
+  /// Unexported packages that count as part of the API layer, because API classes use them.
   private static final Set<String> FLOOR = packages("base", "json", "process", "agent.listener");
 
   private static final Set<String> CONTEXT = packages("context", "endpoints");
   private static final String ASSEMBLY = NODE + ".assembly";
 
-  /// Not run by a member's features: the real scheduler, HTTP, clients and processes.
+  /// Code that a member's features do not run: the real scheduler, HTTP, clients and processes.
   private static final Pattern OUTSIDE_MEMBER =
       names(
           "context.(Scheduler|SystemScheduler|LoopFuture)|ShellCommand"
@@ -50,7 +50,7 @@ class FeaturesTest {
               + "|java.util.concurrent.Complet\\w+.\\w+Async\\((?!.*Executor).*"
               + "|dev.dcore.node.context.Scheduler.SYSTEM.*");
 
-  /// Makes a client of one agent, or sends a request that no endpoint declares.
+  /// Matches calls that create a client for one agent, or send a request that no endpoint declares.
   private static final Pattern CONNECTING =
       Pattern.compile(
           "java.net.(http\\..*|URL.open\\w+)|dev.dcore.node.remote.Remote.<init>"
@@ -70,7 +70,7 @@ class FeaturesTest {
     assertEquals(List.of(), closed, "open these in cli's module-info.java");
   }
 
-  /// A cycle of classes across packages would be a cycle of their packages too.
+  /// This also rules out class cycles across packages, which would be package cycles too.
   @Test
   void noPackagesFormACycle() {
     Cycles graph = new Cycles();
@@ -102,7 +102,7 @@ class FeaturesTest {
     assertNone(usesOutside(others, others, "take the NodeContext, or a lower feature"));
   }
 
-  /// Released programs may call a handle's methods by reflection on its class.
+  /// Programs written for a release may call a handle's methods by reflection on its class.
   @Test
   void theImplementationsOfHandlesArePublic() throws ClassNotFoundException {
     Set<String> api = api();
@@ -194,7 +194,7 @@ class FeaturesTest {
         instead);
   }
 
-  /// The types of `node` that a class names outside these packages.
+  /// The types of `node` that a class refers to outside the allowed packages.
   private static Stream<String> outside(ClassFacts facts, Set<String> allowed) {
     return facts.types().stream()
         .filter(type -> type.startsWith(NODE + "."))
@@ -226,7 +226,7 @@ class FeaturesTest {
         .toList();
   }
 
-  /// @param regex of top-level classes below [#NODE]
+  /// @param regex matches names of top-level classes, relative to [#NODE]
   private static Pattern names(String regex) {
     return Pattern.compile(NODE + "\\.(" + regex + ")");
   }

@@ -28,8 +28,8 @@ import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
-/// The declarations of exported types, with their marks and doc comments. Each check returns one
-/// sentence for each offender.
+/// The declarations of exported types, with their API annotations and doc comments. Each check
+/// returns one message per violation.
 final class MarkedApi {
   private static final String BASE = "dev.dcore.";
   private static final Pattern OWN_TYPE = Pattern.compile("dev\\.dcore(\\.[a-z]+)+(\\.[A-Z]\\w*)+");
@@ -80,7 +80,7 @@ final class MarkedApi {
     return types.keySet().stream().filter(this::isApi).toList();
   }
 
-  /// Top-level types without exactly one mark.
+  /// Top-level types that do not have exactly one API annotation.
   List<String> unmarked() {
     return types.values().stream()
         .filter(type -> !isMember(type))
@@ -94,7 +94,7 @@ final class MarkedApi {
         .toList();
   }
 
-  /// Members whose mark disagrees with the tag that keeps them out of the Javadoc.
+  /// Members that have only one of the `@Internal` annotation and the `@hidden` doc tag.
   List<String> wronglyHidden() {
     return members()
         .filter(each -> isInternal(each) != comment(each).contains("@hidden"))
@@ -117,9 +117,9 @@ final class MarkedApi {
         .toList();
   }
 
-  /// New parts of the API whose signatures name an internal type.
+  /// New API elements whose signatures refer to an internal type.
   ///
-  /// @param additions the lines of `additions.txt`, which lists all that is new since the last
+  /// @param additions the lines of `additions.txt`, which lists everything added since the last
   ///   release
   List<String> leaks(List<String> additions) {
     List<String> leaks = new ArrayList<>();
@@ -150,7 +150,7 @@ final class MarkedApi {
     };
   }
 
-  /// The internal types that a program imports or names, also through an import of a whole package.
+  /// The internal types that a program imports or refers to, including through wildcard imports.
   List<String> internalsUsedBy(String program) {
     String code = NOT_CODE.matcher(program).replaceAll("");
     List<String> named = new ArrayList<>(matches(OWN_TYPE, code).toList());

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A handle's internal and deprecated methods have bodies that throw, so that a user's fake can
-/// omit them. The compiler therefore does not require them of our own implementations; this does.
+/// omit them. The compiler therefore cannot check that our own implementations override them, so
+/// this test does.
 @Tag("static")
 class OwnHandlesTest {
   abstract static class Handle {
@@ -78,7 +79,7 @@ class OwnHandlesTest {
                         && call.name().equalsString("notOverridden"));
   }
 
-  /// Returns nothing for a class of the JDK or of a library.
+  /// Returns empty for a JDK or library class.
   private static Optional<ClassModel> parse(String internalName) throws IOException {
     if (!internalName.startsWith("dev/dcore/")) {
       return Optional.empty();

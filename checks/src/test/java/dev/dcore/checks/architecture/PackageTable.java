@@ -10,12 +10,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The packages that each package may use. `packages.txt` has the rows, and explains them.
+/// The allowed dependencies of each package, as listed and explained in `packages.txt`.
 final class PackageTable {
   private static final String BASE = "dev.dcore.";
   private static final String MARKS = "kernel.annotations";
 
-  /// @param uses packages or whole modules, without the base
+  /// @param uses packages or whole modules, without the `dev.dcore.` prefix
   record Row(int layer, String name, List<String> uses) {
     String module() {
       return moduleOf(name);
@@ -44,7 +44,7 @@ final class PackageTable {
     return table;
   }
 
-  /// @return one sentence for each edge that is not in the table, and each row too many or missing
+  /// @return one message for each dependency not in the table, and for each extra or missing row
   List<String> brokenBy(List<ClassFacts> classes) {
     List<String> broken = new ArrayList<>(problems);
     SortedSet<String> packages = new TreeSet<>();
@@ -87,7 +87,7 @@ final class PackageTable {
     return row.allows(used) && !above;
   }
 
-  /// From one package to another.
+  /// A dependency of one package on another.
   record Edge(String from, String to) implements Comparable<Edge> {
     @Override
     public int compareTo(Edge other) {
@@ -96,7 +96,7 @@ final class PackageTable {
     }
   }
 
-  /// All edges between packages of ours, each with a class that shows it.
+  /// All dependencies between our packages, each with an example class.
   static SortedMap<Edge, String> edges(List<ClassFacts> classes) {
     SortedMap<Edge, String> edges = new TreeMap<>();
     for (ClassFacts each : classes) {
@@ -129,7 +129,8 @@ final class PackageTable {
     }
   }
 
-  /// Strictly in the kernel; packages of other modules that share a layer know each other.
+  /// The kernel requires a strictly lower layer. In other modules, packages in the same layer may
+  /// use each other.
   private static boolean isBelow(Row used, Row row) {
     return used.layer < row.layer || (used.layer == row.layer && !row.module().equals("kernel"));
   }

@@ -10,14 +10,14 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Where things are in the working tree.
+/// Locates files in the working tree.
 final class Project {
   static final Path ROOT = root();
 
   /// The directory of each module, relative to the root.
   private static final List<Path> DIRECTORIES = directories();
 
-  /// Named like their packages, by the first word of the directory.
+  /// The module names: the first word of each directory name, which is also the package name.
   static final List<String> MODULES =
       DIRECTORIES.stream()
           .map(each -> each.getFileName().toString().replaceFirst("-.*", ""))
@@ -25,7 +25,7 @@ final class Project {
 
   private Project() {}
 
-  /// The rows of a table in `checks/src/test/resources/architecture`, each as its words.
+  /// The rows of a table in `checks/src/test/resources/architecture`, split into words.
   static List<List<String>> table(String name) {
     return lines(ROOT.resolve("checks/src/test/resources/architecture").resolve(name)).stream()
         .filter(line -> !line.isBlank() && !line.startsWith("#"))
@@ -57,7 +57,7 @@ final class Project {
         .toList();
   }
 
-  /// Files below a directory, sorted; none when it is not there.
+  /// The sorted files under a directory, or an empty list if it does not exist.
   static List<Path> files(Path directory, String suffix) {
     if (!Files.isDirectory(directory)) {
       return List.of();
@@ -84,7 +84,7 @@ final class Project {
     }
   }
 
-  /// For messages.
+  /// The path relative to the root, for use in messages.
   static String relative(Path file) {
     return ROOT.relativize(file).toString();
   }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The places and the tests that `promises.txt` names exist.
+/// Checks that the pages, code and tests that `promises.txt` refers to exist.
 @Tag("static")
 class PromisesTest {
   private static final Map<String, Path> PAGES = Manual.pages();

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/// Something that no class of some modules may use.
+/// A ban on certain APIs in some modules.
 ///
-/// @param name of what is forbidden
-/// @param modules where
-/// @param types matches binary names of classes that are not even to be named
-/// @param members matches `owner.name` of methods that are not to be called or referred to
-/// @param locks whether synchronized methods and blocks are meant too
-/// @param instead what to do
+/// @param name what is forbidden
+/// @param modules the modules to which the rule applies
+/// @param types matches the binary names of classes that must not be referenced at all
+/// @param members matches `owner.name` of methods that must not be called or referenced
+/// @param locks whether synchronized methods and blocks are forbidden too
+/// @param instead advice on what to do instead
 record Rule(
     String name,
     List<String> modules,
@@ -23,8 +23,9 @@ record Rule(
   private static final List<String> DETERMINISTIC = List.of("kernel", "sim");
   private static final Pattern NONE = Pattern.compile("(?!)");
 
-  /// The first wraps hash tables and offers no way to iterate over them, so their order cannot be
-  /// observed. The second is what makes the identity hashes of simulated programs repeat.
+  /// Classes exempt from the hash order rule. `Lookup` wraps hash tables without offering
+  /// iteration, so their order cannot be observed. `IdentityHashes` makes the identity hashes of
+  /// simulated programs deterministic.
   private static final List<String> USE_HASHES =
       List.of("dev.dcore.sim.modelcheck.Lookup", "dev.dcore.sim.threads.IdentityHashes");
 
@@ -110,7 +111,7 @@ record Rule(
               false,
               "use StrictMath, whose last bit is the same on every machine"));
 
-  /// @return one sentence for each thing that the class does against this rule
+  /// @return one message for each violation of this rule in the class
   List<String> brokenBy(ClassFacts facts) {
     if (name.equals("hash order") && USE_HASHES.contains(facts.name())) {
       return List.of();

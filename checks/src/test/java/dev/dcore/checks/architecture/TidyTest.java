@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Main code that fits on a screen.
+/// Checks that every method in the main code fits on a screen.
 @Tag("static")
 class TidyTest {
   private static final int METHOD_LINES_MAX = 60;

@@ -27,26 +27,27 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Main code does not branch on the wording of a message, and its fields do not use the empty
-/// string for "none".
+/// Checks that main code does not branch on the wording of a message, and that its fields do not
+/// use the empty string for "none".
 @Tag("static")
 class TypedFailuresTest {
   private static final Set<String> COMPARISONS =
       Set.of("contains", "startsWith", "endsWith", "equals", "matches", "indexOf");
 
-  /// A word next to a space. Names, keys and syntax have none.
+  /// Detects prose by a word next to a space, which names, keys and syntax do not contain.
   private static final Pattern PHRASE = Pattern.compile("[a-z]{2} | [a-z]{2}");
 
   private static final Pattern WORD = Pattern.compile("[a-z]{4,}");
 
-  /// Identifiers that look like wording: in a certificate, the store, a message, or a variable.
+  /// Identifiers that only look like prose. They occur in a certificate, the store, a message or a
+  /// variable.
   private static final Set<String> IDENTIFIERS =
       Set.of(" authority", "a restore", "own ", "place ", "trust both", "trust new", "otlp");
 
   /// The simulator and the benchmarks read the traces and the output of the programs that they run.
   private static final Pattern OBSERVERS = Pattern.compile("(sim|bench|testbed)\\..*");
 
-  /// These read the text of other programs, which offer nothing else to branch on.
+  /// These classes parse the text of other programs, which offer nothing else to branch on.
   private static final Set<String> READ_FOREIGN_TEXT =
       Set.of(
           "adapters.etcd.EtcdCalls", // etcd's errors
@@ -121,8 +122,8 @@ class TypedFailuresTest {
     return found;
   }
 
-  /// The fields that a class sets to the empty string. An argument of a command may start like
-  /// that, because the parser fills it, unless the command then tests whether it is still empty.
+  /// The fields that a class sets to the empty string. A command's argument is exempt because the
+  /// parser fills it, unless the command later tests whether it is still empty.
   private static Set<String> emptyFields(ClassModel model) {
     Set<String> found = new TreeSet<>();
     Set<String> tested = new TreeSet<>();
@@ -160,7 +161,7 @@ class TypedFailuresTest {
         && methodsOfString.contains(call.name().stringValue());
   }
 
-  /// The instruction that runs after the one at `index`, past the jump of a conditional expression.
+  /// The instruction that runs after the one at `index`, following a conditional expression's jump.
   private static CodeElement next(List<CodeElement> code, int index) {
     for (int i = index + 1; i < code.size(); i++) {
       if (code.get(i) instanceof BranchInstruction jump && jump.opcode() == Opcode.GOTO) {

@@ -1,7 +1,6 @@
-/// The rules that hold over all modules, checked on class files and sources. Start with
-/// [ArchitectureTest].
+/// Rules for all modules, checked against class files and sources. Start with [ArchitectureTest].
 ///
-/// Invariant: this package never loads a class that it judges.
+/// Invariant: this package never initializes a class that it checks.
 @NullMarked
 package dev.dcore.checks.architecture;
 

@@ -7,12 +7,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Replays each published bug on its two releases.
+/// Replays each published bug on the faulty release and on the fixed one.
 @Tag("slow")
 @Tag("soak")
 @Tag("soak-only")
 class PublishedBugsIT extends ReplaySuite {
-  /// Keeps the part of `soak` within its time.
+  /// Keeps this part of `soak` within its time budget.
   private static final int FIXED_SEEDS_MAX = 10;
 
   static List<Replay> bugs() throws IOException {

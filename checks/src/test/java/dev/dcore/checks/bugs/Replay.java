@@ -14,24 +14,24 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// One entry in the header of a workload in `checks/src/test/resources/bugs`. An entry begins with
-/// `issue`, `finding` or `passes`. Lines before the first entry are the defaults of all entries.
+/// `issue`, `finding` or `passes`. Lines before the first entry set defaults for all entries.
 ///
 /// ```
 /// // release: group:artifact:version, and any further libraries
 /// // needs:   optional: programs from programs.txt
-/// // options: optional: further options of `sim run`
+/// // options: optional: extra options for `sim run`
 /// //
 /// // issue:   ZOOKEEPER-2332
-/// // fixed:   as `release`, with the fix
+/// // fixed:   like `release`, but the version with the fix
 /// // seed:    the first seed that fails
-/// // fails:   a regular expression that is found in the failure's sentence or its stacks
-/// // except:  optional: an earlier seed, and the finding that it shows on the fixed release
+/// // fails:   a regular expression to find in the failure message or its stack traces
+/// // except:  optional: an earlier seed, and the finding that it triggers on the fixed release
 /// //
 /// // finding: zookeeper-1, followed by `seed` and `fails`
-/// // real:    optional: the arguments of `java` that reproduce it without the simulator
-/// // prints:  a regular expression that is found in the output of `real`
+/// // real:    optional: the `java` arguments that reproduce it without the simulator
+/// // prints:  a regular expression to find in the output of `real`
 /// //
-/// // passes:  how many seeds to run, counted from 1
+/// // passes:  how many seeds to run, starting at 1
 /// ```
 ///
 /// In `real`, the word `JDBC_URL` stands for the URL of an empty, ordinary PostgreSQL server.
@@ -41,7 +41,7 @@ record Replay(Path source, Kind kind, Map<String, String> fields) {
     ISSUE,
     /// A bug in a recent release.
     FINDING,
-    /// A workload that has found nothing.
+    /// A workload that has found no bug.
     PASSES;
 
     String field() {
@@ -71,14 +71,14 @@ record Replay(Path source, Kind kind, Map<String, String> fields) {
         .orElseThrow(() -> new AssertionError("no header has the finding " + name));
   }
 
-  /// Those whose names contain a match of `-Ddcore.issues=REGEX`.
+  /// The entries whose names contain a match for `-Ddcore.issues=REGEX`.
   static List<Replay> selected(Kind kind) throws IOException {
     Pattern wanted =
         Pattern.compile(System.getProperty("dcore.issues", ""), Pattern.CASE_INSENSITIVE);
     return all(kind).stream().filter(replay -> wanted.matcher(replay.name()).find()).toList();
   }
 
-  /// Reproductions, and sources that workloads share, have no header.
+  /// Returns no entries for reproductions and shared sources, which have no header.
   static List<Replay> parse(Path file, String text) {
     List<Replay> replays = new ArrayList<>();
     Map<String, String> defaults =

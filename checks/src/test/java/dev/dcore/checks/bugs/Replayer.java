@@ -19,7 +19,7 @@ import java.util.Map;
 
 /// Runs a [Replay] as a user would. It fetches each release once.
 final class Replayer {
-  /// Most of a run is the loading of classes.
+  /// Tuned for class loading, which takes most of a run.
   private static final String JVM_FLAGS =
       "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m"
           + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
@@ -35,7 +35,7 @@ final class Replayer {
     assertShows(bug, "release", bug.number("seed"), bug);
   }
 
-  /// @param libraries the field of `replay` that names them
+  /// @param libraries the field of `replay` that lists the libraries
   void assertShows(Replay replay, String libraries, int seed, Replay bug) throws Exception {
     Dcore.Ended ended = simulate(replay, libraries, seed, seed);
 
@@ -47,7 +47,7 @@ final class Replayer {
         () -> replay + " fails otherwise: " + failure);
   }
 
-  /// @param libraries the field that names them
+  /// @param libraries the field of `replay` that lists the libraries
   void assertPasses(Replay replay, String libraries, int first, int last) throws Exception {
     var _ = simulate(replay, libraries, first, last).succeeded();
   }

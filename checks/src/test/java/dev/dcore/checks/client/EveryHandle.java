@@ -21,7 +21,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// A program for a class path with only the jars of `dcore-client`. It prints a line for each use.
+/// A program that uses every handle with only the `dcore-client` jars on its class path. It prints
+/// one line per use.
 final class EveryHandle {
   record Mail(String to) {}
 
@@ -33,7 +34,7 @@ final class EveryHandle {
     this.patience = patience;
   }
 
-  /// @param arguments an agent's data directory, its authority's certificate, and a timeout
+  /// @param arguments an agent's data directory, its CA certificate, and a timeout
   public static void main(String[] arguments) throws Exception {
     System.setErr(System.out); // So that a failure shows its whole trace.
     Path home = Path.of(arguments[0]);

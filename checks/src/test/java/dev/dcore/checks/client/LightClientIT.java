@@ -109,7 +109,7 @@ class LightClientIT {
     }
   }
 
-  /// The exclusions of `dcore-client` hit whichever module reaches `dcore-node` after it.
+  /// The exclusions of `dcore-client` affect any later dependency that also pulls in `dcore-node`.
   @Test
   @Tag("soak")
   @Tag("soak-only")

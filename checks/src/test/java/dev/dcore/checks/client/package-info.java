@@ -1,2 +1,2 @@
-/// The artifact `dcore-client`, as Maven resolves it in a project outside the checkout.
+/// Tests the `dcore-client` artifact as Maven resolves it in a project outside the checkout.
 package dev.dcore.checks.client;

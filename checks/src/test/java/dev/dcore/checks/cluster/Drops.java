@@ -7,13 +7,13 @@ import dev.dcore.testbed.process.TestbedFailed;
 import java.util.Collection;
 import java.util.regex.Pattern;
 
-/// Rules of nftables that drop packets as they arrive in a namespace.
+/// Manages nftables rules that drop incoming packets in a namespace.
 final class Drops {
   private static final Pattern DROPPED = Pattern.compile("counter packets [1-9]");
 
   private Drops() {}
 
-  /// @param rules one a line; those that drop have a `counter`
+  /// @param rules one rule per line; each drop rule must have a `counter`
   static void begin(Namespace namespace, String rules) throws TestbedFailed {
     namespace.filter(
         """
@@ -27,11 +27,11 @@ final class Drops {
             .formatted(rules));
   }
 
-  /// Removes the rules once they have dropped something: an agent that starts or is frozen sends
-  /// nothing, and a fault that hit nothing proves nothing.
+  /// Removes the rules once they have dropped a packet. An agent that is starting or frozen sends
+  /// nothing, and a fault that had no effect proves nothing.
   ///
-  /// @param running must not end meanwhile
-  /// @throws TestbedFailed when nothing is dropped
+  /// @param running processes that must not exit during the wait
+  /// @throws TestbedFailed if no packet is dropped
   static void end(Namespace namespace, Collection<Child> running)
       throws TestbedFailed, InterruptedException {
     var _ =

@@ -6,24 +6,24 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What is done to some agents, and undone after a while.
+/// A fault that is injected into some agents and healed after a while.
 ///
-/// @param leader whether the leader is the first of them
-/// @param first else the number of the first, from 0; the others are those behind it
-/// @param victims how many
-/// @param lasts until it is undone
-/// @param calm after that, until the next fault; who was killed may still be starting then
+/// @param leader whether the leader is the first victim
+/// @param first otherwise, the zero-based index of the first victim; the other victims follow it
+/// @param victims the number of victims
+/// @param lasts the time until the fault is healed
+/// @param calm the pause before the next fault, after which a killed agent may still be starting
 record Fault(Kind kind, boolean leader, int first, int victims, Duration lasts, Duration calm) {
   enum Kind {
-    /// SIGKILL, and started again.
+    /// SIGKILL, followed by a restart.
     KILL,
-    /// SIGKILL to all at once.
+    /// SIGKILL to all agents at once.
     KILL_ALL,
     /// SIGSTOP and SIGCONT.
     FREEZE,
-    /// Nothing goes between them and the others; clients reach both sides.
+    /// A two-way partition between the victims and the other agents. Clients reach both sides.
     CUT_OFF,
-    /// What they send to the others is lost, and what they hear is not.
+    /// A one-way partition: the victims receive from the other agents but cannot send to them.
     MUTE
   }
 
@@ -32,10 +32,10 @@ record Fault(Kind kind, boolean leader, int first, int victims, Duration lasts, 
   private static final long LASTS_MILLIS_MAX = 3_500;
   private static final long CALM_MILLIS_MAX = 1_500;
 
-  /// All kinds in some order, each once; the first time all hit the leader.
+  /// One fault of each kind, in random order. In the first round, every fault hits the leader.
   ///
-  /// @param round from 1; each has faults of its own
-  /// @param cuts whether there is a way to make them
+  /// @param round the round's number, from 1; each round draws different faults
+  /// @param cuts whether partitions are possible
   static List<Fault> round(long seed, int round, int agents, boolean cuts) {
     Choice choice = Choices.seeded(seed, "faults").of("round-" + round).choice("faults");
     List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));

@@ -25,25 +25,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Real agents under faults drawn from a seed, while clients record a history; then whether that is
-/// linearizable. The seed settles the faults and what clients ask; the rest is the real world's.
+/// Runs real agents under random faults while clients record a history, then checks that it is
+/// linearizable. The seed determines the faults and the clients' requests, but nothing else.
 ///
-/// @param duration for so long faults begin; a round of them, one of each kind, is always finished
-/// @param directory for all that agents and clients keep and log
-/// @param noCuts why agents cannot be cut off from each other here, if so
+/// @param duration how long to inject faults; a round (one fault of each kind) is always finished
+/// @param directory the directory for the data and logs of agents and clients
+/// @param noCuts the reason why agents cannot be partitioned on this machine, or empty if they can
 record HistoryRun(
     int agents, long seed, Duration duration, Path directory, Optional<String> noCuts) {
 
   /// Longer than a failover.
   private static final Duration SLOW = Duration.ofSeconds(3);
 
-  /// What was done and seen.
+  /// The statistics of a run.
   ///
-  /// @param faults how often each was done
-  /// @param onLeader how many of them hit the leader
-  /// @param operations of clients
-  /// @param unknown of how many nobody knows whether they were done, by the reason
-  /// @param slowest how long an operation took
+  /// @param faults the number of faults of each kind
+  /// @param onLeader how many faults hit the leader
+  /// @param operations the number of client operations
+  /// @param unknown the number of operations with an unknown outcome, by reason
+  /// @param slowest the longest latency of an operation
   record Summary(
       Map<Fault.Kind, Integer> faults,
       int onLeader,
@@ -51,8 +51,7 @@ record HistoryRun(
       Map<String, Integer> unknown,
       Duration slowest) {}
 
-  /// @throws TestbedFailed in one sentence, when clients saw what cannot be, or agents or clients
-  ///   did not do what they promise
+  /// @throws TestbedFailed if the history is not linearizable, or an agent or client misbehaved
   Summary run() throws TestbedFailed, IOException, InterruptedException {
     Path root = Path.of("").toAbsolutePath().getParent();
     try (Namespace namespace = noCuts.isEmpty() ? Namespace.make() : null) {
@@ -118,7 +117,7 @@ record HistoryRun(
     }
   }
 
-  /// Beside the logs of the agents, by the same clock.
+  /// Appends to `run.log`, which is next to the agents' logs and uses the same clock.
   private void note(String what) throws IOException {
     Files.writeString(
         directory.resolve("run.log"),
@@ -127,7 +126,7 @@ record HistoryRun(
         StandardOpenOption.APPEND);
   }
 
-  /// Who looks for a reason finds when they were asked.
+  /// Logs slow operations with their start times, to help find the cause.
   private void noteSlow(List<Operation<Input, Output>> history) throws IOException {
     long now = System.nanoTime();
     for (Operation<Input, Output> each : history) {

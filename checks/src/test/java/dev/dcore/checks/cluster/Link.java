@@ -4,9 +4,9 @@ import dev.dcore.testbed.cluster.Namespace;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.util.List;
 
-/// A cable between two namespaces (veth(4)): each has one end, with an address.
+/// A veth(4) pair between two namespaces, with an address at each end.
 public final class Link {
-  /// Of each end, inside its namespace.
+  /// The device name of each end, inside its namespace.
   public static final String DEVICE = "cable";
 
   public static final String LEFT_ADDRESS = "10.77.0.1";
@@ -15,9 +15,9 @@ public final class Link {
 
   private Link() {}
 
-  /// Both ends go with the namespaces.
+  /// Creates the link. It is deleted together with the namespaces.
   public static void between(Namespace left, Namespace right) throws TestbedFailed {
-    // Made inside, so that no name appears outside.
+    // Create it inside a namespace, so that no device name appears on the host.
     left.ip("link", "add", DEVICE, "type", "veth", "peer", "name", DEVICE, "netns", right.name());
     for (Namespace end : List.of(left, right)) {
       String address = end == left ? LEFT_ADDRESS : RIGHT_ADDRESS;

@@ -11,13 +11,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Healthy members that others took for dead.
+/// Finds healthy members that were falsely declared dead.
 final class Mistakes {
   private Mistakes() {}
 
-  /// Members that were taken for dead, or for gone, since then, though nothing says why. One that
-  /// noticed meanwhile that its process stood still for longer than a period is left out, since
-  /// that is as good as dead for all that others can know.
+  /// The members that were declared dead or gone without cause since the given time. Excludes a
+  /// member that logged a stall of more than one period, because its peers cannot distinguish a
+  /// stall from a crash.
   static List<Board.Sighting> since(long sinceNanos, DcoreCluster cluster) {
     Instant since = Instant.now().minusNanos(System.nanoTime() - sinceNanos);
     return cluster.board().gone(sinceNanos).stream()

@@ -5,11 +5,11 @@ import dev.dcore.testbed.cluster.Namespace;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.util.Optional;
 
-/// Whether tests can have network namespaces.
+/// Detects whether tests can create network namespaces.
 public final class Namespaces {
   private Namespaces() {}
 
-  /// Why there can be none here, in one sentence; empty when there can.
+  /// The reason why namespaces are unavailable, or empty if they are available.
   public static Optional<String> missing() {
     return Programs.missing("ip", "nft").or(Namespaces::refused);
   }

@@ -15,20 +15,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// What clients see of a replicated store is linearizable while its agents are killed, frozen and
-/// cut off. `-Ddcore.history.seconds=300` makes it last, and `-Ddcore.history.seed=7` has the
-/// faults of an earlier run.
+/// Checks that a replicated store stays linearizable while its agents are killed, frozen and
+/// partitioned. `-Ddcore.history.seconds=300` extends the run, and `-Ddcore.history.seed=7` repeats
+/// the faults of an earlier run.
 ///
-/// It runs alone and last in its JVM. Its clients are nodes inside network namespaces, and a
-/// carrier thread that one of them happens to start inherits that namespace: other tests' virtual
+/// This test runs alone and last in its JVM. Its clients are nodes inside network namespaces, and a
+/// carrier thread that a client happens to start inherits its namespace. Other tests' virtual
 /// threads would then find their loopback ports closed.
 @Tag("real-time")
 @Tag("soak")
 class RealHistoryIT {
-  /// 0 is one round of faults, however long that takes.
+  /// 0 means one round of faults, however long that takes.
   private static final int SECONDS = Soak.size("dcore.history.seconds", 0, 300);
 
-  /// Five agents take part in the long form only.
+  /// Only a long run also tests five agents.
   static IntStream sizes() {
     return SECONDS == 0 ? IntStream.of(3) : IntStream.of(3, 5);
   }

@@ -29,9 +29,9 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A cluster of real agents, in two namespaces with a cable between, loses a fifth of its agents at
-/// once, gets them back, is split, and loses a fifth of its packets. Without namespaces it runs on
-/// loopback, and only agents are lost.
+/// Runs real agents in two linked namespaces. The test kills a fifth of the agents at once,
+/// restarts them, partitions the cluster, and drops a fifth of its packets. Without namespaces, it
+/// runs on loopback and skips the network faults.
 @Tag("real-time")
 @Tag("soak")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -40,14 +40,14 @@ class RealMembershipIT {
   private static final int AGENTS = Soak.size("dcore.agents", 5, 50);
   private static final List<String> NAMES = RealCluster.names(1, AGENTS);
 
-  /// It ends when each half sees the other dead, and not before this.
+  /// The minimum duration of the partition. It also lasts until each half sees the other as dead.
   private static final Duration SPLIT = Duration.ofSeconds(Soak.size("dcore.split", 0, 60));
 
   private static final Duration LOSS = Duration.ofSeconds(Soak.size("dcore.loss", 8, 120));
 
   private static final String CUT = "iifname " + Link.DEVICE + " counter drop";
 
-  /// Each packet is counted once, also when both its ports are members'.
+  /// Each packet faces the 20% loss only once, even if both of its ports belong to members.
   private static final String LOSSY =
       """
       meta l4proto { tcp, udp } th dport 7000-7999 numgen random mod 100 < 20 counter drop
@@ -156,7 +156,7 @@ class RealMembershipIT {
     heal();
 
     assertEquals(List.of(), mistakes);
-    // Open suspicions are refuted.
+    // Wait until any remaining suspicions are refuted.
     cluster.awaitAllSeeAll(NAMES, PATIENCE);
   }
 

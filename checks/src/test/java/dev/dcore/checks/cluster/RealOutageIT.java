@@ -14,19 +14,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// No agent hears another for a while. It has to wait for the kernel's TCP backoff, so its short
-/// form is the simulator's `OutageTest`, which also tries longer outages.
+/// Temporarily partitions every agent from all others. The test is slow because it waits for the
+/// kernel's TCP backoff. The quick version is the simulator's `OutageTest`, which also covers
+/// longer outages.
 @Tag("real-time")
 @Tag("soak")
 @Tag("soak-only")
 class RealOutageIT {
-  /// TCP sends again 12.6 and 25.4 seconds after the first loss.
+  /// TCP retransmits 12.6 and 25.4 seconds after the first loss.
   private static final Duration OUTAGE = Duration.ofSeconds(14);
 
-  /// From the beginning of the outage: a write that begins until then ends before TCP sends again.
+  /// Measured from the start of the outage. A write that starts by then ends before TCP
+  /// retransmits.
   private static final Duration BEFORE_TCP = Duration.ofSeconds(23);
 
-  /// At least, from its end. It is one second on a machine that does nothing else.
+  /// The minimum time allowed for recovery after the outage. An idle machine needs one second.
   private static final Duration RESUMES_WITHIN = Duration.ofSeconds(5);
 
   @Test
@@ -52,7 +54,7 @@ class RealOutageIT {
     }
   }
 
-  /// Whether a write succeeds in that time.
+  /// Whether a write succeeds within the given time.
   private static boolean writes(StoreAgents agents, Duration within) {
     long began = System.nanoTime();
     boolean written = false;

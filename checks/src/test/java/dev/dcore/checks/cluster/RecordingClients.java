@@ -26,23 +26,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// Several clients of a replicated store, each with one operation at a time, and what they saw.
+/// Clients of a replicated store that record a history. Each has one operation in flight at a time.
 ///
-/// They share a few keys, and all go on to fresh ones every few seconds: an operation of unknown
-/// outcome may happen at any later time, and each of those makes the history of its key harder to
-/// check.
+/// They share a few keys, and switch to fresh keys every few seconds. An operation with an unknown
+/// outcome may take effect at any later time, so each one makes its key's history harder to check.
 final class RecordingClients implements AutoCloseable {
-  /// Members of the cluster that hold nothing of the store. Each has a session.
+  /// The number of client nodes: cluster members without a replica, each with its own session.
   private static final int NODES = 3;
 
   private static final int CLIENTS_EACH = 2;
   private static final int KEYS = 3;
   private static final long KEY_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /// Between two operations of a client, so that agents have cores left to recover on.
+  /// The longest pause between a client's operations. Pauses leave the agents CPU time to recover.
   private static final long PAUSE_MILLIS_MAX = 40;
 
-  /// What the API promises is [dev.dcore.node.Group#TIMEOUT].
+  /// The API promises a response within [dev.dcore.node.Group#TIMEOUT].
   private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
 
   private static final Duration POLL = Duration.ofMillis(20);
@@ -60,7 +59,7 @@ final class RecordingClients implements AutoCloseable {
 
   private volatile boolean asking = true;
 
-  /// @param directory for what their nodes keep
+  /// @param directory the directory for the client nodes' data
   RecordingClients(StoreAgents agents, Place place, Path directory, long seed)
       throws TestbedFailed, InterruptedException {
     this.choices = Choices.seeded(seed, "clients");
@@ -95,7 +94,7 @@ final class RecordingClients implements AutoCloseable {
     }
   }
 
-  /// Waits until each client had a write acknowledged that it began after this.
+  /// Waits until every client has completed a write that it started after this call.
   void awaitProgress(Duration limit) throws TestbedFailed, InterruptedException {
     long since = System.nanoTime();
     while (!allAcknowledgedSince(since)) {
@@ -107,9 +106,9 @@ final class RecordingClients implements AutoCloseable {
     }
   }
 
-  /// Ends all clients, and reads once more all that was ever written to.
+  /// Stops all clients, and does a final read of every key that was used.
   ///
-  /// @return what they saw
+  /// @return the recorded history
   List<Operation<Input, Output>> end() throws TestbedFailed, InterruptedException {
     asking = false;
     for (Thread thread : threads) {
@@ -136,7 +135,7 @@ final class RecordingClients implements AutoCloseable {
     }
   }
 
-  /// How often nobody knows whether an operation was done, by the reason.
+  /// The number of operations with an unknown outcome, by reason.
   synchronized Map<String, Integer> unknown() {
     return new TreeMap<>(unknown);
   }
@@ -144,7 +143,7 @@ final class RecordingClients implements AutoCloseable {
   @Override
   public void close() {
     asking = false;
-    // Each tells the others that it leaves, and waits for their answers.
+    // Close in parallel: each node announces that it is leaving and waits for replies.
     nodes.parallelStream().forEach(Node::close);
   }
 
@@ -181,7 +180,7 @@ final class RecordingClients implements AutoCloseable {
     }
   }
 
-  /// @return null when it was not done, or nobody knows
+  /// @return null if the operation failed or its outcome is unknown
   private @Nullable Output call(int client, KeyValues store, Input input)
       throws InterruptedException {
     long invoked = System.nanoTime();

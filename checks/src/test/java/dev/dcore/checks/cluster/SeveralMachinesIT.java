@@ -23,8 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The manual's commands for several machines, as they stand there, on network namespaces that are
-/// connected by a bridge.
+/// Runs the manual's multi-machine commands verbatim, in network namespaces connected by a bridge.
 @Tag("real-time")
 @Tag("soak")
 @Needs("unshare")
@@ -80,7 +79,7 @@ class SeveralMachinesIT {
     assertEquals(names, seen, this::log);
   }
 
-  /// The commands, by the start of the comment that says where they run.
+  /// The commands, keyed by the start of the comment that says where they run.
   private static Map<String, String> steps() throws IOException {
     Matcher block = BLOCK.matcher(Files.readString(Manual.page("security")));
     Map<String, String> steps = new LinkedHashMap<>();
@@ -111,7 +110,7 @@ class SeveralMachinesIT {
     bridge.ip("link", "set", port, "master", "bridge", "up");
   }
 
-  /// As a person's shell does: what ends with `&` goes on.
+  /// Runs commands in a shell. A command that ends with `&` keeps running in the background.
   private String run(String name, String commands) throws Exception {
     Path home = directory.resolve(name);
     List<String> command = new ArrayList<>(machines.get(name).prefix());

@@ -15,9 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Real agents that keep one replicated store, started with what is shipped. Each has an address of
-/// its own where there is a namespace for them, so that they can be cut off from each other.
-/// Confined to one thread.
+/// Real agents, started from the shipped build, that host one replicated store. In a namespace,
+/// each has its own IP address, so that they can be partitioned. Not thread-safe.
 public final class StoreAgents implements AutoCloseable {
   private final Place place;
   private final Map<String, Agent> agents = new LinkedHashMap<>();
@@ -25,8 +24,8 @@ public final class StoreAgents implements AutoCloseable {
   private final Map<String, List<String>> options = new LinkedHashMap<>();
   private final Map<String, Child> running = new LinkedHashMap<>();
 
-  /// @param root of the project, which is built
-  /// @param directory for their data and for what they print
+  /// @param root the root of the built project
+  /// @param directory the directory for the agents' data and output
   public StoreAgents(Path root, Path directory, Place place, int count) throws TestbedFailed {
     this.place = place;
     for (int number = 1; number <= count; number++) {
@@ -45,7 +44,7 @@ public final class StoreAgents implements AutoCloseable {
     return agents.values().stream().map(Agent::address).toList();
   }
 
-  /// Their ids.
+  /// The voters' IDs.
   List<String> voters() {
     return voters;
   }
@@ -55,7 +54,7 @@ public final class StoreAgents implements AutoCloseable {
     options.put(name, additional);
   }
 
-  /// Starts these, and does not wait for them.
+  /// Starts the named agents without waiting for them.
   public void start(List<String> names) throws TestbedFailed {
     for (String name : names) {
       Agent agent = agents.get(name);
@@ -67,7 +66,7 @@ public final class StoreAgents implements AutoCloseable {
     }
   }
 
-  /// With SIGKILL, all at once; returns when they are gone.
+  /// Sends SIGKILL to the named agents at once, and waits until they have exited.
   public void kill(List<String> names) {
     names.stream().map(running::remove).toList().parallelStream().forEach(Child::close);
   }
@@ -79,16 +78,16 @@ public final class StoreAgents implements AutoCloseable {
     }
   }
 
-  /// Drops what these send to the others.
+  /// Drops packets from the named agents to the others.
   ///
-  /// @param back also what the others send to them
+  /// @param back whether to drop packets in the opposite direction too
   void cut(List<String> names, boolean back) throws TestbedFailed {
     String these = hosts(names);
     String others = hosts(RealCluster.without(names(), names));
     drop(back ? dropped(these, others) + "\n" + dropped(others, these) : dropped(these, others));
   }
 
-  /// Drops what each sends to any other.
+  /// Drops all packets between agents.
   void cutAll() throws TestbedFailed {
     List<String> rules = new ArrayList<>();
     for (String name : names()) {
@@ -105,12 +104,12 @@ public final class StoreAgents implements AutoCloseable {
     Drops.begin(namespace(), rules);
   }
 
-  /// Ends a cut, as [Drops#end] does.
+  /// Heals a partition; see [Drops#end].
   void heal() throws TestbedFailed, InterruptedException {
     Drops.end(namespace(), running.values());
   }
 
-  /// @throws TestbedFailed when one has ended by itself
+  /// @throws TestbedFailed if an agent has exited unexpectedly
   public void requireRunning() throws TestbedFailed {
     for (Child agent : running.values()) {
       agent.requireRunning();
@@ -121,7 +120,7 @@ public final class StoreAgents implements AutoCloseable {
     return Child.await("an election", Agent.START_MAX, running.values(), this::leader);
   }
 
-  /// The one that says so of itself in the highest term.
+  /// The agent that claims leadership in the highest term.
   private Optional<String> leader() {
     String leader = null;
     long highest = 0;
@@ -133,7 +132,7 @@ public final class StoreAgents implements AutoCloseable {
           highest = group.term();
         }
       } catch (TestbedFailed _) {
-        // It does not answer.
+        // The agent does not respond.
       }
     }
     return Optional.ofNullable(leader);
@@ -141,7 +140,7 @@ public final class StoreAgents implements AutoCloseable {
 
   /// Writes one key through this agent.
   ///
-  /// @return whether that was acknowledged soon
+  /// @return whether the write was acknowledged in time
   public boolean write(String name) {
     try {
       byte[] value = {'v'};

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The page of the agents in Chromium.
+/// Tests the agents' dashboard in Chromium.
 @Tag("real-time")
 @Tag("soak")
 @Needs("chromium")
@@ -147,7 +147,7 @@ class DashboardTest {
         client(0).list("/v1/dashboard/events").stream()
             .anyMatch(event -> "died".equals(event.get("kind"))));
 
-    // An agent lists a kill for a few seconds only, so it is renewed until the page shows it.
+    // An agent lists a kill for only a few seconds, so renew it until the page shows it.
     String stays = "document.getElementById('fault-rows').textContent.includes('stays down')";
     Child.await(
         "the page says that a killed member stays down",
@@ -163,7 +163,7 @@ class DashboardTest {
         });
   }
 
-  /// `dcore bench dashboard` measures how smoothly.
+  /// `dcore bench dashboard` measures how smoothly the page updates.
   @Test
   @Tag("soak")
   void thePageFollowsALargeClusterThatChangesAllTheTime() throws Exception {

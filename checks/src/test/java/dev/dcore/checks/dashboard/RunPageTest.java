@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The page of a simulated run in Chromium.
+/// Tests the HTML report of a simulated run in Chromium.
 @Tag("real-time")
 @Needs("chromium")
 class RunPageTest {

@@ -15,9 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The files in `deploy` keep up with the product.
+/// Checks that the files in `deploy` stay in sync with the product.
 class DeployFilesTest {
-  /// The agent reads the whole file before it misses the option that the unit adds.
+  /// The agent parses the whole file before it complains about the missing `--data-dir`, which the
+  /// systemd unit supplies.
   @Test
   void theAgentAcceptsEveryLineOfTheExampleConfiguration(@TempDir Path directory) {
     String file = Manifest.DEPLOY.resolve("systemd/agent.conf").toString();

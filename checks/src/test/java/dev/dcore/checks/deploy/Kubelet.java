@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Runs pods as Kubernetes does, in network namespaces on one bridge. Each start gets a new
-/// address. A hosts file stands for the cluster's DNS, and a service's name resolves to its pods.
+/// Runs pods as Kubernetes does, in network namespaces on one bridge. A pod gets a new address on
+/// each start. A hosts file replaces the cluster's DNS, and resolves a service's name to its pods.
 final class Kubelet implements AutoCloseable {
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
 
@@ -51,7 +51,7 @@ final class Kubelet implements AutoCloseable {
     install("cli/src/main/resources/dev/dcore/cli", "lib");
   }
 
-  /// Copies files to where the archive, and so the image, has them.
+  /// Copies files to the location that they have in the archive and in the image.
   private void install(String source, String target) throws IOException {
     Path folder =
         Volumes.own(Files.createDirectories(directory.resolve("dcore/" + target)), 0, 0755);
@@ -62,7 +62,7 @@ final class Kubelet implements AutoCloseable {
     }
   }
 
-  /// Starts a pod before the services' names include it, as happens in a real cluster.
+  /// Starts a pod before service names resolve to it, as happens in a real cluster.
   void start(String name, Spec template) throws IOException, TestbedFailed {
     Pod pod = connect(name, template);
     Child process =
@@ -71,7 +71,7 @@ final class Kubelet implements AutoCloseable {
     publish();
   }
 
-  /// Runs the pod of a job to its end, and returns its output.
+  /// Runs a job's pod to completion, and returns its output.
   String run(String name, Spec template) throws IOException, TestbedFailed {
     return Child.run(PATIENCE, connect(name, template).command(directory, volumes)).out();
   }
@@ -132,7 +132,7 @@ final class Kubelet implements AutoCloseable {
     return pod(name).pod.exec(pod(name).init(), List.of(command));
   }
 
-  /// Deletes pods together: runs their preStop hooks, sends SIGTERM, and waits for their end.
+  /// Deletes pods together: runs their preStop hooks, sends SIGTERM, and waits until they exit.
   void delete(List<String> names) throws Exception {
     for (String name : names) {
       Spec container = pod(name).pod.container();

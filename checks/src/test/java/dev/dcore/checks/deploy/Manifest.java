@@ -9,11 +9,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// One document of the files in `deploy`.
+/// One YAML document from the files in `deploy`.
 record Manifest(String yaml) {
   static final Path DEPLOY = Path.of("").toAbsolutePath().resolveSibling("deploy");
 
-  /// What `kubectl apply -f deploy/kubernetes/` sends.
+  /// The documents that `kubectl apply -f deploy/kubernetes/` sends.
   static List<Manifest> applied() throws IOException {
     List<Manifest> all = new ArrayList<>();
     try (Stream<Path> files = Files.list(DEPLOY.resolve("kubernetes"))) {
@@ -33,7 +33,7 @@ record Manifest(String yaml) {
         .orElseThrow();
   }
 
-  /// The job that restores one agent, filled in as the manual does it.
+  /// The job that restores one agent, with its placeholders filled in as the manual describes.
   static Manifest restore(String agent, String file) throws IOException {
     String template = Files.readString(DEPLOY.resolve("kubernetes/restore/job.yaml"));
     return new Manifest(template.replace("AGENT", agent).replace("FILE", file));
@@ -43,7 +43,7 @@ record Manifest(String yaml) {
     return new Manifest(Files.readString(DEPLOY.resolve("simulation/job.yaml")));
   }
 
-  /// The value of a field at the top level.
+  /// The value of a top-level field.
   String field(String name) {
     Matcher line = Pattern.compile("(?m)^" + name + ": (.*)$").matcher(yaml);
     if (!line.find()) {

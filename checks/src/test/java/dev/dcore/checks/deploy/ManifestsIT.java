@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A real kube-apiserver accepts the manifests, with strict validation and in a namespace that
-/// demands the restricted pod security level.
+/// Checks that a real kube-apiserver accepts the manifests, with strict validation and in a
+/// namespace that enforces the restricted pod security level.
 @Tag("real-time")
 @Tag("soak")
 @Tag("soak-only")

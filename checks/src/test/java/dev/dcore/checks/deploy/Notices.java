@@ -14,7 +14,7 @@ import java.util.List;
 
 /// systemd's end of the notification socket.
 final class Notices implements AutoCloseable {
-  /// As in systemd.
+  /// The same limit as in systemd.
   private static final int NOTICE_BYTES_MAX = 4_096;
 
   private final String address;
@@ -27,7 +27,7 @@ final class Notices implements AutoCloseable {
     this.socket = socket;
   }
 
-  /// @param address a path, or an abstract name after `@`
+  /// @param address a path, or `@` followed by an abstract socket name
   static Notices at(String address) throws IOException {
     Epoll.ensureAvailability();
     Socket socket = Socket.newSocketDomainDgram();
@@ -39,7 +39,7 @@ final class Notices implements AutoCloseable {
     return address;
   }
 
-  /// Waits for a line with this beginning, after the line that was awaited last.
+  /// Waits for a line with this prefix that comes after the previously awaited line.
   void await(String beginning) throws Exception {
     Dcore.await(
         "the agent sends " + beginning,

@@ -16,12 +16,12 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The commands that run a pod's container without a container engine: as process 1 and as the
-/// pod's user, on a read-only root that has this machine's programs and the pod's volumes.
+/// Builds the commands that run a pod's container without a container engine. It runs as PID 1 and
+/// as the pod's user, on a read-only root with this machine's programs and the pod's volumes.
 record Pod(String name, String address, Namespace network, Spec spec) {
   static final String NAMESPACE = "shop";
 
-  /// Where the base image has its JDK.
+  /// The location of the JDK in the base image.
   private static final String JAVA_HOME = "/opt/java/openjdk";
 
   /// Takes the root and the host name, then triples of a source, a target and `ro` or `rw`, then
@@ -54,7 +54,7 @@ record Pod(String name, String address, Namespace network, Spec spec) {
     return spec.list("containers").getFirst();
   }
 
-  /// @param files has the image's `dcore`, and the files `hosts` and `nsswitch.conf`
+  /// @param files the directory with the image's `dcore` folder, `hosts` and `nsswitch.conf`
   List<String> command(Path files, Volumes volumes) throws IOException {
     Path root = Volumes.own(Files.createTempDirectory(files, name), 0, 0755);
     List<String> command = new ArrayList<>(network.prefix());
@@ -108,7 +108,7 @@ record Pod(String name, String address, Namespace network, Spec spec) {
     return command;
   }
 
-  /// Those of the base image, of the Dockerfile and of the manifest.
+  /// The environment variables from the base image, the Dockerfile and the manifest.
   private Map<String, String> variables() throws IOException {
     Map<String, String> variables = new LinkedHashMap<>();
     variables.put("JAVA_HOME", JAVA_HOME);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Agents and jobs run with the commands, variables, volumes and probes of the Kubernetes
+/// Runs agents and jobs with the commands, variables, volumes and probes of the Kubernetes
 /// manifests.
 @Tag("real-time")
 @Tag("soak")
@@ -107,7 +107,7 @@ class PodsIT {
     }
   }
 
-  /// Grants the job its token as the manual says, runs it, and returns the file that it wrote.
+  /// Grants the backup job a token as the manual describes, runs it, and returns the backup file.
   private Path backUp() throws Exception {
     String token = dcore("dcore-0", "access", "grant", "backup", "read");
     Files.writeString(volumes.secret("dcore-backup").resolve("token"), token);

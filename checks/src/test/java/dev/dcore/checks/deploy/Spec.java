@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param value null for a field that is absent
 record Spec(@Nullable Object value) {
-  /// Lets kubectl parse the YAML. It contacts no server.
+  /// Parses the YAML with kubectl, without contacting a server.
   static Spec of(Manifest manifest) throws Exception {
     List<String> command =
         List.of(
@@ -29,7 +29,7 @@ record Spec(@Nullable Object value) {
         JSON.std.mapFrom(Child.run(Duration.ofMinutes(1), command, 0, manifest.yaml()).out()));
   }
 
-  /// @param path names of fields, with dots between them
+  /// @param path dot-separated field names
   Spec at(String path) {
     Object found = value;
     for (String field : path.split("\\.", -1)) {
@@ -60,7 +60,7 @@ record Spec(@Nullable Object value) {
     return list(path).stream().map(each -> String.valueOf(each.value)).toList();
   }
 
-  /// The item of a list that has this name.
+  /// The list item with this name.
   Spec named(String path, String name) {
     return list(path).stream()
         .filter(each -> each.text("name").equals(name))

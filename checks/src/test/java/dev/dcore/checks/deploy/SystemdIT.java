@@ -23,8 +23,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The units for systemd. The test takes systemd's place: it runs their commands, and receives the
-/// agent's notices.
+/// Tests the systemd units. The test stands in for systemd: it runs the units' commands and
+/// receives the agent's notifications.
 @Tag("real-time")
 @EnabledOnOs(OS.LINUX)
 class SystemdIT {
@@ -44,7 +44,7 @@ class SystemdIT {
     for (String unit : UNITS) {
       verify.add(Files.writeString(directory.resolve(unit), installed(unit)).toString());
     }
-    // It exits with 0 after it has complained about an unknown setting.
+    // systemd-analyze exits with 0 even if it warns about an unknown setting.
     Dcore.Ended verified = run(verify);
     assertEquals(0, verified.exitCode(), verified::err);
     assertEquals(List.of(), verified.err().lines().filter(line -> line.contains("dcore")).toList());
@@ -98,7 +98,7 @@ class SystemdIT {
         Node _ = peer(port)) {
       first.keyValues().put("key", "value");
     }
-    // An abstract name, as systemd has one inside a container.
+    // Use an abstract socket name, as systemd does inside a container.
     try (Notices notices = Notices.at("@" + directory)) {
       Process agent = startAgent(notices);
       try {
@@ -161,7 +161,7 @@ class SystemdIT {
     return List.of(line.substring(key.length()).split(" ", -1));
   }
 
-  /// The unit with the paths of this test.
+  /// The unit's text, with its paths replaced by this test's paths.
   private String installed(String unit) throws IOException {
     return Files.readString(ROOT.resolve("deploy/systemd").resolve(unit))
         .replace("/opt/dcore/bin/dcore", ROOT.resolve("dcore").toString())

@@ -15,7 +15,7 @@ record Volumes(Path directory) {
     return Files.createDirectories(directory.resolve("secrets").resolve(name));
   }
 
-  /// A persistent volume. It belongs to root, as a new file system does.
+  /// A persistent volume. Like a new file system, it is owned by root.
   Path claim(String name) {
     return directory.resolve("claims").resolve(name);
   }

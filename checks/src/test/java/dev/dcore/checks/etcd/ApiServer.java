@@ -33,13 +33,13 @@ import javax.net.ssl.TrustManagerFactory;
 
 /// A real kube-apiserver on loopback, and a client of its HTTP API. Thread-safe.
 public final class ApiServer implements AutoCloseable {
-  /// Served from the server's cache, which one watch of the store fills.
+  /// A resource served from the server's cache, which is fed by a single watch on the store.
   static final String CACHED = "configmaps";
 
-  /// Has no cache, so each watch and each page of a list reaches the store.
+  /// A resource without a cache, so that every watch and every page of a list reaches the store.
   static final String UNCACHED = "secrets";
 
-  /// Instead of five minutes, so that compactions happen between the kills.
+  /// Shorter than the default of five minutes, so that compactions happen between the kills.
   private static final String COMPACTION_INTERVAL = "1m";
 
   record Response(int status, String body) {
@@ -53,9 +53,9 @@ public final class ApiServer implements AutoCloseable {
   private final Child process;
   private final HttpClient http;
 
-  /// Returns when the server is ready.
+  /// Starts the server and waits until it is ready.
   ///
-  /// @param endpoints of the store, as `HOST:PORT`
+  /// @param endpoints the store's endpoints, as `HOST:PORT`
   public ApiServer(Path directory, List<String> endpoints) throws Exception {
     this.port = ThisHost.freePorts(1).getFirst();
     this.process =
@@ -92,7 +92,7 @@ public final class ApiServer implements AutoCloseable {
         "--service-account-signing-key-file=" + keyFile);
   }
 
-  /// A client that trusts the certificates, once the server has written them.
+  /// A client that trusts the server's certificates, or empty if they have not been written yet.
   private static Optional<HttpClient> client(Path certificates) {
     try (InputStream file = Files.newInputStream(certificates)) {
       KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
@@ -134,7 +134,7 @@ public final class ApiServer implements AutoCloseable {
 
   /// Creates an object with strict validation.
   ///
-  /// @return the server's refusal or its warnings; empty if it has none
+  /// @return the server's error or warnings, or an empty string if there are none
   public String objections(String collection, String yaml)
       throws IOException, InterruptedException {
     HttpRequest request =
@@ -153,7 +153,7 @@ public final class ApiServer implements AutoCloseable {
     return Child.await("GET " + path, PATIENCE, List.of(process), () -> found(path));
   }
 
-  /// The lines of a response that does not end, such as a watch's.
+  /// The lines of a streaming response, such as a watch.
   Stream<String> lines(String path) throws IOException, InterruptedException {
     return http.send(request(path).build(), BodyHandlers.ofLines()).body();
   }
@@ -165,7 +165,7 @@ public final class ApiServer implements AutoCloseable {
         .timeout(PATIENCE);
   }
 
-  /// How often the cache of this resource was filled by a list: once, unless its watch broke.
+  /// How many times this resource's cache was filled by a list: once, unless its watch failed.
   int cacheFills(String resource) throws TestbedFailed, InterruptedException {
     return get("/metrics")
         .body

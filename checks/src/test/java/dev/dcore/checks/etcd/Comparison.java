@@ -23,15 +23,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Sends each drawn request to a real etcd and to our store, and requires the same answer.
+/// Sends each random request to a real etcd and to our store, and asserts that the responses match.
 final class Comparison {
-  /// Short enough that few large values stay in the store.
+  /// Rounds are short, so that few large values accumulate in the store.
   static final int ROUND_CALLS = 200;
 
-  /// A value may have megabytes.
+  /// Limits failure messages, because a value can be megabytes long.
   private static final int SHOWN_CHARACTERS_MAX = 4_000;
 
-  /// etcd rounds a lease's remaining time down, and the test takes some of it.
+  /// The tolerance for a lease's remaining TTL, which etcd rounds down and the test partly uses up.
   private static final long LEASE_USED_SECONDS_MAX = 1_800;
 
   private static final Comparator<Event> BY_REVISION_AND_KEY =
@@ -46,7 +46,7 @@ final class Comparison {
   private final Map<String, Integer> outcomes = new TreeMap<>();
   private long compacted;
 
-  /// Both stores are empty.
+  /// Both stores must be empty.
   Comparison(GrpcClient etcd, GrpcClient ours, long seed) {
     this.etcd = etcd;
     this.ours = ours;
@@ -55,7 +55,7 @@ final class Comparison {
     this.draw = new DrawnRequests(seed, revisions::current);
   }
 
-  /// How often each status, and each way in which a watch ends, has been compared.
+  /// How often each status and each watch outcome has been compared.
   Map<String, Integer> outcomes() {
     return outcomes;
   }
@@ -64,8 +64,8 @@ final class Comparison {
     return draw;
   }
 
-  /// The first half has the compactions and the second half the watches: whether a compaction ends
-  /// a watch that is still catching up depends on timing.
+  /// Runs compactions in the first half and watches in the second. They are kept apart because it
+  /// depends on timing whether a compaction cancels a watch that is still catching up.
   void round() throws InterruptedException {
     for (int call = 0; call < ROUND_CALLS / 2; call++) {
       compare(draw.oneIn(30) ? draw.compaction() : draw.call());
@@ -74,7 +74,7 @@ final class Comparison {
         WatchStream own = ours.watchStream(null)) {
       Map<Long, WatchCreateRequest> watches = new LinkedHashMap<>();
       for (int call = 0; call < ROUND_CALLS / 2; call++) {
-        // Most are early, so that they can reach back to the last compaction.
+        // Favor early watches, because they can reach back to the last compaction.
         if (draw.oneIn(call < 10 ? 2 : 10)) {
           create(theirs, own, watches);
         } else {
@@ -93,8 +93,8 @@ final class Comparison {
     var _ = compare(null, request);
   }
 
-  /// @param user whose latest token goes with the request, or null for none
-  /// @return whether it succeeded
+  /// @param user the user whose latest token is sent with the request, or null for none
+  /// @return whether the request succeeded
   boolean compare(@Nullable String user, Message request) {
     Answer expected = etcd.call(user, request);
     Answer actual = ours.call(user, revisions.toOurs(request));
@@ -127,7 +127,7 @@ final class Comparison {
   private void create(WatchStream theirs, WatchStream own, Map<Long, WatchCreateRequest> watches)
       throws InterruptedException {
     WatchCreateRequest watch = draw.watch();
-    // etcd 3.4 loses the deletes of the revision at which it compacted; later versions keep them.
+    // etcd 3.4 loses the deletes at the compaction revision; later versions keep them.
     if (compacted > 0 && watch.getStartRevision() == compacted) {
       return;
     }
@@ -159,9 +159,9 @@ final class Comparison {
     }
   }
 
-  /// Removes what differs between two runs of etcd itself: the ids and the term in headers, tokens,
-  /// the order of a lease's keys, and how much of its time has passed. Also removes one difference
-  /// that the manual lists: the order of the events of one revision.
+  /// Normalizes what differs even between two runs of etcd: the IDs and term in headers, tokens,
+  /// the order of a lease's keys, and its elapsed time. Also normalizes one difference that the
+  /// manual lists: the order of events within a revision.
   private static void makeComparable(Message.Builder builder) {
     if (builder instanceof ResponseHeader.Builder header) {
       header.clearClusterId().clearMemberId().clearRaftTerm();

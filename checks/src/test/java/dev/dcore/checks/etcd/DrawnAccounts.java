@@ -23,10 +23,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Draws requests of etcd's Auth service, valid and invalid ones. Users and roles are few, so that
-/// requests meet each other's results.
+/// Generates random valid and invalid requests for etcd's Auth service. It uses few users and
+/// roles, so that the requests interact.
 final class DrawnAccounts {
-  /// The name of a user and of a role.
+  /// Both a user name and a role name.
   static final String ROOT = "root";
 
   static final List<String> USERS = List.of(ROOT, "ann", "Bob", "zoë/1");
@@ -41,16 +41,16 @@ final class DrawnAccounts {
   /// Candidates for a revocation, which must name a permission's exact range.
   private final List<AuthRoleGrantPermissionRequest> granted = new ArrayList<>();
 
-  /// The one end of a range for each role and key. With two, etcd may add a second permission on a
-  /// range instead of replacing the first.
+  /// The fixed range end for each role and key. If a key had two range ends, etcd might add a
+  /// second permission on a range instead of replacing the first.
   private final Map<String, Map<ByteString, ByteString>> ends = new HashMap<>();
 
   DrawnAccounts(DrawnRequests draw) {
     this.draw = draw;
   }
 
-  /// From any accounts to some in which every user exists and has permissions, and authentication
-  /// is enabled. With none, the first two attempts to enable it fail.
+  /// Requests that, from any initial state, create every user, grant permissions and enable
+  /// authentication. If there are no accounts yet, the first two attempts to enable it fail.
   List<Message> setUp() {
     granted.clear();
     List<Message> calls = new ArrayList<>();
@@ -104,7 +104,7 @@ final class DrawnAccounts {
     return AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role).build();
   }
 
-  /// Its range is valid: etcd 3.4 stores the others, which later versions refuse.
+  /// Always uses a valid range: etcd 3.4 stores invalid ranges, but later versions reject them.
   private AuthRoleGrantPermissionRequest permit(String role) {
     ByteString key = draw.of(DrawnRequests.KEYS);
     Permission permission =

@@ -25,11 +25,11 @@ import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/// Draws requests of etcd's API from a seed, valid and invalid ones, with etcd's revisions. Keys,
-/// values and leases are few, so that requests meet each other's results.
+/// Generates random valid and invalid etcd requests from a seed, using etcd's revision numbers. It
+/// uses few keys, values and leases, so that the requests interact.
 final class DrawnRequests {
-  /// They lie on both sides of the product's own keys. Go's sort is stable up to twelve elements;
-  /// with more keys, etcd's order of equal values would be arbitrary.
+  /// These keys sort on both sides of the product's own keys. Go's sort is stable up to twelve
+  /// elements; with more keys, etcd would order equal values arbitrarily.
   static final List<ByteString> KEYS =
       Stream.of("\0", "a", "a\0", "a/1", "a/2", "b", "dcore", "dcore0", "e", "\u00ff\u00ff")
           .map(DrawnRequests::bytes)
@@ -40,10 +40,10 @@ final class DrawnRequests {
 
   private static final List<Long> LEASES = List.of(1L, 2L, 3L, -4L, Long.MAX_VALUE);
 
-  /// As the end of a range: all keys from its start.
+  /// The range end that selects all keys from the range's start onward.
   static final ByteString NO_END = bytes("\0");
 
-  /// No lease expires during a test.
+  /// Long enough that no lease expires during a test.
   private static final int TTL_MIN = 3_600;
 
   // etcd's limits.
@@ -51,7 +51,7 @@ final class DrawnRequests {
   private static final int STEPS_MAX = 128;
   private static final int REQUEST_BYTES_MAX = 1_536 * 1_024;
 
-  // jetcd's messages cannot compare a lease.
+  // Raw protobuf numbers for a lease comparison, which jetcd's messages lack.
   private static final int LEASE_TARGET = 4;
   private static final int LEASE_FIELD = 8;
 
@@ -60,7 +60,7 @@ final class DrawnRequests {
   private final SplittableRandom random;
   private final LongSupplier current;
 
-  /// @param current etcd's revision
+  /// @param current supplies etcd's current revision
   DrawnRequests(long seed, LongSupplier current) {
     this.random = new SplittableRandom(seed);
     this.current = current;
@@ -74,13 +74,13 @@ final class DrawnRequests {
     return random.nextInt(bound);
   }
 
-  /// Any request with one response, except a compaction.
+  /// A random request that has a single response, other than a compaction.
   Message call() {
     if (oneIn(400)) {
       return large();
     }
     if (oneIn(400)) {
-      // An empty step, alone: we report it before any other mistake of its request.
+      // Send an empty step alone, because we report it before any other error in the request.
       return TxnRequest.newBuilder().addFailure(RequestOp.getDefaultInstance()).build();
     }
     return switch (random.nextInt(20)) {
@@ -97,8 +97,8 @@ final class DrawnRequests {
     return CompactionRequest.newBuilder().setRevision(revision()).setPhysical(oneIn(4)).build();
   }
 
-  /// Its range is either invalid or includes one of the keys, and it has at most one filter, so a
-  /// valid one sees [#putAll] or [#deleteAll].
+  /// A random watch. Its range is either invalid or includes one of the keys, and it has at most
+  /// one filter, so every valid watch sees [#putAll] or [#deleteAll].
   WatchCreateRequest watch() {
     ByteString key = of(KEYS);
     WatchCreateRequest.Builder watch =
@@ -139,7 +139,8 @@ final class DrawnRequests {
         .build();
   }
 
-  /// A negative revision means the latest, but in a transaction etcd takes it for a compacted one.
+  /// Avoids negative revisions. They mean the latest revision, but in a transaction etcd treats
+  /// them as compacted.
   private RangeRequest rangeStep() {
     RangeRequest range = range();
     return range.toBuilder().setRevision(Math.max(0, range.getRevision())).build();
@@ -157,8 +158,8 @@ final class DrawnRequests {
         .build();
   }
 
-  /// @param mayBeOpen false in a transaction: etcd does not notice that a range without an end
-  ///   overlaps a put, and can then crash
+  /// @param mayBeOpen whether the range may be open-ended; false in a transaction, where etcd does
+  ///   not detect that such a range overlaps a put, and can then crash
   private DeleteRangeRequest delete(boolean mayBeOpen) {
     ByteString key = key();
     ByteString end = oneIn(2) ? ByteString.EMPTY : end(key);
@@ -278,7 +279,7 @@ final class DrawnRequests {
     return oneIn(80) ? ByteString.EMPTY : of(KEYS);
   }
 
-  /// None, open, that of a prefix, or any key, which may lie before the start.
+  /// A random range end: none, open-ended, the end of a prefix, or any key (even before the start).
   private ByteString end(ByteString key) {
     return switch (random.nextInt(5)) {
       case 0 -> ByteString.EMPTY;
@@ -288,7 +289,7 @@ final class DrawnRequests {
     };
   }
 
-  /// As [#end], but never for an empty range.
+  /// Like [#end], but never produces an empty range.
   ByteString validEnd(ByteString key) {
     return validEnd(key, end(key));
   }
@@ -298,8 +299,8 @@ final class DrawnRequests {
     return after || end.equals(NO_END) ? end : ByteString.EMPTY;
   }
 
-  /// Never the next revision. In a transaction, that would select the transaction's own writes, and
-  /// no client can predict their revision in our store.
+  /// Never returns the next revision. In a transaction, that would select the transaction's own
+  /// writes, and no client can predict their revision in our store.
   private long lowerBound() {
     long revision = revisionOneIn(8);
     return revision == current.getAsLong() + 1 ? revision + 1 : revision;
@@ -309,7 +310,7 @@ final class DrawnRequests {
     return oneIn(times) ? revision() : 0;
   }
 
-  /// Mostly a recent one; sometimes an old, a future or a negative one.
+  /// A random revision: usually recent, but sometimes old, future or negative.
   private long revision() {
     long now = current.getAsLong();
     return switch (random.nextInt(20)) {

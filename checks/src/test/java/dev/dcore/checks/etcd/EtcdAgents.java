@@ -15,7 +15,7 @@ import java.util.Optional;
 record EtcdAgents(StoreAgents agents, List<String> endpoints) implements AutoCloseable {
   private static final int COUNT = 3;
 
-  /// Returns when all serve.
+  /// Starts the agents and waits until all are serving.
   static EtcdAgents start(Path directory) throws TestbedFailed, InterruptedException {
     Path root = Path.of("").toAbsolutePath().getParent();
     StoreAgents agents = new StoreAgents(root, directory, new ThisHost(), COUNT);
@@ -31,8 +31,8 @@ record EtcdAgents(StoreAgents agents, List<String> endpoints) implements AutoClo
     return started;
   }
 
-  /// Kills the leader with SIGKILL, waits for the next one, and starts the killed agent again.
-  /// Returns when that agent serves.
+  /// Kills the leader with SIGKILL, waits for a new leader, and restarts the killed agent. Returns
+  /// when that agent is serving.
   void killLeader() throws TestbedFailed, InterruptedException {
     List<String> leader = List.of(agents.awaitLeader());
     agents.kill(leader);
@@ -40,12 +40,12 @@ record EtcdAgents(StoreAgents agents, List<String> endpoints) implements AutoClo
     start(leader);
   }
 
-  /// @param index of the agent's endpoint
+  /// @param index the index of the agent's endpoint
   void freeze(int index) throws TestbedFailed {
     agents.signal(List.of(agents.names().get(index)), "STOP");
   }
 
-  /// Returns when the agent serves again.
+  /// Resumes a frozen agent and waits until it is serving.
   void thaw(int index) throws TestbedFailed, InterruptedException {
     List<String> frozen = List.of(agents.names().get(index));
     agents.signal(frozen, "CONT");

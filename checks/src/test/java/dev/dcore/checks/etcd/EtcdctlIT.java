@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// etcdctl, unchanged, works with the agents of `up`, over TLS and with the options that `up`
-/// prints. The tests share the agents, and each has its own keys.
+/// Checks that an unmodified etcdctl works with the agents that `up` starts, over TLS and with the
+/// options that `up` prints. The tests share the agents but use separate keys.
 @Tag("real-time")
 @Tag("soak")
 @Needs("etcdctl")
@@ -222,7 +222,7 @@ class EtcdctlIT {
     assertEquals("", run("get anonymous"));
   }
 
-  /// etcdctl logs each call that fails, and repeats none of the puts of `check perf`.
+  /// etcdctl logs every failed call, and does not retry the puts of `check perf`.
   @Test
   @Tag("soak-only")
   void aRollingRestartFailsNoCall() throws Exception {

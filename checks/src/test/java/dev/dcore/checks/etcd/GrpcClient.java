@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Sends requests of etcd's API as they are, without a client library's checks and retries.
+/// Sends raw etcd requests, without a client library's validation and retries.
 final class GrpcClient implements AutoCloseable {
   private static final Map<Class<?>, MethodDescriptor<?, ?>> METHODS =
       Stream.of(
@@ -38,7 +38,7 @@ final class GrpcClient implements AutoCloseable {
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
   /// @param response null if the call failed
-  /// @param status gRPC's code and the error's text
+  /// @param status the gRPC status code and error message
   record Answer(@Nullable Message response, String status) {}
 
   private final ManagedChannel channel;
@@ -54,7 +54,7 @@ final class GrpcClient implements AutoCloseable {
             .build();
   }
 
-  /// @param user whose latest token goes with the request, or null for none
+  /// @param user the user whose latest token is sent with the request, or null for none
   @SuppressWarnings("unchecked") // A method is found by the type of its request.
   Answer call(@Nullable String user, Message request) {
     var method = (MethodDescriptor<Message, Message>) METHODS.get(request.getClass());

@@ -46,10 +46,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// jetcd, unchanged, works with our store. The tests share one store, and each has its own keys.
+/// Checks that an unmodified jetcd works with our store. The tests share one store but use separate
+/// keys.
 @Tag("real-time")
 class JetcdTest {
-  /// Seconds: longer than the tests take.
+  /// A TTL, in seconds, that outlasts the tests.
   private static final long LONG_TTL = 3_600;
 
   private static LocalEtcd local;

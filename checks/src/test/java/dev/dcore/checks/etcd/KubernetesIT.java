@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// An unchanged kube-apiserver keeps its objects in three real agents whose leader is killed during
-/// writes, and no watcher misses an event. Its short form is [SameAnswersTest].
+/// Runs an unmodified kube-apiserver on three real agents, kills their leader during writes, and
+/// checks that no watcher misses an event. The quick counterpart is [SameAnswersTest].
 ///
-/// The server hides a broken watch of the store by listing again, so the test forbids that: one
+/// The server would mask a broken watch on the store by relisting, so the test rules that out: one
 /// resource has no cache, and the other's cache may be filled only once.
 @Tag("real-time")
 @Tag("soak")
@@ -53,7 +53,7 @@ class KubernetesIT {
     }
   }
 
-  /// Kills the leader when a quarter of these objects is written.
+  /// Writes the objects, and kills the leader after a quarter of them.
   private static void writeDuringAKill(
       EtcdAgents store, List<WatchedResource> resources, int from, int to) throws Exception {
     ExecutorService writers = Executors.newFixedThreadPool(WRITERS);

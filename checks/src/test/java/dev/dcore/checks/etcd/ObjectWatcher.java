@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /// Watches one resource of a kube-apiserver until the server is closed. When a watch ends, it
 /// resumes from its last version. It never lists, so `410 Gone` is a failure.
 final class ObjectWatcher {
-  /// The only error that a healthy etcd gives a watch: its member has had no leader for a while.
+  /// The only watch error that a healthy etcd sends: the member has had no leader for a while.
   private static final String NO_LEADER = "etcdserver: no leader";
 
   /// @param type `ADDED`, `MODIFIED` or `DELETED`
@@ -36,7 +36,7 @@ final class ObjectWatcher {
     this.version = version;
   }
 
-  /// @param version after which the events begin
+  /// @param version the version after which to start watching
   static ObjectWatcher start(ApiServer server, String resource, long version) {
     ObjectWatcher watcher = new ObjectWatcher(server, resource, version);
     Thread.ofPlatform().daemon().name("watch-" + resource).start(watcher.watching);
@@ -82,7 +82,7 @@ final class ObjectWatcher {
     }
   }
 
-  /// All events, once the one with this version has arrived.
+  /// Waits for the event with this version, and returns all events so far.
   List<Event> until(long last) throws TestbedFailed, InterruptedException {
     return Child.await(
         "version " + last + " of " + resource,

@@ -14,10 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Writes the objects of one resource, and records the events that each must cause. Every write is
-/// conditional, so it takes effect exactly once, however often it is retried. Thread-safe.
+/// Writes the objects of one resource, and records the events that each write must cause. Every
+/// write is conditional, so it takes effect exactly once even if it is retried. Thread-safe.
 final class ObjectWriter {
-  /// The version of a delete, which its response does not tell.
+  /// A placeholder for the version of a delete, which its response does not include.
   static final long UNKNOWN = 0;
 
   private static final int NOT_FOUND = 404;
@@ -37,7 +37,7 @@ final class ObjectWriter {
     this.collection = ApiServer.collection(resource);
   }
 
-  /// By the object's name, in order.
+  /// The expected events in order, keyed by object name.
   Map<String, List<Event>> events() {
     return events;
   }
@@ -74,7 +74,7 @@ final class ObjectWriter {
     return object;
   }
 
-  /// @param repeated the status which says that an earlier attempt has taken effect
+  /// @param repeated the status that means that an earlier attempt took effect
   private Response send(String method, String path, String json, int repeated)
       throws TestbedFailed, InterruptedException {
     AtomicInteger attempts = new AtomicInteger();

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three real Patroni nodes elect PostgreSQL's primary through the JSON gateway of three real
-/// agents. They fail over when they must and only then, and never have two primaries. Its short
-/// form is [JetcdTest], with leases and elections.
+/// Three real Patroni nodes elect a PostgreSQL primary through the JSON gateway of three real
+/// agents. Checks that they fail over exactly when necessary, and never have two primaries. The
+/// quick counterpart is [JetcdTest], which covers leases and elections.
 @Tag("real-time")
 @Tag("soak")
 @Tag("soak-only")
@@ -53,12 +53,12 @@ class PatroniIT {
     }
   }
 
-  /// The primary keeps running while its only agent is frozen. It must step down before its lease
-  /// expires, so a lease that ended early would give two primaries.
+  /// Freezes the primary's only agent while the primary keeps running. The primary must step down
+  /// before its lease expires, so a lease that expired early would result in two primaries.
   ///
-  /// The old primary is down while its agent catches up. Patroni 3.0 asks for serializable reads,
-  /// and if a stale one still shows it as the leader, it overwrites the leader's key: on a real
-  /// etcd too.
+  /// The old primary stays down while its agent catches up. Patroni 3.0 uses serializable reads,
+  /// and if a stale read still shows it as the leader, it overwrites the leader key. This also
+  /// happens with a real etcd.
   private static PatroniNode cutOffThePrimary(
       EtcdAgents store, PrimaryProbe probe, PatroniNode pinned) throws Exception {
     store.freeze(0);
@@ -70,7 +70,7 @@ class PatroniIT {
     return next;
   }
 
-  /// Leaders are killed for longer than the lease lasts, and the primary must keep it.
+  /// Repeatedly kills the store's leader for longer than the TTL. The primary must keep its lease.
   private static void killOnlyOurLeader(EtcdAgents store, PrimaryProbe probe, PatroniNode primary)
       throws Exception {
     List<PrimaryProbe.Term> before = probe.terms();
@@ -82,7 +82,7 @@ class PatroniIT {
     assertEquals(before, probe.terms());
   }
 
-  /// The lease must expire under a leader that never saw it renewed.
+  /// The lease must expire even under a new leader that never saw it renewed.
   private static PatroniNode crashThePrimaryAndOurLeader(
       EtcdAgents store, PrimaryProbe probe, PatroniNode primary) throws Exception {
     primary.crash();

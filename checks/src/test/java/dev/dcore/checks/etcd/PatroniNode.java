@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One real Patroni with its PostgreSQL, on loopback. Only [#query] is thread-safe.
 final class PatroniNode implements AutoCloseable {
-  /// The lease of the primary: Patroni's minimum.
+  /// The TTL of the primary's lease, which is the minimum that Patroni allows.
   static final Duration TTL = Duration.ofSeconds(20);
 
   /// PostgreSQL refuses to run as root.
@@ -33,9 +33,9 @@ final class PatroniNode implements AutoCloseable {
   private final OnExit onExit = new OnExit(this::crash);
   private @Nullable Child patroni;
 
-  /// @param directory which other users may enter
-  /// @param endpoints of the store. With one, the node uses no other; with several, it asks the
-  ///   store for its members
+  /// @param directory a directory that other users can enter
+  /// @param endpoints the store's endpoints. Given one, the node uses only that endpoint; given
+  ///   several, it discovers the store's members.
   PatroniNode(Path directory, String name, List<String> endpoints)
       throws IOException, TestbedFailed {
     List<Integer> ports = ThisHost.freePorts(2);
@@ -100,7 +100,7 @@ final class PatroniNode implements AutoCloseable {
     patroni = Child.start(name, command, home.resolveSibling(name + ".out"));
   }
 
-  /// Runs `patronictl` with this node's access to the store.
+  /// Runs `patronictl` with this node's configuration.
   String control(String... arguments) throws TestbedFailed {
     List<String> command = new ArrayList<>(List.of("patronictl", "-c", configuration.toString()));
     command.addAll(List.of(arguments));
@@ -130,14 +130,14 @@ final class PatroniNode implements AutoCloseable {
     Stream.concat(started.stream(), postgres().stream()).forEach(ProcessHandle::destroyForcibly);
   }
 
-  /// The server's processes, which Patroni detaches from itself.
+  /// PostgreSQL's processes, which run detached from Patroni.
   private List<ProcessHandle> postgres() {
     Path data = home.resolve("data");
     try (Stream<String> lines = Files.lines(data.resolve("postmaster.pid"))) {
       return lines
           .limit(1)
           .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())
-          // The file may be stale, and its number another process's.
+          // The file may be stale, and its PID reused by another process.
           .filter(server -> server.info().commandLine().orElse("").contains(data.toString()))
           .flatMap(server -> Stream.concat(Stream.of(server), server.descendants()))
           .toList();

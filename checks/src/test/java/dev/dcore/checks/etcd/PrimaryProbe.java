@@ -10,20 +10,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Tries to write to each PostgreSQL in turn, without end, and records which one accepts.
+/// Continuously tries to write to each PostgreSQL server in turn, and records which one accepts.
 ///
-/// Every promotion begins a higher timeline, and the writes do not overlap. So there were two
-/// primaries if a write is accepted by another node than the last one, and not on a higher
-/// timeline.
+/// Every promotion starts a higher timeline, and the writes do not overlap. So if the accepting
+/// node changes without an increase in the timeline, there were two primaries.
 final class PrimaryProbe implements AutoCloseable {
-  /// Leaves the processors to the servers.
+  /// Leaves CPU time for the servers.
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  /// Takes a transaction id, which a replica refuses, and gives the timeline.
+  /// Allocates a transaction ID, which fails on a replica, and returns the timeline.
   private static final String WRITE =
       "select substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8) where txid_current() > 0";
 
-  /// The time of one primary.
+  /// A period during which one node is the primary.
   record Term(String node, long timeline) {}
 
   private final List<PatroniNode> nodes;
@@ -46,7 +45,7 @@ final class PrimaryProbe implements AutoCloseable {
         Thread.sleep(PAUSE);
       }
     } catch (InterruptedException _) {
-      // Closed.
+      // The probe was closed.
     }
   }
 
@@ -71,7 +70,7 @@ final class PrimaryProbe implements AutoCloseable {
     return List.copyOf(terms);
   }
 
-  /// Waits until such a node accepts a write, and returns it.
+  /// Waits until a node that matches `wanted` accepts a write, and returns that node.
   PatroniNode awaitPrimary(Predicate<PatroniNode> wanted)
       throws TestbedFailed, InterruptedException {
     long before = writes();

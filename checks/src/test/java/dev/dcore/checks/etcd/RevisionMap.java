@@ -8,13 +8,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/// The order-preserving map between etcd's revisions, which rise by one from 1, and ours, which
-/// have gaps.
+/// An order-preserving mapping between etcd's revisions, which are consecutive from 1, and ours,
+/// which have gaps.
 final class RevisionMap {
   /// Beyond any position that the log reaches during a test.
   private static final long FUTURE = 1L << 40;
 
-  /// At index `r - 1`, our revision for etcd's `r`.
+  /// Index `r - 1` holds our equivalent of etcd's revision `r`.
   private final List<Long> ours = new ArrayList<>();
 
   /// @param first our revision while the store is empty
@@ -27,12 +27,12 @@ final class RevisionMap {
     return ours.size();
   }
 
-  /// Our revision for one that etcd has reached.
+  /// Our equivalent of a revision that etcd has already reached.
   long ours(long revision) {
     return ours.get((int) revision - 1);
   }
 
-  /// Records the revision that our store gave to etcd's next one.
+  /// Records our equivalent of etcd's next revision.
   void add(long revision) {
     assertTrue(revision > ours.getLast(), "a write did not raise the revision " + revision);
     ours.add(revision);
@@ -50,13 +50,13 @@ final class RevisionMap {
     if (revision <= current()) {
       return ours(revision);
     }
-    // A watch may begin with the next change. Any other revision that does not exist yet must also
-    // lie beyond the gap after our last one.
+    // A watch may start at the next change. Any other future revision must map to a value beyond
+    // the gap that follows our latest revision.
     return field.equals("start_revision") ? ours.getLast() + 1 : FUTURE + revision;
   }
 
-  /// Translates a response of our store into the response that etcd should give. Only a header's
-  /// revision may lie in a gap; elsewhere such a revision becomes negative, and so differs.
+  /// Translates our store's response into the response that etcd should give. Only a header's
+  /// revision may fall in a gap; anywhere else, it is negated so that the comparison fails.
   <M extends Message> M toEtcds(M response) {
     return mapped(response, (field, revision) -> toEtcds(field, revision));
   }

@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Thousands of drawn calls get the same responses, status codes and error texts from our store as
-/// from a real etcd, without authentication and with drawn users and roles. Revisions are compared
-/// through a [RevisionMap].
+/// Checks that thousands of random calls get the same responses, status codes and error messages
+/// from our store as from a real etcd, both without authentication and with random users and roles.
+/// Revisions are compared through a [RevisionMap].
 @Tag("real-time")
 @Tag("soak")
 @Needs("etcd")
@@ -22,7 +22,7 @@ class SameAnswersTest {
   private static final int USER_ROUNDS = Soak.size("dcore.etcd.userRounds", 1, 40);
   private static final int MEMBERS = Soak.size("dcore.etcd.members", 1, 3);
 
-  /// Any seed draws each of these.
+  /// The outcomes that every seed must produce.
   private static final List<String> OUTCOMES =
       List.of(
           "FAILED_PRECONDITION: etcdserver: authentication is not enabled",
@@ -71,7 +71,7 @@ class SameAnswersTest {
     }
   }
 
-  /// A follower, if there is one: it may learn of a write's result before it has applied the write.
+  /// Prefers a follower, because it may learn a write's result before it has applied the write.
   private static String follower(LocalEtcd local) throws Exception {
     int leader = local.cluster().leader();
     return local.endpoints().get(leader % local.endpoints().size()).getAuthority();

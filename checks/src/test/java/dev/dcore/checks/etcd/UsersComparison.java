@@ -27,11 +27,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A [Comparison] of calls by drawn users, whose roles and permissions change meanwhile.
+/// A [Comparison] of calls by random users, whose roles and permissions change between calls.
 final class UsersComparison {
   static final int ROUND_CALLS = 600;
 
-  /// Below the number at which we, unlike etcd, refuse further attempts.
+  /// Stays below the limit at which our store, unlike etcd, rejects further login attempts.
   private static final int FAILED_LOGINS_MAX = 8;
 
   private final Comparison comparison;
@@ -39,7 +39,7 @@ final class UsersComparison {
   private final DrawnAccounts accounts;
   private final Map<String, String> passwords = new HashMap<>();
 
-  /// The users that have a valid token. None gets a second: etcd 3.4 withdraws only one of them.
+  /// The users with a valid token. No user gets a second token, because etcd 3.4 revokes only one.
   private final Set<String> loggedIn = new HashSet<>();
 
   private boolean enabled;
@@ -78,16 +78,17 @@ final class UsersComparison {
     }
   }
 
-  /// etcd takes a client without a user for the user with the empty name, who may look itself up.
-  /// Both refuse that call, but for different reasons.
+  /// Skips an anonymous lookup of the empty user name. etcd treats an anonymous client as the user
+  /// with that name, who may look itself up. Both stores reject the call, but for different
+  /// reasons.
   private void callAuth(@Nullable String user, Message request) {
     if (!enabled || user != null || !request.equals(AuthUserGetRequest.getDefaultInstance())) {
       call(user, request);
     }
   }
 
-  /// Draws a request for keys or leases, except for those that the manual says we check more
-  /// strictly than etcd does.
+  /// Generates a key or lease request, avoiding those for which the manual says that our checks are
+  /// stricter than etcd's.
   private Message request(@Nullable String user) {
     Message request = draw.call();
     if (!enabled || ROOT.equals(user)) {
@@ -115,13 +116,13 @@ final class UsersComparison {
             : request);
   }
 
-  /// Of a watch without an end, etcd checks only the first key.
+  /// Avoids open-ended watches, for which etcd checks permissions only on the first key.
   private WatchCreateRequest watch() {
     WatchCreateRequest watch = withoutEmptyRanges(draw.watch());
     return watch.getRangeEnd().equals(DrawnRequests.NO_END) ? watch() : watch;
   }
 
-  /// etcd checks no nested transaction, and of a put only its key.
+  /// etcd does not check permissions in nested transactions, and checks only the key of a put.
   private static List<RequestOp> checkedByEtcd(List<RequestOp> steps) {
     return steps.stream()
         .filter(step -> !step.hasRequestTxn())
@@ -129,7 +130,7 @@ final class UsersComparison {
         .toList();
   }
 
-  /// Whether etcd allows an empty range depends on the shape of its tree of permissions.
+  /// Whether etcd allows an empty range depends on the shape of its permission tree.
   private static <M extends Message> M withoutEmptyRanges(M request) {
     return Messages.rewritten(
         request,
@@ -151,7 +152,7 @@ final class UsersComparison {
     }
   }
 
-  /// @return the user, now with a token; or another if it does not exist
+  /// @return the user, now logged in, or another user if this one does not exist
   private @Nullable String caller(String user) {
     if (!enabled) {
       return null;
@@ -184,7 +185,7 @@ final class UsersComparison {
         case AuthUserAddRequest add -> passwords.put(add.getName(), add.getPassword());
         case AuthUserChangePasswordRequest change -> {
           if (change.getPassword().equals(passwords.put(change.getName(), change.getPassword()))) {
-            // As the manual says, only etcd ends the tokens when the password stays the same.
+            // As documented, only etcd revokes tokens when the password is unchanged.
             loggedIn.remove(change.getName());
           }
           onTokenWithdrawn(change.getName());

@@ -46,14 +46,14 @@ final class WatchStream implements AutoCloseable {
                 });
   }
 
-  /// @return the server's confirmation or refusal
+  /// @return the server's confirmation or rejection
   WatchResponse create(WatchCreateRequest watch) throws InterruptedException {
     requests.onNext(WatchRequest.newBuilder().setCreateRequest(watch).build());
     await(received.size(), "a confirmation", WatchResponse::getCreated);
     return received.getLast();
   }
 
-  /// Waits for the event of this revision and then cancels the watch, unless the server has.
+  /// Waits for the event at this revision, then cancels the watch unless the server already has.
   ///
   /// @return the response that ended the watch, with all of the watch's events. How events are
   ///   grouped into responses depends on timing, but no revision may be split.
@@ -95,7 +95,7 @@ final class WatchStream implements AutoCloseable {
         : response.getEventsList().getLast().getKv().getModRevision();
   }
 
-  /// @param from the index of the first response that counts
+  /// @param from the index of the first response to consider
   private void await(int from, String what, Predicate<WatchResponse> wanted)
       throws InterruptedException {
     for (int index = from; ; index++) {

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// One resource of a kube-apiserver: what a test writes to it, and what watchers and lists show.
+/// Writes to one kube-apiserver resource, and compares the writes with what watches and lists show.
 final class WatchedResource {
   private static final int WATCHERS = 3;
   private static final int PAGE_OBJECTS = 500;
@@ -22,7 +22,7 @@ final class WatchedResource {
   private final ObjectWriter writer;
   private final List<ObjectWatcher> watchers = new ArrayList<>();
 
-  /// The resource has no object yet.
+  /// The resource must not have any objects yet.
   WatchedResource(ApiServer server, String name) throws Exception {
     this.server = server;
     this.name = name;
@@ -38,7 +38,7 @@ final class WatchedResource {
     return ObjectState.version(server.get(ApiServer.collection(name) + "?limit=1").json());
   }
 
-  /// Adds one object. Some numbers also update it, and some create and delete another.
+  /// Creates one object. Depending on `number`, also updates it, or creates and deletes another.
   void write(int number) throws Exception {
     ObjectState object = writer.create("kept-" + number);
     if (number % 5 == 0) {
@@ -52,10 +52,10 @@ final class WatchedResource {
     watchers.forEach(ObjectWatcher::requireWatching);
   }
 
-  /// Requires that each watcher saw each write exactly once and in order, and that a list shows
+  /// Asserts that each watcher saw each write exactly once and in order, and that a list shows
   /// every object as it was last written. No write may be in flight.
   ///
-  /// @param past a version from which one more watcher begins now
+  /// @param past an earlier version from which to start an additional watcher
   void assertNothingIsLost(long past) throws Exception {
     long last = writer.create("last").version();
     List<Event> seen = watchers.getFirst().until(last);
@@ -90,7 +90,7 @@ final class WatchedResource {
         : event;
   }
 
-  /// Reads in pages. An object that is created after each page must not show.
+  /// Lists the objects page by page. After each page, it creates an object that must not appear.
   private Map<String, ObjectState> list() throws Exception {
     Map<String, ObjectState> objects = new TreeMap<>();
     String next = "";
@@ -107,7 +107,7 @@ final class WatchedResource {
     return objects;
   }
 
-  /// Names the first difference, where `assertEquals` would print megabytes.
+  /// Reports only the first difference, because `assertEquals` on the maps would print megabytes.
   private void assertSameByName(Map<String, ?> expected, Map<String, ?> actual) {
     TreeSet<String> names = new TreeSet<>(expected.keySet());
     names.addAll(actual.keySet());

@@ -44,7 +44,7 @@ class ChatIT {
     return JsonObject.parse(Child.run(PATIENCE, post).out()).number("message");
   }
 
-  /// @return the lines that the user's device hears
+  /// @return the lines that the user's device receives
   private BlockingQueue<String> follow(String user, URI agent) throws Exception {
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
     var _ = Child.start(user, curl(user, agent, "/live"), directory.resolve(user), heard::add);
@@ -52,7 +52,7 @@ class ChatIT {
     return heard;
   }
 
-  /// @return the lines before it
+  /// @return the lines received before the first one that contains `part`
   private static List<String> await(BlockingQueue<String> heard, String part) throws Exception {
     List<String> before = new ArrayList<>();
     while (true) {
@@ -87,7 +87,7 @@ class ChatIT {
       }
       page.await("document.querySelectorAll('#messages li').length == 10");
 
-      // The page itself types, when it notices the loss: a second later it is on its way elsewhere.
+      // Submit from within the page as it detects the outage, since it fails over a second later.
       page.value(
           """
           new MutationObserver((_, observer) => {

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
-/// Three real agents, each with all examples that are applications. The tests of the examples share
-/// them, one after the other; the agents end with the JVM.
+/// Three real agents, each running all example applications. The example tests take turns using
+/// them, and the agents stop when the JVM exits.
 final class ExampleCluster {
   private static final Path EXAMPLES = Path.of("").toAbsolutePath().resolveSibling("examples");
 
@@ -29,14 +29,14 @@ final class ExampleCluster {
     this.dcore = new Dcore(workDirectory);
   }
 
-  /// The agents; starts those that are missing.
+  /// Returns the shared cluster, after starting any agents that are not running.
   static synchronized ExampleCluster running() throws Exception {
     List<String> up = new ArrayList<>(List.of("up", "--nodes", "3", "--detach"));
     if (running == null) {
       ExampleCluster fresh = new ExampleCluster(Files.createTempDirectory("dcore-examples"));
       Runtime.getRuntime().addShutdownHook(new Thread(fresh::end));
       running = fresh;
-      // Later starts have the same applications, and need not compile them again.
+      // Later starts reuse these applications without recompiling them.
       for (String each : names()) {
         up.addAll(List.of("--app", EXAMPLES.resolve(each).toString()));
       }
@@ -45,7 +45,7 @@ final class ExampleCluster {
     return running;
   }
 
-  /// The examples that have an application; others have a program `run`.
+  /// The examples that are applications. The others have a `run` script instead.
   private static List<String> names() throws IOException {
     try (Stream<Path> all = Files.list(EXAMPLES)) {
       return all.filter(each -> Files.exists(each.resolve("README.md")))
@@ -64,7 +64,7 @@ final class ExampleCluster {
     return dcore.run(arguments).succeeded().out();
   }
 
-  /// Addresses at which the agents run an application, by the agent's name.
+  /// The application's address on each agent, keyed by agent name.
   Map<String, URI> addresses(String application) throws Exception {
     Map<String, URI> found = new TreeMap<>();
     await(
@@ -81,12 +81,12 @@ final class ExampleCluster {
     return found;
   }
 
-  /// The agent that leads the store, when there is one.
+  /// Waits until the store has a leader, and returns its name.
   String leader() throws Exception {
     return dcore.leader();
   }
 
-  /// With SIGKILL.
+  /// Kills the agent with SIGKILL.
   void kill(String agent) throws Exception {
     Dcore.signal("KILL", dcore.pid(agent));
   }

@@ -31,7 +31,7 @@ class PipelineIT {
     return Child.run(Duration.ofSeconds(40), command).out();
   }
 
-  /// @return the line of a step, when the run has come so far
+  /// Waits until the run's status has a line that matches `wanted`, and returns the match.
   private static String await(URI agent, String run, String wanted) throws Exception {
     Pattern line = Pattern.compile(wanted + ".*");
     String[] found = {""};
@@ -86,7 +86,7 @@ class PipelineIT {
     curl(one, "/runs/ship-1/ok?by=bob", "-X", "POST");
     await(one, "ship-1", "ship-1, version 1: DONE");
     assertEquals("deployed by deploy\n", curl(one, "/runs/ship-1/deploy"));
-    // Last, so that a command that has outlived its agent has had time to leave its mark.
+    // Check this last, so that a command that outlived its agent has had time to write its mark.
     assertEquals(List.of("begun", "begun", "ended"), Files.readAllLines(marks));
   }
 

@@ -13,8 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A connection in the protocol of Redis. Replies are texts, numbers, lists and null; an error is a
-/// text that begins with a minus. Types that only version 3 has are in a [Typed].
+/// A minimal Redis client. Replies are strings, numbers, lists or null, and an error is a string
+/// that starts with a minus sign. Types that only RESP3 has are wrapped in a [Typed].
 final class RedisClient implements AutoCloseable {
   /// @param type the first character of the reply
   record Typed(char type, Object value) {}
@@ -32,7 +32,7 @@ final class RedisClient implements AutoCloseable {
     return ask(List.of(List.of(command))).getFirst();
   }
 
-  /// Sends all before it reads the first reply.
+  /// Pipelines the commands: sends all of them before reading the first reply.
   List<Object> ask(List<List<String>> commands) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     for (List<String> command : commands) {

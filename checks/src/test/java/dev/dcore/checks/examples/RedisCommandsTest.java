@@ -46,12 +46,13 @@ class RedisCommandsTest {
   private static final int PIPELINES = 60;
   private static final int PIPELINE = 50;
 
-  /// Whose elements come in any order.
+  /// Commands whose replies list their elements in no particular order.
   private static final Set<String> UNORDERED =
       Set.of("smembers", "hkeys", "hvals", "hgetall", "keys", "sinter", "sunion", "sdiff");
 
-  /// `$k` is a key, `$m` a member or a field, `$v` a value, `$i` a whole number, `$f` a number,
-  /// `$s` a score's bound, `$x` a name's; `$n` has members of one score.
+  /// Command templates. `$k` is a key, `$m` a member or field, `$v` a value, `$i` an integer, `$f`
+  /// a float, `$s` a score bound and `$x` a lexicographic bound. `$n` is the key of a sorted set
+  /// whose members all have the same score.
   private static final List<String> COMMANDS =
       """
       set $k $v|set $k $i|set $k $v nx|set $k $v xx get|set $k $v ex 100|set $k $v keepttl|get $k
@@ -88,7 +89,7 @@ class RedisCommandsTest {
           .flatMap(line -> Arrays.stream(line.split("\\|")))
           .toList();
 
-  /// As the table of the README has them; with a blank it is only a part of one.
+  /// Matches a command in the README's table. An entry with a space covers only part of a command.
   private static final Pattern COMMAND = Pattern.compile("`([A-Z]+)`");
 
   @TempDir private static Path directory;
@@ -163,7 +164,8 @@ class RedisCommandsTest {
     };
   }
 
-  /// Of one type there is more to see, so that some keys are kept for each.
+  /// Draws a command. It usually gets keys reserved for its data type, which exercises more
+  /// behavior than a type error does.
   private static List<String> command(Random random) {
     String template = COMMANDS.get(random.nextInt(COMMANDS.size()));
     List<String> words = new ArrayList<>();
@@ -176,7 +178,7 @@ class RedisCommandsTest {
     return words;
   }
 
-  /// Of a transaction any list may be in any order.
+  /// Sorts unordered replies for comparison. In a transaction, every list is treated as unordered.
   private static Object comparable(List<String> command, Object reply) {
     String name = command.getFirst();
     if (reply instanceof RedisClient.Typed(char type, Object value)) {
@@ -227,7 +229,7 @@ class RedisCommandsTest {
     }
   }
 
-  /// The servers do not execute a command in the same second.
+  /// Compares TTLs with a tolerance, because the servers run each command at different times.
   private static void assertSameLives(long seed) throws IOException {
     try (RedisClient expected = new RedisClient("127.0.0.1", realPort);
         RedisClient actual = example()) {
@@ -376,7 +378,7 @@ class RedisCommandsTest {
     return new RedisClient.Typed('>', List.of(parts));
   }
 
-  /// Nothing else is written meanwhile: the state's own time stands still.
+  /// Nothing else is written during the wait, so the replicated state's clock does not advance.
   @Test
   void aKeyExpiresOnTime() throws Exception {
     try (RedisClient client = example()) {
@@ -414,7 +416,7 @@ class RedisCommandsTest {
       assertTrue(replies.getFirst().toString().startsWith("-ERR the command is too large"));
       assertTrue(replies.get(1).toString().startsWith("-ERR the command is too large"));
       assertEquals((long) most.length(), replies.getLast());
-      // More than one answer of the store has.
+      // More data than fits in one response from the store.
       for (long i = 1; i <= 6; i++) {
         assertEquals(i, client.ask("rpush", "all", most));
       }
@@ -439,7 +441,7 @@ class RedisCommandsTest {
     }
   }
 
-  /// Asked with more arguments than any command takes that would do something.
+  /// Sends the command with too many arguments, so that it has no effect.
   private static boolean isUnknown(String command) throws IOException {
     String none = "none";
     try (RedisClient client = example()) {

@@ -42,9 +42,9 @@ class RedisIT {
     }
   }
 
-  /// Appends numbers to a list until it is over.
+  /// Appends numbers to a list until `over` is set.
   ///
-  /// @return those that were acknowledged
+  /// @return the numbers that were acknowledged
   private static List<String> append(URI agent, List<String> acknowledged, AtomicBoolean over) {
     try (RedisClient client = new RedisClient(agent.getHost(), agent.getPort())) {
       for (int i = 0; !over.get(); i++) {

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The examples that are programs beside the agents, with `./dcore` as it is built.
+/// Tests the examples that run as separate programs from the agents, using the existing build of
+/// `./dcore`.
 @Tag("real-time")
 @Tag("soak")
 @Tag("soak-only")

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak-only")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class ShopIT {
-  /// In it a partition delays a charge until the shop has sent it again. The example's page and its
-  /// script name this seed too.
+  /// With this seed, a partition delays a charge until the shop has retried it. The example's page
+  /// and script also use this seed.
   private static final String SEED = "20";
 
   private static final String TEST = "src/test/java/shop/ShopTest.java";
@@ -55,13 +55,13 @@ class ShopIT {
     example.simulate("target/ShopTest.java", "--seed", SEED).shows(1, "is charged twice");
   }
 
-  /// The long form of [#theFixedShopPassesInJUnit].
+  /// The extended version of [#theFixedShopPassesInJUnit].
   @Test
   void theFixedShopPassesMoreSeeds() throws Exception {
     example.simulate(TEST, "--runs", "5").shows(0, "all 5 runs pass");
   }
 
-  /// The long form of [#theDoubleChargeIsFound].
+  /// The extended version of [#theDoubleChargeIsFound].
   @Test
   void theDoubleChargeIsShrunkAndReported() throws Exception {
     example

@@ -20,11 +20,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// An example that is a Maven project of its own, built as a user builds it.
+/// An example that is a standalone Maven project, built as a user would build it.
 ///
-/// @param classPath for `sim run`
+/// @param classPath the class path for `sim run`
 record SpringExample(String name, String classPath, OutsideProject project) {
-  /// Most of a run is the loading of Spring's classes.
+  /// Tuned for loading Spring's classes, which takes most of a run.
   private static final String JVM_FLAGS =
       "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m"
           + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
@@ -42,7 +42,7 @@ record SpringExample(String name, String classPath, OutsideProject project) {
     return new SpringExample(name, classPath, project);
   }
 
-  /// Copies a test into `target`, with a mistake in place of the correct text.
+  /// Copies a test into `target`, replacing `correct` with `mistake` to inject a bug.
   void plant(String test, String correct, String mistake) throws IOException {
     Path file = project.directory().resolve(test);
     project.write("target/" + file.getFileName(), Files.readString(file).replace(correct, mistake));
@@ -70,7 +70,7 @@ record SpringExample(String name, String classPath, OutsideProject project) {
     return Child.start("the " + name, command, target.resolve(name + ".log"));
   }
 
-  /// Returns the body of a successful answer.
+  /// Returns the response body, or empty if the status is not 200.
   static Optional<String> call(HttpClient http, String method, URI address)
       throws TestbedFailed, InterruptedException {
     HttpRequest request =

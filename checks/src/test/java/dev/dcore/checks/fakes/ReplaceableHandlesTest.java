@@ -33,10 +33,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// A user can supply every type that is reachable from `Dcore`: a handle by extending it, and a
-/// value or an exception by creating it.
+/// Checks that a user can supply every type that is reachable from `Dcore`: a handle by subclassing
+/// it, and a value or an exception by constructing it.
 class ReplaceableHandlesTest {
-  /// Failures that no signature names: they are unchecked, subclasses, or the causes of futures.
+  /// Exceptions that appear in no signature, because they are unchecked, are subclasses, or only
+  /// complete futures.
   private static final List<Class<?>> UNDECLARED =
       List.of(
           ChangeRefused.class,

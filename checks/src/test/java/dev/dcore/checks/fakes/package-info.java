@@ -1,6 +1,6 @@
-/// Replaces the handles of the API with mocks and fakes, as a user's unit tests do.
+/// Replaces the API's handles with mocks and fakes, as a user's unit tests do.
 ///
-/// Invariant: this package never starts a node.
+/// Invariant: this package never starts a node, except to check that a real node rejects mocks.
 @NullMarked
 package dev.dcore.checks.fakes;
 

@@ -20,16 +20,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// When `./dcore` builds, and the verdicts of `test`, `check` and `soak`. The real scripts run on a
-/// project of two modules, whose Maven only records its arguments and leaves the reports that a
-/// test has prepared.
+/// Tests when `./dcore` rebuilds, and the verdicts of `test`, `check` and `soak`. The real scripts
+/// run on a two-module project with a fake Maven, which only records its arguments and copies the
+/// reports that the test has prepared.
 @Tag("static")
 class GateTest {
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
   private static final String PROGRAMS =
       "kernel/src/test/resources/dev/dcore/kernel/testing/programs.txt";
 
-  /// A step that tests leaves the prepared reports, and an empty one under its own name.
+  /// The fake Maven. A test step copies the prepared reports, and adds an empty one named after
+  /// itself.
   private static final String MAVEN =
       """
       #!/bin/sh
@@ -83,7 +84,7 @@ class GateTest {
         "(export FAILS=1; build verify) || true",
         "(export KILLED=1; build verify) || true",
         "touch io/src/main/Edited.java; build verify -rf :dcore-cli",
-        // This build leaves the command out, so the command still lacks the edit.
+        // This build skips the CLI, so the CLI still lacks the edit.
         "touch io/src/main/Edited.java; (export PARTIAL=1; build install)"
       })
   void aCommandCallsMavenOnlyAfterItsBuildHasBeenOutdatedOrDamaged(String event) throws Exception {
@@ -124,8 +125,8 @@ class GateTest {
     assertFalse(Files.exists(project.resolve("io/target/dcore-io.jar")));
   }
 
-  /// Runs functions of the launcher with a Maven that packages the command. `age` sets all files
-  /// back, so that the test does not depend on the resolution of their times.
+  /// Runs launcher functions with a fake Maven that packages the CLI. `age` backdates all files, so
+  /// that the test does not depend on timestamp resolution.
   private void inLauncher(String script) throws Exception {
     write(
         "bin/mvn",
@@ -181,7 +182,7 @@ class GateTest {
             .map(call -> call.replaceFirst(".*(-Plint|spotless:check).*", "lint"))
             .filter(event -> event.matches("(end )?[a-z-]+"))
             .toList();
-    // The linter runs beside the rest of its phase.
+    // The linter runs concurrently with the rest of its phase.
     assertEquals(
         List.of("end static", "lint", "lint", "static"),
         events.subList(2, 6).stream().sorted().toList());
@@ -458,7 +459,7 @@ class GateTest {
         .is(2, "dcore: soak has no part 'all'; its parts are " + String.join(", ", parts) + "\n");
   }
 
-  /// @param cases with `%s` for the name of the class
+  /// @param cases the `testcase` elements, with `%s` in place of the class name
   private void report(String name, int seconds, String cases) throws IOException {
     write(
         "prepared/%s/target/surefire-reports/TEST-%s.xml".formatted(name.split("\\.", 2)[0], name),

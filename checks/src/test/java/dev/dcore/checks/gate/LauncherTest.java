@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The launcher and its functions, called from a shell. Most tests have a `java` that only prints.
+/// Tests the launcher and its functions from a shell. Most tests use a fake `java` that only prints
+/// its arguments.
 @Tag("real-time")
 class LauncherTest {
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
@@ -26,7 +27,7 @@ class LauncherTest {
 
   @TempDir private Path directory;
 
-  /// What the script prints. Its output ends when all that it has started have ended.
+  /// Runs a script and returns its output, once all processes that it started have exited.
   private String run(String script) throws IOException, InterruptedException {
     String launcher = ROOT.resolve("cli/src/dist/bin/dcore").toString();
     ProcessBuilder builder =
@@ -42,7 +43,7 @@ class LauncherTest {
     return said.strip();
   }
 
-  /// Makes a Java whose programs print their own path and their arguments, and returns its home.
+  /// Creates a fake Java home whose programs print their path and arguments, and returns its path.
   private String java(String name, String version, String... programs) throws IOException {
     Path bin = Files.createDirectories(directory.resolve(name).resolve("bin"));
     for (String program : programs) {
@@ -53,7 +54,8 @@ class LauncherTest {
     return bin.getParent().toRealPath().toString();
   }
 
-  /// The command line of the JVM, when an archive in `my dcore` is run through two symbolic links.
+  /// Runs a distribution in `my dcore` through two symbolic links, and returns the JVM's command
+  /// line.
   private List<String> launch(String line) throws IOException, InterruptedException {
     String archive =
         """
@@ -100,14 +102,15 @@ class LauncherTest {
     assertEquals(runtime + "/bin/java", launch("JAVA_HOME=$PWD/jdk ./dcore version").getFirst());
   }
 
-  /// The JVM splits an argument file at spaces, and drops its quotes.
+  /// Flags must have no spaces or quotes: the JVM splits an argument file at spaces and strips
+  /// quotes.
   @Test
   void theLaunchersOfBothSystemsReadTheSameFlags() throws Exception {
     assertEquals(
         "", run("grep -hEv '^(#.*|-[-+:=.[:alnum:]]+|)$' \"$flag_files\"/*.flags || true"));
   }
 
-  /// Without jars the training fails, as it would on a runtime that cannot make caches.
+  /// Without jars, AOT training fails, as it would on a runtime that cannot create caches.
   @Test
   void aTrainingIsDueOnlyAfterTheJarsOrJavaHaveChanged() throws Exception {
     String said =

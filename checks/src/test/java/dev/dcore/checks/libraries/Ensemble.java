@@ -63,7 +63,7 @@ public final class Ensemble {
     }
   }
 
-  /// A new server does not sync its first snapshot, so faults wait for the system's writeback.
+  /// A new server does not sync its first snapshot, so faults start only after the OS writeback.
   static void underFaults(boolean syncs) throws InterruptedException {
     Simulated.heal();
     start(syncs);
@@ -77,7 +77,7 @@ public final class Ensemble {
     history.requireLinearizable();
   }
 
-  /// Writes values and reads them. A read is linearizable only behind a write of the same session.
+  /// Writes and reads values. A read is linearizable only after a write in the same session.
   static final class Client {
     @SuppressWarnings("try")
     public static void main(String[] arguments) throws Exception {

@@ -14,7 +14,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
 import java.util.concurrent.TimeUnit;
 
-/// A gRPC server and client with their defaults, which would choose Netty's native transport.
+/// A gRPC server and client with default settings, which would select Netty's native transport.
 final class GrpcPeer {
   private static final MethodDescriptor<StringValue, StringValue> NAME =
       MethodDescriptor.newBuilder(
@@ -52,7 +52,7 @@ final class GrpcPeer {
         assert name.getValue().equals(Programs.next());
         Programs.succeeded();
       } catch (StatusRuntimeException _) {
-        // The channel reconnects by itself.
+        // The channel reconnects automatically.
       }
       Thread.sleep(500);
     }

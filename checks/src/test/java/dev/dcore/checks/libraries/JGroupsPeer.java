@@ -6,7 +6,8 @@ import org.jgroups.JChannel;
 import org.jgroups.Message;
 import org.jgroups.Receiver;
 
-/// A member of JGroups' default stack, which uses UDP multicast. It succeeds when it hears all.
+/// A JGroups member on the default stack, which uses UDP multicast. It reports success once it has
+/// received a message from every peer.
 final class JGroupsPeer {
   private JGroupsPeer() {}
 

@@ -10,7 +10,7 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.util.Callback;
 
-/// Jetty serves, and OkHttp calls.
+/// A Jetty server and an OkHttp client.
 final class JettyPeer {
   private JettyPeer() {}
 

@@ -20,17 +20,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Other people's code works under faults, and a seed gives it the same run in every JVM.
+/// Checks that third-party libraries work under faults, and that a seed produces the same run in
+/// every JVM.
 @Tag("slow")
 @Tag("soak")
 class LibrariesIT {
   private static final int SEEDS = Soak.size("dcore.libraries.seeds", 1, 12);
 
-  /// In it all machines lose their power.
+  /// The first seed, chosen because it makes all machines lose power.
   private static final long FIRST = 2;
 
-  /// The first JVM loads all classes afresh. The second reuses them, and takes the programs and the
-  /// seeds in reverse, so that its caches differ. Several seeds also reuse them in the first order.
+  /// The first JVM reloads all classes for each run. The second reuses classes, and runs the
+  /// programs and seeds in reverse so that its caches differ. With several seeds, a third JVM
+  /// reuses classes in the original order.
   @Test
   @Timeout(value = 2, unit = TimeUnit.HOURS)
   void everyProgramRecoversAndRepeatsOnReusedClassesInAnotherJvm() throws Exception {
@@ -52,7 +54,7 @@ class LibrariesIT {
     }
   }
 
-  /// The first 300 seeds fill the pool of class loaders, and compile most of their code.
+  /// The first 300 seeds are warm-up: they fill the class loader pool and JIT-compile most code.
   @Test
   @Tag("soak-only")
   void memoryStaysLevelOver500Seeds() throws Exception {
@@ -73,7 +75,8 @@ class LibrariesIT {
     return output(Seeded.class, reuses, words).sorted().toList();
   }
 
-  /// Runs a class in a new JVM. One that reuses classes also seems to be on another computer.
+  /// Runs a class in a new JVM. A JVM that reuses classes also gets a different CPU count, heap
+  /// size, language and time zone, as if it ran on another machine.
   private static Stream<String> output(Class<?> main, boolean reuses, Stream<String> words)
       throws Exception {
     Stream<String> java =
@@ -96,7 +99,8 @@ class LibrariesIT {
     return Child.run(limit, Stream.concat(java, words).toList()).out().lines();
   }
 
-  /// The checker's mutant. Without syncs, servers can also refuse to start.
+  /// Shows that the checker can fail. Without syncs, servers may instead refuse to start, so the
+  /// test tries several seeds.
   @Test
   @Tag("soak-only")
   void zooKeeperWithoutSyncsLosesAcknowledgedWrites() {
