@@ -54,7 +54,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tokens that are granted at one agent of a protected cluster, and used at another over HTTPS.
+/// Tests tokens that are granted on one agent of a protected cluster and used on another over
+/// HTTPS.
 @Tag("real-time")
 class AccessTest {
 
@@ -106,7 +107,7 @@ class AccessTest {
     assertTrue(administrator.get("/v1/access").list("access").size() >= 3);
   }
 
-  /// It can send messages in the agent's name. With a certificate it would be a member.
+  /// An operator can send messages on the agent's behalf, but a certificate would make it a member.
   @Test
   void operatorGetsNoCertificate() throws Exception {
     Enrolment.Request request =
@@ -124,7 +125,7 @@ class AccessTest {
     assertTrue(answer.text("answer").contains("there is no join token"), answer::toString);
   }
 
-  /// Only n1 has the authority's key.
+  /// Only n1 has the CA's private key.
   @Test
   void memberGetsItsNextCertificateFromAnother() throws Exception {
     Path own = directory.resolve("n2").resolve(Credentials.DIRECTORY);
@@ -139,7 +140,7 @@ class AccessTest {
     assertNotEquals(before, Credentials.load(own).chain());
   }
 
-  /// As a member that was away until its certificate had ended.
+  /// The same applies to a member whose certificate expired while it was offline.
   @Test
   void nodeThatOthersWouldRefuseGetsAnotherCertificateWithAToken() throws Exception {
     Path home = directory.resolve("late");
@@ -257,7 +258,7 @@ class AccessTest {
     assertTrue(wrong.getMessage().startsWith("its certificate is not from"), wrong::getMessage);
   }
 
-  /// With nothing but a token and the authority's certificate.
+  /// The other machine has only a token and the CA certificate.
   @Test
   void commandsAndProgramsWorkFromAnotherMachine(@TempDir Path machine) throws Exception {
     Path token = Files.writeString(machine.resolve("t"), grant("visitor", "operate") + "\n");
@@ -286,7 +287,6 @@ class AccessTest {
     CommandLineTest.run(asked).says(1, "cannot be read");
   }
 
-  /// It goes on with another agent when its own stops.
   @Test
   void commandsWorkWithRightsByName(@TempDir Path machine) throws Exception {
     String token = grant("billing", "--write", "billing/", "--read", "shared/");
@@ -400,7 +400,7 @@ class AccessTest {
         : List.of();
   }
 
-  /// Grants at one agent, and waits until the other knows.
+  /// Grants a token on n1, waits until n2 accepts it, and returns a client of n2.
   private static AdminClient granted(String name, String role) throws Exception {
     String token = grant(name, role);
     AdminClient client =

@@ -20,11 +20,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Writes keys, remembers those that the store has acknowledged, and checks that it has them all.
+/// Writes keys, tracks which writes the store acknowledged, and checks that none of them is lost.
 final class AcknowledgedWrites {
   static final String PREFIX = "written/";
 
-  /// Leaves the processors to the agents, and is much shorter than an election timeout.
+  /// The pause between writes leaves CPU time for the agents. It is much shorter than an election
+  /// timeout.
   private static final Duration PAUSE = Duration.ofMillis(5);
 
   private final Map<String, String> acknowledged = new ConcurrentSkipListMap<>();
@@ -43,12 +44,12 @@ final class AcknowledgedWrites {
     acknowledged.put(PREFIX + name, value);
   }
 
-  /// Starts to write new keys, one after another.
+  /// Starts writing new keys sequentially in the background.
   Writer startWriter(AdminClient agent) {
     return new Writer(agent);
   }
 
-  /// Reads all keys from this agent's own replica, once it has caught up.
+  /// Checks that the agent's own replica has every acknowledged write once it has caught up.
   void assertAllAreAt(AdminClient agent, String when) throws IOException {
     assertFalse(acknowledged.isEmpty(), "nothing was written");
     Map<String, String> missing = new TreeMap<>(acknowledged);

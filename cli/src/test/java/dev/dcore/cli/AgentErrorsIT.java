@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What goes wrong between processes at an agent's start is one sentence and an exit code.
+/// Checks that agent startup failures involving several processes produce a one-sentence error and
+/// the right exit code.
 @Tag("real-time")
 @Tag("soak")
 class AgentErrorsIT {
@@ -55,7 +56,7 @@ class AgentErrorsIT {
           new Dcore(directory)
               .start("agent", "--name", "n1", "--data-dir", "second", "--join", seed);
       try {
-        // Before a slow seed has answered, it gives that as the reason.
+        // Until a slow seed responds, the agent reports the missing response as the reason.
         Pattern why =
             Pattern.compile(
                 "n1 has not joined the cluster.*another live member, at " + Pattern.quote(seed));
@@ -102,7 +103,7 @@ class AgentErrorsIT {
   void ctrlCInUpStopsAllAgents() throws Exception {
     Dcore dcore = new Dcore(directory);
     Dcore.Running up = dcore.start("up", "--nodes", "2");
-    // The view is that of the first agent that answers, and only its first line lists all.
+    // `up` prints the view of the first agent to respond. Only its first line lists all members.
     Pattern view = Pattern.compile("n[12] sees n1 (alive|suspect).*, n2");
     up.awaitOutput(view);
     long pid = dcore.pid("n2");

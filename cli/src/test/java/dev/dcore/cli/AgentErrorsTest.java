@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A wrong option or a port in use ends an agent with one sentence and an exit code.
+/// Checks that an invalid option or a port in use makes the agent exit with a one-sentence error
+/// and the right exit code.
 @Tag("real-time")
 class AgentErrorsTest {
   @TempDir private Path directory;
@@ -78,7 +79,7 @@ class AgentErrorsTest {
     new Dcore(directory).runHere("up", "--coordinator", "gossip", "--etcd", "2379").is(2, "raft");
   }
 
-  /// A directory below a regular file cannot be made by anybody, root included.
+  /// Not even root can create a directory under a regular file.
   @Test
   void aDirectoryThatCannotBeMade() throws Exception {
     Path file = Files.writeString(directory.resolve("file"), "");

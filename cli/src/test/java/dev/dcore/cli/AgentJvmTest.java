@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The launcher gets its flags from the agent's own parser, so it reads whatever the agent reads.
+/// The launcher derives its JVM flags with the agent's own parser, so both accept the same input.
 class AgentJvmTest {
   private static final List<String> OF_256M =
       new AgentMemory(256L << 20, false, false).jvmFlags(false);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The streams and signals of an agent's process, as a container has them.
+/// Tests an agent process's standard streams and signal handling, as used in a container.
 @Tag("real-time")
 class AgentLogIT {
   private static final String OPTIONS = "name = a\ndata-dir = a\nlog-format = json\n";

@@ -11,13 +11,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Options from a file and from variables, as far as processes have them.
+/// Tests that a real agent process takes its options from a file and from environment variables.
 @Tag("real-time")
 class AgentSettingsIT {
 
   @TempDir private Path directory;
 
-  /// The launcher learns the memory in the file from Java, and still becomes the agent.
+  /// The launcher runs Java to read the memory setting from the file, and must still `exec` the
+  /// agent.
   @Test
   void anAgentRunsAsItsFileAndVariablesSay() throws Exception {
     Path folder = Files.createDirectory(directory.resolve("conf"));

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `dcore aggregate` and its routes, on agents that share no store.
+/// Tests `dcore aggregate` and its routes on agents without a shared store.
 @Tag("real-time")
 class AggregateCommandTest {
   @TempDir private static Path directory;

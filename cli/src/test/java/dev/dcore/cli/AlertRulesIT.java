@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The rules of `dcore metrics --rules`, as Prometheus reads them.
+/// Checks that Prometheus accepts the output of `dcore metrics --rules`.
 @Tag("real-time")
 class AlertRulesIT {
   @Test

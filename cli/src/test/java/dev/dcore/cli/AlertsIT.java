@@ -43,27 +43,28 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A real Prometheus with the rules of `dcore metrics --rules` watches real agents under faults:
-/// five of a cluster, and one whose seed never answers. The rules are not changed and some wait for
-/// a minute, so faults overlap. The short form is [AlertRulesIT].
+/// Runs a real Prometheus with the rules from `dcore metrics --rules`, and injects faults into real
+/// agents: a cluster of five, and one agent whose seed never responds. The rules are unmodified and
+/// some take a minute to fire, so the faults are overlapped. [AlertRulesIT] is the quick
+/// counterpart.
 @Tag("real-time")
 @Tag("soak")
 @Tag("soak-only")
 @Needs("prometheus")
 class AlertsIT {
-  /// Covers the scrapes, and the time for which a rule wants its condition to hold.
+  /// Allows for the scrape interval and a rule's `for` duration.
   private static final Duration FIRES_WITHIN = Duration.ofMinutes(3);
 
   private static final List<String> NAMES = List.of("n1", "n2", "n3", "n4", "n5");
   private static final String LONE = "lone";
 
-  /// These need hours, another release or another cluster, or this test has no fault for them.
-  /// `AlertChecksTest` fires their rules with samples.
+  /// Alerts that this test cannot trigger, because they need hours, another release, another
+  /// cluster or a fault that it lacks. `AlertChecksTest` fires them with synthetic samples.
   private static final Pattern BY_SAMPLES =
       Pattern.compile(
           "Dcore(MixedVersions|TwoStores|BackupOverdue|(Certificate|Authority|Crdt)\\w+)");
 
-  /// Together they write more than the 10,000 entries that a replica may lack.
+  /// In total, the writers exceed the 10,000 entries by which a replica may lag.
   private static final int WRITERS = 32;
 
   private static final int WRITES_EACH = 330;
@@ -73,7 +74,7 @@ class AlertsIT {
 
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
 
-  /// The agent of which each provoked alert has to tell, by the alert's title.
+  /// Maps the title of each expected alert to the agent for which it must fire.
   private final Map<String, String> expected = new TreeMap<>();
 
   private final Set<String> fired = new TreeSet<>();
@@ -146,7 +147,7 @@ class AlertsIT {
 
   private AdminClient startWithSilentSeed() throws Exception {
     smallDisk = Files.createDirectory(directory.resolve("small"));
-    // Root in a container may not mount either.
+    // In a container, even root may be unable to mount.
     mounted =
         System.getProperty("user.name").equals("root")
             && succeeds("mount", "-t", "tmpfs", "-o", "size=64m,mode=700", "small", "" + smallDisk);
@@ -187,7 +188,7 @@ class AlertsIT {
     expect(leader.name(), Alert.MEMBER_DEAD, Alert.REPLICA_SILENT, Alert.REPLICA_LAGS);
   }
 
-  /// With one voter cut off, each majority has one of these two.
+  /// With one voter partitioned, every majority includes at least one of these two.
   private void slowDisks(ScheduledExecutorService load, String one, String other) throws Exception {
     chaos("disk", one, "--slow", "1100ms");
     chaos("disk", other, "--slow", "1100ms");
@@ -196,7 +197,7 @@ class AlertsIT {
     expect(leader.name(), Alert.WRITES_SLOW);
   }
 
-  /// The agent changes a tag more often than its messages arrive, so no peer has its view.
+  /// The agent changes a tag faster than its messages arrive, so no peer's view matches its own.
   private void outrunGossip(ScheduledExecutorService load, String agent) throws Exception {
     chaos("net", agent + "->*", "--delay", "200ms");
     AdminClient client = dcore.client(agent);
@@ -259,7 +260,7 @@ class AlertsIT {
     dcore.run(command.toArray(new String[0])).succeeded();
   }
 
-  /// Until the executor is closed.
+  /// Repeats the request until the executor is closed.
   private static void repeat(ScheduledExecutorService load, Callable<JsonObject> request) {
     Runnable once =
         () -> {

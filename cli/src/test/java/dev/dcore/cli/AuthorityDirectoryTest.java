@@ -58,7 +58,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Agents in this JVM that issue their own certificates.
+/// Tests in-process agents that issue their own certificates from a CA directory.
 @Tag("real-time")
 class AuthorityDirectoryTest {
 
@@ -170,7 +170,7 @@ class AuthorityDirectoryTest {
     awaitAlive(4);
     Path next = initLater("next");
     leave("away");
-    // A directory that is swapped too early changes nothing.
+    // Switching to the new CA directory too early has no effect.
     signing("late", next);
     awaitAlive(3);
     assertTrue(isSignedBy("late", authority));
@@ -212,7 +212,8 @@ class AuthorityDirectoryTest {
     refuses("a CA that the cluster has replaced", () -> signing("b", authority));
   }
 
-  /// A command that is repeated after a failure cannot revoke a CA that its agent has forgotten.
+  /// The order matters: a command retried after a failure cannot revoke a CA that its agent has
+  /// already forgotten.
   @Test
   void oldAuthorityIsRevokedBeforeTheAgentForgetsIt() throws Exception {
     signing("a", authority);
@@ -296,7 +297,7 @@ class AuthorityDirectoryTest {
     assertTrue(doctor.out().contains("is about to expire"), doctor.out());
   }
 
-  /// Sends requests until it is closed, and then fails if one has.
+  /// Sends requests until it is closed. `close` throws if any request failed.
   private static final class Requests implements AutoCloseable {
     private static final int IN_FLIGHT = 8;
 
@@ -331,7 +332,7 @@ class AuthorityDirectoryTest {
     return made;
   }
 
-  /// Certificates count in seconds.
+  /// Creates a CA that is newer than the first one. Certificate times have one-second resolution.
   private Path initLater(String name) throws Exception {
     Instant first = beginning(Authority.load(authority));
     await("a second", () -> beginning(Authority.generate("x")).isAfter(first));
@@ -342,7 +343,7 @@ class AuthorityDirectoryTest {
     return of.certificate().getNotBefore().toInstant();
   }
 
-  /// As Kubernetes mounts a secret.
+  /// Copies the CA's files into the layout that Kubernetes uses for a mounted secret.
   private Path mounted(Path source) throws IOException {
     Path mount = directory.resolve("mount");
     Path version = Files.createDirectories(mount.resolve("..2030_01_01"));

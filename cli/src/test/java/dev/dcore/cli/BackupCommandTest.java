@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Backups of an agent with certificates, which has granted tokens and revoked a name.
+/// Tests backups of an agent that uses certificates, has granted tokens and has revoked a name.
 @Tag("real-time")
 class BackupCommandTest {
   @TempDir private static Path directory;
@@ -97,7 +97,7 @@ class BackupCommandTest {
     assertEquals(401, get(agent, "/v1/status", "access-" + hash).getResponseCode());
   }
 
-  /// The credentials come after the restore, and are not in the data directory.
+  /// The credentials are issued after the restore, and are stored outside the data directory.
   @Test
   void aRestoreBringsBackGrantsAndRevocationsButUndoesNoLaterRevocation() throws Exception {
     Path fresh = directory.resolve("fresh");
@@ -144,7 +144,7 @@ class BackupCommandTest {
     dcore.runHere("backup", "--verify", "missing").is(1, "there is no such file");
   }
 
-  /// Commands and programs of earlier releases read no other format.
+  /// The CLI and programs of earlier releases can read only this format.
   @Test
   void theRouteKeepsItsFormatWhichSaysWhatItLacks() throws Exception {
     Path old = directory.resolve("old");

@@ -8,12 +8,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A command in a JVM of its own, for tests of signals and of the working directory. It needs no
+/// Runs a command in a separate JVM, for tests of signals and of the working directory. It needs no
 /// packaged build.
 final class ChildCommand {
   private ChildCommand() {}
 
-  /// Starts it as the launcher does for a user whose `LC_ALL` is `POSIX`.
+  /// Starts the command as the launcher would for a user with `LC_ALL=POSIX`.
   static Process start(String... arguments) throws IOException {
     return builder(arguments).start();
   }
@@ -27,10 +27,10 @@ final class ChildCommand {
     return new ProcessBuilder(command);
   }
 
-  /// Kills it, and waits until all that it has started has ended.
+  /// Kills the command and waits until all its descendants have exited.
   static void killAndAwaitDescendants(Process command) throws Exception {
     List<ProcessHandle> all = command.descendants().toList();
-    // Unlike the process, its handle closes no pipes, which would end a command that writes.
+    // Kill by handle: `Process` would also close the pipes, which would stop a child that writes.
     command.toHandle().destroyForcibly();
     Dcore.await(
         "its processes end",

@@ -63,7 +63,7 @@ class ClientCertificateTest {
         Files.getPosixFilePermissions(files.resolve(Client.KEY)));
   }
 
-  /// With a second slash, the certificate's alternative name would have the form of a member's.
+  /// With a second slash, the subject alternative name would look like that of a member.
   @Test
   void aNameHasNoSlash() throws Exception {
     makeAuthority();

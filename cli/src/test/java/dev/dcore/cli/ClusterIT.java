@@ -43,11 +43,11 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// One cluster of real agent processes with a replicated store, which is killed, frozen, cut and
-/// damaged. After each fault, every replica must have every key that was acknowledged since the
-/// start. Each test leaves all agents running, and the last stops them.
+/// Kills, freezes, partitions and corrupts the agents of one real multi-process cluster with a
+/// replicated store. After each fault, every replica must have every key acknowledged so far. Each
+/// test leaves all agents running, except the last, which stops them.
 ///
-/// `-Ddcore.seed=7` replays the damage and the random faults of a run.
+/// `-Ddcore.seed=7` replays a run's corruption and random faults.
 @Tag("real-time")
 @Tag("soak")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -61,14 +61,14 @@ class ClusterIT {
   private static final int RANDOM_FAULTS_MIN = 3;
   private static final long SEED = Long.getLong("dcore.seed", Soak.FRESH_SEED % 1_000_000_000);
 
-  /// These checks of `doctor` judge the machine that runs the test.
+  /// The `doctor` checks whose results depend on the test machine.
   private static final Set<String> MACHINE_CHECKS =
       Set.of("open files", "clock", "scheduling", "disk", "disk space");
 
   private static final Pattern SUSPECTED_THEN_DIED =
       Pattern.compile("(?s)(\"kind\":\"suspected\"|\"state\":\"suspect\").*\"kind\":\"died\"");
 
-  /// As `chaos random` reports a fault that it has injected.
+  /// Matches the line that `chaos random` prints for an injected fault.
   private static final Pattern INJECTED = Pattern.compile(" *[\\d.]+ s  (?!.*skipped).*");
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -173,7 +173,7 @@ class ClusterIT {
     assertTrue(filtered.out().contains("n2"), filtered.out());
   }
 
-  /// A majority has the write, and reads continue.
+  /// The write waits even though a majority has it. Reads continue in the meantime.
   @Test
   @Order(4)
   void aWriteWaitsForTheZonesThatThePolicyWants() throws Exception {
@@ -185,7 +185,7 @@ class ClusterIT {
     for (String name : NAMES) {
       Dcore.await(name + " knows all zones", PATIENCE, () -> knowsAllZones(name));
     }
-    // An agent's first write opens its session, which would wait in place of the write.
+    // Open the agent's session now. Otherwise opening it would block, not the write under test.
     writes.add(dcore.client(asked), 1);
     String[] whatIf = {"quorum", "what-if", "--lose", "zone=b"};
     dcore.look(before -> before.exitCode() == 0, whatIf);
@@ -275,7 +275,7 @@ class ClusterIT {
     assertNothingIsLost("after " + victim + " was killed");
   }
 
-  /// The service is the DNS port of another agent, which is sure to answer.
+  /// Registers another agent's DNS port as the service, because that port is known to respond.
   private void registerService(String agent, int dns) throws Exception {
     Dcore.Ended registered =
         dcore.run("service", "register", "names", "--port=" + dns, "--check=tcp", "--agent", agent);
@@ -311,7 +311,7 @@ class ClusterIT {
     monitor.awaitOutput("\"died\"");
     Dcore.signal("INT", monitor.process().pid());
     String watched = monitor.await().succeeded().out();
-    // If the suspicion began while it changed agents, the new one's first view has it.
+    // A suspicion that began while the monitor failed over is in the new agent's initial view.
     assertTrue(SUSPECTED_THEN_DIED.matcher(watched).find(), watched);
     Dcore.Ended doctor = dcore.run("doctor", "--json");
     assertEquals(1, doctor.exitCode());
@@ -352,7 +352,7 @@ class ClusterIT {
       dcore.run("kv", "put", "frozen", leader, "--agent", other).succeeded();
       writes.add(dcore.client(other), 10);
       awaitState(other, leader, "dead");
-      // Another agent answers for the one that cannot.
+      // The command fails over from the frozen agent to another one.
       assertTrue(dcore.run("members").succeeded().out().contains(leader));
     } finally {
       Dcore.signal("CONT", pid);
@@ -372,14 +372,14 @@ class ClusterIT {
     assertNothingIsLost("after the leader " + leader + " was frozen");
   }
 
-  /// One write follows another, so the leader accepts one just after its followers freeze.
+  /// Writes are continuous, so the leader accepts one just after its followers freeze.
   @Test
   @Order(8)
   void aWriteToAnIsolatedLeaderHasAnUnknownOutcome() throws Exception {
     String leader = dcore.leader();
     List<Long> followers = others(leader).stream().map(this::pid).toList();
     try (AcknowledgedWrites.Writer writer = writes.startWriter(dcore.client(leader))) {
-      // An agent that has no session yet sends no write, and knows that it was not done.
+      // Without a session the agent would not send the write, so the outcome would be known.
       writer.awaitMore(1);
       for (long pid : followers) {
         Dcore.signal("STOP", pid);
@@ -462,7 +462,7 @@ class ClusterIT {
     return JsonObject.parse(listed).list("faults");
   }
 
-  /// One byte changes while the agent is down: in its log and in its checkpoint, in turn.
+  /// Corrupts one byte while the agent is down, alternating between its log and its checkpoint.
   @Test
   @Order(11)
   void aDamagedReplicaServesAllKeysAgain() throws Exception {
@@ -497,7 +497,7 @@ class ClusterIT {
     }
   }
 
-  /// @return the place
+  /// Corrupts a random byte, and returns its file and offset.
   private static String damage(Path home, String folder, Random random) throws IOException {
     List<Path> files;
     try (Stream<Path> all = Files.walk(home)) {
@@ -519,9 +519,9 @@ class ClusterIT {
     return home.relativize(file) + " at byte " + offset;
   }
 
-  /// The command leaves out faults that would cost the majority, as while an agent restarts. So the
-  /// runs continue until enough faults were injected. The first fault of a run meets a healthy
-  /// cluster, and is never left out.
+  /// `chaos random` skips faults that would break the majority, for example while an agent
+  /// restarts, so the test repeats it until enough faults have been injected. The first fault of a
+  /// run hits a healthy cluster and is never skipped.
   @Test
   @Order(12)
   void clientsLoseNothingUnderRandomFaults() throws Exception {
@@ -601,7 +601,7 @@ class ClusterIT {
           () ->
               dcore.members("n1").stream()
                   .anyMatch(member -> member.name().equals("guest") && member.alive()));
-      // A seed lists the guest before its answer has arrived there.
+      // The seed lists the guest before the guest has received the seed's reply.
       Dcore.await(
           "the guest has joined",
           PATIENCE,
@@ -656,7 +656,8 @@ class ClusterIT {
     }
   }
 
-  /// All know the new incarnation when `up` returns, though it may have missed a probe since.
+  /// When `up` returns, every agent knows the new incarnation. The restarted agent may already be
+  /// suspected again after a missed probe.
   private void assertSeenRestarted(String name, long oldIncarnation) throws Exception {
     for (String observer : NAMES) {
       MemberInfo seen = dcore.member(observer, name);
@@ -693,7 +694,7 @@ class ClusterIT {
     return assertDoesNotThrow(() -> dcore.pid(name));
   }
 
-  /// A process that nobody has collected yet has ended nevertheless.
+  /// A zombie process counts as terminated.
   private static boolean runs(long pid) {
     return ProcessHandle.of(pid).isPresent() && !Processes.isZombie(pid);
   }

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/// Wrong arguments end with one sentence, and 1 or 2.
+/// Checks that invalid arguments produce a one-sentence error and exit code 1 or 2.
 @Tag("real-time")
 public final class CommandLineTest {
   @TempDir private Path directory;
@@ -122,7 +122,7 @@ public final class CommandLineTest {
     assertEquals(run("kv", "put", "--help").out(), run("help", "kv", "put").out());
   }
 
-  /// Longer ones would be broken.
+  /// A description that is too long would be wrapped.
   @Test
   void eachCommandHasOneLineInTheList() {
     String list = run().out();
@@ -148,7 +148,7 @@ public final class CommandLineTest {
     run("leave", "n2").is(2, "'n2', did you mean --agent n2?");
   }
 
-  /// As a script gives them when a variable is not set.
+  /// A script passes an empty argument when a variable is unset.
   @Test
   void emptyNamesAreRefused() {
     run("backup", "").is(2, "the path is empty: name a file or directory");
@@ -171,7 +171,7 @@ public final class CommandLineTest {
     run("wal", "verify", directory.toString()).is(1, "there is no log in " + directory);
   }
 
-  /// Its files change while they are read, which would look like damage.
+  /// A running node's log changes while it is read, which would look like corruption.
   @Test
   void theLogOfANodeThatRuns() throws Exception {
     try (Node node = Node.builder().name("n1").dataDirectory(directory).start()) {
@@ -237,14 +237,14 @@ public final class CommandLineTest {
     assertTrue(Files.notExists(home.resolve(ClusterFile.NAME)));
   }
 
-  /// Whatever listens where a killed agent did does not get its token.
+  /// A process that listens on a killed agent's port must not receive the agent's token.
   @Test
   void anAgentThatWasKilled() throws Exception {
     try (ServerSocket stranger = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String admin = "127.0.0.1:" + stranger.getLocalPort();
       Path home = Files.createDirectories(directory.resolve("n1"));
       Files.writeString(home.resolve("token"), "secret");
-      // This process lives, but it is no agent of that directory.
+      // This pid belongs to a live process that is not the directory's agent.
       Files.writeString(
           home.resolve("agent.json"),
           "{\"name\":\"n1\",\"cluster\":\"dcore\",\"address\":\"127.0.0.1:1\",\"admin\":\""
@@ -427,7 +427,7 @@ public final class CommandLineTest {
     run("up", "--detach", "--data-dir", file.resolve("data").toString()).is(1, "--data-dir");
   }
 
-  /// The library that writes it warns of what it cannot format.
+  /// Standard error must be empty, because picocli warns there about text that it cannot format.
   @Test
   void everyCommandHasHelp() {
     assertAll(
@@ -447,8 +447,8 @@ public final class CommandLineTest {
                     }));
   }
 
-  /// The list of commands shows the first of these lines; long ones are broken where they are
-  /// shown.
+  /// The command list shows only the first line of a description. Long lines are wrapped on output,
+  /// so they need no manual breaks.
   @Test
   void eachLineOfHelpEndsWithPunctuation() {
     assertAll(
@@ -513,7 +513,7 @@ public final class CommandLineTest {
     putFrom(endless).is(2, "more than 512 KiB");
   }
 
-  /// As of a shell's variable that is not set.
+  /// This happens when a shell variable is unset.
   @Test
   void aMissingValue() {
     putFrom(InputStream.nullInputStream()).is(2, "pass '' to store an empty value");
@@ -557,7 +557,7 @@ public final class CommandLineTest {
                     .forEach(value -> assertEquals(value.toLowerCase(Locale.ROOT), value)));
   }
 
-  /// What is only about a wish is no answer to whom made none.
+  /// These options only refine `--detect-within`, so they are rejected without it.
   @Test
   void detectionOptionsWithoutADetectionTime() {
     run("agent", "--name", "n1", "--loss", "5%", "--data-dir", directory.toString())
@@ -581,7 +581,7 @@ public final class CommandLineTest {
     return run(Map.of(), arguments);
   }
 
-  /// @param environment variables that commands take options from
+  /// @param environment the environment variables from which commands read options
   static Ended run(Map<String, String> environment, String... arguments) {
     return Dcore.execute(InputStream.nullInputStream(), () -> Main.execute(environment, arguments));
   }

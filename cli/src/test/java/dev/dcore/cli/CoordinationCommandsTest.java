@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Commands about locks, elections and the coordinator's data, at one agent that votes alone.
+/// Tests the commands for locks, elections and coordinator data on an agent that is the only voter.
 @Tag("real-time")
 class CoordinationCommandsTest {
   @TempDir private static Path directory;
@@ -214,7 +214,7 @@ class CoordinationCommandsTest {
     assertEquals(0, run("kv", "put", "leased", "1", "--ttl", "1h").exitCode());
     Path file = directory.resolve("all.export");
     String said = run("coordinator", "export", file.toString()).out();
-    // An agent that has hosted a resource keeps a key with a lease too.
+    // An agent that has hosted a resource also has a leased key.
     boolean hosts = run("kv", "list", "dcore/resource/host/").succeeded().out().contains("/host/");
     assertTrue(said.contains("skipped " + (hosts ? 2 : 1)), said);
     assertTrue(said.contains("queues, topics"), said);
@@ -228,7 +228,7 @@ class CoordinationCommandsTest {
     run("coordinator", "export", directory + "/none/x").is(1, "there is no directory for");
     run("coordinator", "import", other.toString()).is(1, "it is not an export of keys and values");
 
-    // As an editor of another system saves it.
+    // Add a BOM, CRLF line endings and blank lines, as an editor on another OS might.
     String saved = "\uFEFF" + String.join("\r\n\r\n", lines) + "\r\n";
     Files.write(file, saved.getBytes(StandardCharsets.UTF_8));
     assertEquals(0, run("coordinator", "import", file.toString()).exitCode());
@@ -239,7 +239,7 @@ class CoordinationCommandsTest {
     assertEquals(0, run("coordinator", "import", "--replace", file.toString()).exitCode());
   }
 
-  /// The program's session is older than the import.
+  /// The client's session is opened before the import.
   @Test
   void fencingTokensRiseThroughAnImportAndTheNextExport() throws Exception {
     long old = 5_000_000_000L;
@@ -264,7 +264,7 @@ class CoordinationCommandsTest {
     assertTrue(JsonObject.parse(Files.readAllLines(file).getLast()).number("fencingToken") > token);
   }
 
-  /// This store has revisions already, and they are added to the epoch that the resource brings.
+  /// The store's existing revisions are added to the epoch of the imported resource.
   @Test
   void aResourceThatIsImportedAndMadeAgainGetsAHigherToken() throws Exception {
     for (int i = 0; i < 20; i++) {
@@ -383,7 +383,7 @@ class CoordinationCommandsTest {
         .is(2, "is the wildcard address");
   }
 
-  /// The options come before the command that is to be run.
+  /// Inserts `--data-dir` right after the subcommand, because options must precede a child command.
   private static Dcore.Ended run(String... arguments) {
     int words = List.of("lock", "elect", "schedules").contains(arguments[0]) ? 1 : 2;
     List<String> all = new ArrayList<>(List.of(arguments));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What `status`, `doctor` and readiness say of an agent whose etcd is not well.
+/// Tests what `status`, `doctor` and the readiness check report when an agent's etcd is unhealthy.
 @Tag("real-time")
 @Needs("etcd")
 class CoordinatorTroubleIT {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `dcore up` with other coordinators than Raft, and `dcore lock` on them.
+/// Tests `dcore up` and `dcore lock` with coordinators other than Raft.
 @Tag("real-time")
 @Tag("soak")
 class CoordinatorsIT {

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/// `dcore crdt` and its routes, on agents that share no store.
+/// Tests `dcore crdt` and its routes on agents without a shared store.
 @ExtendWith(InSimulator.class)
 @Tag("slow")
 class CrdtCommandsTest {

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Agents in this JVM whose certificates are renewed, revoked and replaced.
+/// Tests certificate renewal, revocation and CA replacement with in-process agents.
 @Tag("real-time")
 class CredentialsLifeTest {
   private static final SwimConfig FAST = SwimConfig.DEFAULT.faster(10);
@@ -133,7 +133,8 @@ class CredentialsLifeTest {
     assertTrue(refused.getMessage().contains("the name of a client"), refused.getMessage());
   }
 
-  /// Such an authority renews unattended, names the agent as it likes, and backdates.
+  /// An external CA may renew certificates automatically, choose any subject name and backdate
+  /// them.
   @Test
   void revocationHoldsForCertificatesOfAnotherAuthority() throws Exception {
     issueOutside("b", "b.example");
@@ -161,7 +162,8 @@ class CredentialsLifeTest {
     refused.says(1, "`dcore certs revoke " + serial("b"));
   }
 
-  /// It begins where an earlier replacement stopped: both are trusted, and only a is renewed.
+  /// Starts from an interrupted replacement: both CAs are trusted, and only `a` has a new
+  /// certificate.
   @Test
   void replacedAuthorityIsTrustedNoMore() throws Exception {
     Authority unfinished = Authority.generate("dcore");
@@ -173,7 +175,7 @@ class CredentialsLifeTest {
     Node b = joined("b");
     await("b sees a", () -> b.members().stream().filter(Member::alive).count() == 2);
     String token = a.security().createToken(PATIENCE);
-    // Programs may use this name for messages of their own.
+    // Applications may use this name for their own messages.
     a.messages().on("authority", String.class, (_, _) -> "mine").close();
 
     String said = run("b", "certs", "replace-authority").succeeded().out();
@@ -196,7 +198,7 @@ class CredentialsLifeTest {
     Authority old = Authority.load(authority);
     issue("b");
     old.copyTo(credentials("b"));
-    // Certificates count in seconds.
+    // Certificate times have one-second resolution.
     await("a second", () -> beginning(Authority.generate("x")).isAfter(beginning(old)));
     a.security().replaceAuthority();
     Node away = awaitRefused(start("b", this::seeded));
@@ -215,7 +217,7 @@ class CredentialsLifeTest {
     awaitListed("b");
   }
 
-  /// A directory in the file's place stops root too.
+  /// Replacing the file with a directory makes writes fail, even for root.
   @Test
   void grantsAndRevocationsSurviveARestartWithReadOnlyCredentials() throws Exception {
     Path secrets = credentials("a").resolve("secrets");
@@ -296,7 +298,7 @@ class CredentialsLifeTest {
     Credentials.issue(authority, peer, List.of(), credentials(name));
   }
 
-  /// Bound to no cluster and no id.
+  /// Issues a certificate that is not bound to a cluster or node id, as an external CA would.
   private void issueOutside(String name, String subject) throws IOException {
     Credentials.issue(authority, new Peer("", subject, NodeId.NONE), List.of(), credentials(name));
   }
@@ -313,7 +315,7 @@ class CredentialsLifeTest {
     return Tls.serial(Credentials.load(credentials(name)).chain().getFirst());
   }
 
-  /// The serial that a knows.
+  /// Returns the member's certificate serial number as known to agent `a`, or an empty string.
   private String listed(String name) throws NodeFailed {
     return a.security().certificates().stream()
         .filter(each -> each.member().equals(name))

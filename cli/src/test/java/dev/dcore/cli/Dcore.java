@@ -40,25 +40,26 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.condition.OS;
 
-/// Runs `dcore` commands in a directory of the test's own; its `.dcore` is the data directory.
+/// Runs `dcore` commands in a test's work directory, with its `.dcore` as the data directory.
 ///
-/// [#run] and [#look] execute a command in this JVM where they can, also while other tests do.
-/// [#runProcess] and [#start] run the real `./dcore` on what this build has packaged.
+/// [#run] and [#look] execute a command in this JVM where possible, and are safe in concurrent
+/// tests. [#runProcess] and [#start] run the real `./dcore` with the jars of the current build.
 ///
-/// @param environment variables in addition to those of the test
+/// @param environment additional environment variables
 public record Dcore(Path workDirectory, Map<String, String> environment) {
-  /// These start agents, let a child process inherit their streams, or replace the JVM's streams or
-  /// logging.
+  /// These commands start agents, pass their streams to a child process, or replace the JVM's
+  /// streams or logging configuration.
   private static final List<List<String>> NEED_A_PROCESS =
       Stream.of(
               "up", "agent", "chaos random", "chaos restart", "dump", "lock", "elect", "queue work")
           .map(command -> List.of(command.split(" ")))
           .toList();
 
-  /// The agents of a test end before the optimizing compiler pays off.
+  /// Test agents exit before the optimizing compiler would pay off.
   private static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
 
-  /// Restores about the JVM's own thresholds, which an agent lowers for the sake of a long life.
+  /// Roughly restores the JVM's default compile thresholds, which an agent lowers because it
+  /// expects to run for a long time.
   private static final String LATE_COMPILER = "-XX:CompileThresholdScaling=8";
 
   private static final Duration POLL = Duration.ofMillis(50);
@@ -67,7 +68,7 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
     this(workDirectory, Map.of());
   }
 
-  /// What a command printed and how it ended.
+  /// The exit code and output of a finished command.
   public record Ended(int exitCode, String out, String err) {
     public Ended succeeded() {
       if (exitCode != 0) {
@@ -82,7 +83,7 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
       assertTrue(err.contains(said), err);
     }
 
-    /// As [#says], and the standard error is one sentence.
+    /// Like [#says], but also asserts that standard error is a single line starting with `dcore: `.
     public void is(int expected, String said) {
       says(expected, said);
       assertTrue(err.startsWith("dcore: "), err);
@@ -90,19 +91,19 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
     }
   }
 
-  /// A command that goes on.
+  /// A command that is running in a subprocess.
   public record Running(Process process, Path out, Path err) {
     public String said() throws IOException {
       return Files.readString(out) + Files.readString(err);
     }
 
-    /// Waits until it has printed this text.
+    /// Waits until the command has printed this text.
     public void awaitOutput(String text) throws Exception {
       awaitOutput(Pattern.compile(text, Pattern.LITERAL));
     }
 
-    /// Waits until it has printed a match. A failure shows the output on one line, which is what
-    /// the gate's summary keeps.
+    /// Waits until the output contains a match. The failure message puts the output on one line,
+    /// because the test summary keeps only one.
     public void awaitOutput(Pattern wanted) throws Exception {
       long deadline = System.nanoTime() + PATIENCE.toNanos();
       while (true) {
@@ -129,8 +130,9 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
     }
   }
 
-  /// Runs a command to its end: in this JVM, unless it needs a process or there are variables. In
-  /// this JVM relative paths are resolved against the work directory, and are printed so.
+  /// Runs a command to completion. It runs in this JVM unless it needs a process or environment
+  /// variables are set. In this JVM, relative paths are resolved against the work directory, and
+  /// appear resolved in the output.
   public Ended run(String... arguments) throws Exception {
     List<String> words = List.of(arguments);
     boolean needsProcess =
@@ -140,7 +142,8 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
     return needsProcess ? runProcess(arguments) : runHere(arguments);
   }
 
-  /// Runs any command in this JVM: also one that needs a process, if it is refused before that.
+  /// Runs a command in this JVM. A command that normally needs a process may run here too, if it is
+  /// rejected before that matters.
   public Ended runHere(String... arguments) {
     return runWithInput(new byte[0], arguments);
   }
@@ -151,7 +154,7 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
         new ByteArrayInputStream(input), () -> Main.execute(environment, this::resolve, arguments));
   }
 
-  /// Runs a command to its end as a real process, for a test of the launcher, a locale or a signal.
+  /// Runs a command to completion in a subprocess, for tests of the launcher, locales or signals.
   public Ended runProcess(String... arguments) throws Exception {
     return start(arguments).await();
   }
@@ -161,8 +164,8 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
     return standardStream ? path : workDirectory.resolve(path);
   }
 
-  /// Runs code of this JVM as a command: on a thread with its own standard streams, and with a
-  /// deadline.
+  /// Runs code in this JVM as if it were a command: on a thread with its own standard streams, and
+  /// with a timeout.
   ///
   /// @param command returns the exit code
   public static Ended execute(InputStream input, Callable<Integer> command) {
@@ -194,8 +197,8 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
     return printed.toString(UTF_8).replace(System.lineSeparator(), "\n");
   }
 
-  /// Waits until a command that only looks shows what is wanted. What it shows at one moment may be
-  /// an election, a suspicion or a replica that lags.
+  /// Repeats a read-only command until its result satisfies the predicate. A single run could
+  /// observe a transient state, such as an election, a suspicion or a lagging replica.
   public Ended look(Predicate<Ended> wanted, String... arguments) throws Exception {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     Ended shown = run(arguments);
@@ -221,12 +224,13 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
     return new Running(process, out, err);
   }
 
-  /// Any program in the work directory, with the variables that `./dcore` has in tests.
+  /// Prepares any program to run in the work directory, with the environment that tests give
+  /// `./dcore`.
   public ProcessBuilder process(List<String> command) throws IOException {
     Programs.assume("posix");
     ProcessBuilder builder = new ProcessBuilder("/usr/bin/env");
-    // A shell's background job ignores SIGINT, and so would all that it starts. Only GNU's env
-    // helps.
+    // A shell's background job ignores SIGINT, and its children inherit that. Only GNU env resets
+    // it.
     if (OS.LINUX.isCurrentOs()) {
       builder.command().add("--default-signal=INT");
     }
@@ -241,8 +245,8 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
     return builder;
   }
 
-  /// A `java` that compiles less, for the agents that `up` starts. Its path is relative, since the
-  /// launcher splits its flags at spaces.
+  /// Returns a `java` wrapper that reduces JIT compilation, for the agents that `up` starts. The
+  /// path is relative because the launcher splits its flags at spaces.
   private String quickJava() throws IOException {
     Path script = workDirectory.resolve(".quick-java");
     synchronized (Dcore.class) {
@@ -274,7 +278,7 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
         .orElseThrow(() -> new AssertionError(agent + " does not know " + name));
   }
 
-  /// The agent that leads the store, when there is one.
+  /// Waits until the store has a leader, and returns its name.
   public String leader() throws Exception {
     AtomicReference<String> leader = new AtomicReference<>();
     await(
@@ -304,10 +308,10 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
         .pid();
   }
 
-  /// After KILL it returns when the process has ended: until then `up` takes it for running, and it
-  /// may write to its files.
+  /// Sends a signal. After KILL, waits for the process to exit: until then `up` considers it
+  /// running, and it may still write to its files.
   ///
-  /// @param name of the signal, without SIG
+  /// @param name the signal's name without the SIG prefix
   public static void signal(String name, long pid) throws Exception {
     int exitCode =
         new ProcessBuilder("/bin/bash", "-c", "kill -" + name + " " + pid).start().waitFor();

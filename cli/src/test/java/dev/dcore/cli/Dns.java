@@ -10,7 +10,7 @@ import javax.naming.directory.Attribute;
 import javax.naming.directory.DirContext;
 import javax.naming.directory.InitialDirContext;
 
-/// The DNS ports of a test's agents.
+/// Reserves and queries the DNS ports of test agents.
 final class Dns {
   private Dns() {}
 
@@ -23,7 +23,7 @@ final class Dns {
     return ports.getFirst();
   }
 
-  /// The number of SRV records at this DNS port; -1 while it does not know the name.
+  /// Returns the number of SRV records for the name, or -1 if the server does not know the name.
   @SuppressWarnings({"BanJNDI", "JdkObsolete"}) // The JDK has no other DNS client.
   static int servers(String name, int port) throws Exception {
     Hashtable<String, String> environment = new Hashtable<>();

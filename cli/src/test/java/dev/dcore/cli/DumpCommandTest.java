@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The report of a protected agent that has written every secret into its log.
+/// Tests that `dcore dump` redacts secrets, using a protected agent whose log is full of them.
 @Tag("real-time")
 class DumpCommandTest {
   private static final String VALUE = "hunter2-of-the-store";
@@ -79,13 +79,13 @@ class DumpCommandTest {
     CommandLineTest.run("dump", directory.resolve("two.zip").toString()).is(1, "choose another");
   }
 
-  /// Keys and what the cluster shares; certificates are for everyone.
+  /// Returns the lines of the private keys and shared cluster secrets. Certificates are public.
   private static List<String> privateLines(Path credentials) throws IOException {
     List<String> lines = new ArrayList<>();
     try (Stream<Path> files = Files.list(credentials)) {
       for (Path file : files.toList()) {
         if (file.toString().endsWith("-key.pem") || file.endsWith("secrets")) {
-          // The shared ones change meanwhile, and their last line is any length.
+          // The shared secrets change during the test, and their last line may be very short.
           Files.readAllLines(file).stream().filter(line -> line.length() > 40).forEach(lines::add);
         }
       }
@@ -94,7 +94,7 @@ class DumpCommandTest {
     return lines;
   }
 
-  /// As a careless program would.
+  /// Writes the secrets to the logs, as a careless application would.
   private static void leak(Path home, List<String> secrets) throws IOException {
     StringBuilder log = new StringBuilder();
     for (String secret : secrets.subList(3, secrets.size())) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// `--election-timeout`, and what `doctor` says about it.
+/// Tests `--election-timeout` and the related `doctor` finding.
 @Tag("real-time")
 class ElectionTimeoutCommandsTest {
   @TempDir private Path directory;

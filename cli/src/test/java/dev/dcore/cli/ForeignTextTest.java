@@ -27,16 +27,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A member chooses its tags, its reasons and what it says that it saw. Whatever these are, a
-/// command prints as many lines as for plain ones, and nothing that does something to a terminal.
+/// A member controls the text of its tags, reasons and observations. Whatever that text contains, a
+/// command must print the same number of lines as for plain text, and no terminal control
+/// characters.
 @Tag("real-time")
 class ForeignTextTest {
   private static final String PLAIN = "west";
 
-  /// A line of its own, a cleared screen in two ways, and the rest from right to left.
+  /// Injects a fake line, two clear-screen sequences and a right-to-left override.
   private static final String HOSTILE = "x\nn9 dead\r\u001b[2J\u009b2J\u202e\u2028y";
 
-  /// What an agent answers; ~ is the foreign text.
+  /// The mock agent's responses. `~` is the placeholder for the untrusted text.
   private static final Map<String, String> ANSWERS = answers();
 
   private static final List<String> COMMANDS =
@@ -77,7 +78,7 @@ class ForeignTextTest {
             said.contains("is missing or not"),
             () -> "complete the mock answer for " + command + ": " + said);
         assertEquals(plain.exitCode(), hostile.exitCode(), said);
-        // What a value is, its user has stored.
+        // A value is printed exactly as the user stored it.
         if (!command.equals("kv get k")) {
           assertEquals(lines(plain), lines(hostile), () -> command + form + ": " + said);
           assertTrue(said.lines().allMatch(ShownText::isHarmless), () -> command + form);

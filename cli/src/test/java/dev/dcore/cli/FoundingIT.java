@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Agents that are told how many to expect found a store together. No ids are typed.
+/// Tests that agents bootstrap a store from an expected count alone, without explicit node ids.
 @Tag("real-time")
 class FoundingIT {
   @TempDir private Path directory;
@@ -76,7 +76,7 @@ class FoundingIT {
     assertTrue(Alert.NOT_READY.worst(samples).isPresent(), samples::toString);
   }
 
-  /// The seeds are named otherwise than the agents advertise themselves.
+  /// The seed is given as `localhost`, which differs from its advertised address.
   private void startAgent(String name) throws Exception {
     NodeBuilder builder = Node.builder().expect(3);
     if (!agents.isEmpty()) {

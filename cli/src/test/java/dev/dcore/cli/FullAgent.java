@@ -28,15 +28,16 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Takes all that an agent gives its clients. Each method returns the refusal that ended it.
+/// Exhausts the resources that an agent offers its clients. Each `fill` method returns the error
+/// response that stopped it.
 final class FullAgent implements AutoCloseable {
-  /// Far more rounds than any budget of the tests has room for.
+  /// Far more rounds than any tested memory budget allows.
   private static final int ROUNDS_MAX = 100_000;
 
   private static final int WATCHES_PER_STREAM = 1_000;
   private static final int STALLED_CLIENTS = 16;
 
-  /// The range of the keys that fill the store, for etcd's gateway.
+  /// The key range that fills the store, as JSON fields for the etcd gateway.
   private static final String KEYS =
       "\"key\":\"" + base64("k/") + "\",\"range_end\":\"" + base64("k0") + "\"";
 
@@ -83,7 +84,7 @@ final class FullAgent implements AutoCloseable {
     return Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1));
   }
 
-  /// Writes as many keys as fit one request.
+  /// Writes as many keys as fit in one request.
   HttpResponse<String> write(int round) throws Exception {
     if (valueBytes > 1 << 10) {
       return admin("PUT", "/v1/kv?key=k/" + round, value);
@@ -96,9 +97,10 @@ final class FullAgent implements AutoCloseable {
     return admin("POST", "/v1/coordinator/execute", KvMessages.MUTATIONS.encode(transaction));
   }
 
-  /// Writes new keys until the store refuses, and then overwrites them until the history is full.
+  /// Writes new keys until the store rejects a write, then overwrites them until the history is
+  /// full.
   ///
-  /// @param roundsMax for a store that has the disk to fill
+  /// @param roundsMax limits the writes to an on-disk store, which would otherwise fill the disk
   String fillStore(int roundsMax) throws Exception {
     int rounds = 0;
     HttpResponse<String> last = write(rounds);
@@ -179,7 +181,7 @@ final class FullAgent implements AutoCloseable {
     throw new AssertionError("etcd's connections are never refused");
   }
 
-  /// Watches the keys on both ports, and reads no event.
+  /// Opens watches on both ports and never reads their events.
   void stallWatchers() throws IOException {
     for (int i = 0; i < STALLED_CLIENTS; i++) {
       var _ = send(adminPort, head("GET", "/v1/kv/watch?prefix=k/") + "\r\n");
@@ -187,7 +189,7 @@ final class FullAgent implements AutoCloseable {
     }
   }
 
-  /// Asks both ports for pages of the keys, and reads no response.
+  /// Requests pages of keys on both ports and never reads the responses.
   void stallReaders() throws IOException {
     int limit = Math.max(1, (1 << 20) / (valueBytes + 64));
     for (int i = 0; i < STALLED_CLIENTS; i++) {

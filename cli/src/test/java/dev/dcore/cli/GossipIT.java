@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Real agents of `up --coordinator gossip --shared-keys`. The simulator's `GossipTest` has the
-/// same behaviour in every `check`.
+/// Tests real agents started by `up --coordinator gossip --shared-keys`. `GossipTest` covers the
+/// same behaviour in the simulator in every `check`.
 @Tag("real-time")
 @Tag("soak")
 class GossipIT {

@@ -16,16 +16,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// An agent that uses no feature does not load one. Each class costs about 7 KiB of resident
-/// memory, and the start-up cache holds all that its training loaded.
+/// Checks that an agent does not load the classes of unused features. Each class costs about 7 KiB
+/// of resident memory, and the start-up cache contains every class loaded in its training run.
 @Tag("real-time")
 class IdleAgentIT {
-  /// Without the cache, which would load its classes whether or not the agent uses them.
+  /// Disables the start-up cache, which would load its classes whether or not the agent uses them.
   private static final String FLAGS =
       "-XX:AOTMode=off -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=8"
           + " -Xlog:class+load:file=classes.txt:none";
 
-  /// The beginnings of the names of classes.
+  /// Class name prefixes.
   private static final List<String> UNUSED =
       List.of(
           "ch.qos.logback.classic.PatternLayout",
@@ -50,10 +50,10 @@ class IdleAgentIT {
           "org.bouncycastle.",
           "org.rocksdb.");
 
-  /// The metrics are the last part of a start.
+  /// Metrics are initialized last, so this class marks the end of startup.
   private static final String LAST = "dev.dcore.node.metrics.NodeMeters ";
 
-  /// The first bytes from a member make the transport allocate this.
+  /// The transport loads this class when the first bytes arrive from a member.
   private static final String BUFFERS = "io.netty.buffer.PoolChunk ";
 
   @TempDir private Path directory;
@@ -78,7 +78,7 @@ class IdleAgentIT {
     }
   }
 
-  /// Begins a TLS handshake, and gives it up.
+  /// Starts a TLS handshake and abandons it.
   private void connectAsAMember() throws IOException {
     Address address =
         Address.parse(AgentFacts.read(directory.resolve("a")).orElseThrow().address());

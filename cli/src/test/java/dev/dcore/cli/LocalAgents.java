@@ -16,9 +16,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The agents of a data directory in the test's JVM, without TLS.
+/// Runs the agents of a data directory in the test's JVM, without TLS.
 ///
-/// Close them before `dcore down`, which would signal this JVM.
+/// Close them before running `dcore down`, which would otherwise signal this JVM.
 final class LocalAgents implements AutoCloseable {
   private final Map<String, Agent> agents = new LinkedHashMap<>();
 
@@ -85,7 +85,7 @@ final class LocalAgents implements AutoCloseable {
     return Agent.start(builder, home, NodeBuilder.listenAddress(node.admin()));
   }
 
-  /// Restarts an agent with the options that are recorded now.
+  /// Restarts an agent with the options currently in the cluster file.
   void restart(Dcore dcore, String name) throws Exception {
     agents.remove(name).close();
     ClusterFile cluster = dcore.cluster();
@@ -96,14 +96,14 @@ final class LocalAgents implements AutoCloseable {
     return agents.get(name).node();
   }
 
-  /// Takes the first step of an orderly stop, and no further one.
+  /// Starts a graceful shutdown and blocks it after the first step.
   void beginToLeave(String name) {
     Node node = agents.get(name).node();
     var _ = node.onStop(() -> node.whenDown().get());
     var _ = node.leave();
   }
 
-  /// Stops an agent without a word to the others.
+  /// Halts an agent without notifying the others.
   void crash(String name) {
     try (Agent agent = agents.remove(name)) {
       agent.node().halt();

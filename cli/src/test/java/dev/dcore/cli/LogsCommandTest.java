@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// An agent's log, read by its admin API and from its directory.
+/// Tests reading an agent's log through the admin API and from its data directory.
 @Tag("real-time")
 class LogsCommandTest {
 

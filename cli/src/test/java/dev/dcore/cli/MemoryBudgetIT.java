@@ -27,7 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// An agent refuses what exceeds its `--memory`, and exits if it runs out of memory nevertheless.
+/// Checks that an agent rejects requests that would exceed `--memory`, and exits if it still runs
+/// out of memory.
 @Tag("real-time")
 @Tag("soak")
 @EnabledOnOs(OS.LINUX)
@@ -40,7 +41,7 @@ class MemoryBudgetIT {
 
   @AfterEach
   void stop() throws Exception {
-    // A test sees only a closed connection.
+    // If the agent exited, the test saw only a closed connection, so print the agent's output.
     if (agent.process().waitFor(Duration.ofMillis(300))) {
       System.out.println("the agent has exited: " + agent.said());
     }
@@ -99,7 +100,7 @@ class MemoryBudgetIT {
 
   private void fillEverything(int mebibytes, int valueBytes, String state) throws Exception {
     try (FullAgent full = start(mebibytes, valueBytes, state)) {
-      // First they borrow all that the state does not use yet, so the state has to take it back.
+      // Watches first borrow all of the state's unused memory, so the state has to reclaim it.
       assertSays("watch", full.fillHttpWatches());
       double borrowed = full.metric("dcore_memory_held_bytes.*watches");
       if (state.equals("memory")) {
@@ -183,7 +184,8 @@ class MemoryBudgetIT {
     assertSays("OutOfMemoryError", agent.said());
   }
 
-  /// The JVM's own flag does not cover this kind. It happens before the node has started.
+  /// The JVM's exit-on-OOM flag does not cover direct memory. Here it runs out before the node
+  /// starts.
   @Test
   void anAgentExitsWhenItsDirectMemoryIsExhausted() throws Exception {
     start(
@@ -193,9 +195,9 @@ class MemoryBudgetIT {
     assertSays("--memory 256m is not in effect", agent.said());
   }
 
-  /// Writes an application that keeps such objects until there is no memory for more.
+  /// Writes an application that allocates and retains objects until memory runs out.
   ///
-  /// @param whenLoaded whether it does so already in its constructor
+  /// @param whenLoaded whether it does so in its constructor instead of in `start`
   private String hoarder(String allocation, boolean whenLoaded) throws Exception {
     Files.writeString(
         Files.createDirectory(directory.resolve("hoarder")).resolve("Hoarder.java"),

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Commands that send messages, at one agent that is their receiver too.
+/// Tests the messaging commands with one agent as both sender and receiver.
 @Tag("real-time")
 class MessageCommandsTest {
   @TempDir private static Path directory;

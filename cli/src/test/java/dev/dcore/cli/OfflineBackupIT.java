@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The command runs as a process, so that its heap can be small.
+/// Runs the backup command in a subprocess, so that its heap can be limited.
 @Tag("real-time")
 @Tag("soak")
 class OfflineBackupIT {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Commands for two agents that only gossip, so that each has its own store.
+/// Tests commands on two gossip-only agents, each with a standalone store.
 @Tag("slow")
 @ExtendWith(InSimulator.class)
 class OwnStoresTest {
@@ -189,8 +189,8 @@ class OwnStoresTest {
     assertTrue(deleted.err().contains("reconcile may bring them back"), deleted.err());
   }
 
-  /// Agents record the time of a write by the wall clock, to a tenth of a second. Waits until that
-  /// clock shows a time that they can tell from those of all earlier writes.
+  /// Agents timestamp writes with the wall clock, at a resolution of 100 ms. Waits until the next
+  /// write will get a later timestamp than all earlier writes.
   private static void awaitLaterWriteTime() throws InterruptedException {
     long later = System.currentTimeMillis() + 250;
     for (long now = System.currentTimeMillis(); now < later; now = System.currentTimeMillis()) {

@@ -18,9 +18,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// A real Prometheus server on loopback, of Debian's package `prometheus`.
+/// A real Prometheus server on loopback, from the Debian package `prometheus`.
 record Prometheus(Process process, String address) implements AutoCloseable {
-  /// A scrape that takes longer than its interval fails, and an alert's time begins again.
+  /// The scrape interval is generous, because a scrape that exceeds it fails and resets pending
+  /// alerts.
   private static final String CONFIG =
       """
       global: {scrape_interval: 5s, evaluation_interval: 1s}
@@ -30,7 +31,7 @@ record Prometheus(Process process, String address) implements AutoCloseable {
           static_configs:
       """;
 
-  /// Scrapes the agents, each with its name as the label `instance`.
+  /// Starts a server that scrapes the agents, using each agent's name as its `instance` label.
   static Prometheus start(Path directory, String rules, List<AdminClient> agents) throws Exception {
     StringBuilder config = new StringBuilder(CONFIG);
     for (AdminClient each : agents) {
@@ -70,7 +71,7 @@ record Prometheus(Process process, String address) implements AutoCloseable {
     return values;
   }
 
-  /// The agents that answered the last scrape; none while the server starts.
+  /// Returns the agents whose last scrape succeeded, or an empty set while the server is starting.
   Set<String> scraped() {
     try {
       return labels("instance", "up == 1");

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Keys and certificates of real agents that share one cluster. It begins without any, and is
-/// protected while it runs.
+/// Tests keys and certificates on one cluster of real agents. The cluster starts insecure and is
+/// secured while it runs.
 @Tag("real-time")
 @Tag("soak")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -37,7 +37,7 @@ class ProtectedClusterIT {
   private static final int AGENTS = Soak.size("dcore.agents", 3, 5);
   private static final int ROTATIONS = Soak.size("dcore.rotations", 1, 20);
 
-  /// Between two requests of the load, which leaves the processors to the agents.
+  /// The pause between load requests, which leaves CPU time for the agents.
   private static final Duration PAUSE = Duration.ofMillis(20);
 
   @TempDir private static Path directory;
@@ -55,7 +55,7 @@ class ProtectedClusterIT {
     dcore.run("down");
   }
 
-  /// Writes and requests go on, and each of them has to succeed.
+  /// Runs `work` during continuous writes and requests, all of which must succeed.
   @SuppressWarnings("deprecation") // These calls open connections while the protection changes.
   private void underLoad(Callable<?> work) throws Exception {
     DcoreClient client = DcoreClient.connect(directory.resolve(".dcore"));

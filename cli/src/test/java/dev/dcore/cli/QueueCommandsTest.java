@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Commands about queues, at one agent with a store of its own.
+/// Tests the queue commands on one agent with a standalone store.
 @Tag("real-time")
 class QueueCommandsTest {
   @TempDir private static Path directory;
@@ -116,7 +116,7 @@ class QueueCommandsTest {
     assertTrue(succeeds("list", "work").contains("waiting  0 of 5"));
   }
 
-  /// What a pipe gives depends on whether the worker lives long enough to fill it.
+  /// The job is passed as a file, because a pipe would deliver only part of it if the worker died.
   @Test
   @Needs("posix")
   void aCommandHasItsWholeJobBeforeItStarts() throws Exception {
@@ -169,7 +169,7 @@ class QueueCommandsTest {
     AdminClient client = AdminClient.of(agent.facts(), directory).within(PATIENCE);
     CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
 
-    // The agent closes the connection. After a wait to its end it would answer.
+    // The agent closes the connection. Had it waited for the full timeout, it would have responded.
     assertThrows(
         AdminClient.Unanswered.class,
         () -> client.postUntil(left, "/v1/queue/take", "queue", "left", "wait", 20_000));
@@ -197,7 +197,7 @@ class QueueCommandsTest {
     ChildCommand.killAndAwaitDescendants(startWorker("killed", directory.resolve("killed")));
   }
 
-  /// The short form is `WorkerTest`.
+  /// `WorkerTest` has the quick version of this test.
   @Test
   @Tag("soak")
   @Tag("soak-only")
@@ -237,7 +237,8 @@ class QueueCommandsTest {
     }
   }
 
-  /// Returns when a grandchild of the worker runs a job, and has written its fencing token.
+  /// Starts a worker, and waits until its grandchild process is running a job and has written the
+  /// fencing token.
   private static Process startWorker(String queue, Path said) throws Exception {
     succeeds("put", queue, "x", "--attempts", "1");
     String child =
@@ -276,7 +277,7 @@ class QueueCommandsTest {
   }
 
   private static Dcore.Ended run(String... arguments) {
-    // Before the command that `work` runs.
+    // The option must precede the command that `work` runs.
     return CommandLineTest.run(
         Stream.of(
                 Stream.of("queue", arguments[0], "--data-dir", directory.toString()),

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Commands about the store that three agents keep together.
+/// Tests commands on a store that is replicated across three agents.
 @Tag("slow")
 @ExtendWith(InSimulator.class)
 class ReplicatedCommandsTest {
@@ -80,7 +80,7 @@ class ReplicatedCommandsTest {
     dcore.look(status -> status.out().contains("leads in term"), "status").succeeded();
   }
 
-  /// The key is read while it has an hour to live, and then gets a second.
+  /// The key is first read with a TTL of one hour, and then rewritten with a TTL of one second.
   @Test
   void keyWithATimeToLiveIsThereAndThenExpires() throws Exception {
     AdminClient writer = dcore.client("n1");
@@ -124,7 +124,7 @@ class ReplicatedCommandsTest {
     assertEquals(1, dcore.run("lease", "keep-alive", lease).exitCode());
   }
 
-  /// By programs that use the key, and agents that do not.
+  /// The program that uses the key validates the change, although the agents do not use that key.
   @Test
   void aChangeOfTheConfigurationIsRefusedByOneProgramForAll() throws Exception {
     Path file = directory.resolve("limit.txt");
@@ -166,7 +166,7 @@ class ReplicatedCommandsTest {
           PATIENCE,
           () -> elsewhere(here, name).succeeded().out().contains("leads"));
     }
-    // To add a voter again changes nothing.
+    // Adding an existing voter is a no-op.
     String leader = dcore.leader();
     elsewhere(here, leader, "--add", leader).succeeded();
     elsewhere(here, other(leader), "--add", leader).succeeded();
@@ -174,7 +174,7 @@ class ReplicatedCommandsTest {
     assertEquals(before, Files.readString(here.resolve(ClusterFile.NAME)));
   }
 
-  /// Asks an agent that the data directory does not know who votes.
+  /// Runs `voters` against an agent that is not recorded in the data directory.
   private Dcore.Ended elsewhere(Path dataDirectory, String name, String... more) throws Exception {
     Path home = directory.resolve(".dcore").resolve(name);
     List<String> arguments = new ArrayList<>(List.of("voters", "--data-dir"));

@@ -25,8 +25,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Options of `dcore agent` from a file and from variables. The name `a b` is refused by the agent
-/// itself: an error that quotes it shows that the option arrived, and from where.
+/// Tests `dcore agent` options from a file and from environment variables. The agent itself rejects
+/// the name `a b`, so an error that quotes the name proves that the option arrived, and shows its
+/// source.
 @Tag("real-time")
 class SettingsTest {
   private static final String REFUSED = ": a member's name must have ";
@@ -106,7 +107,6 @@ class SettingsTest {
     agent(file("#".repeat(OptionsFile.BYTES_MAX + 1))).is(2, "is larger than 64 KiB");
   }
 
-  /// The command line, then variables, then the file.
   @Test
   void argumentsOverrideVariablesWhichOverrideTheFile() throws Exception {
     Path file = file("name = in file\ndata-dir = n1\n");
@@ -134,7 +134,7 @@ class SettingsTest {
     assertEquals(0, agent(Map.of(), "--config=" + file, "--help").exitCode());
   }
 
-  /// The other commands have options of the same names.
+  /// Other commands have options with the same names, but must ignore the variables.
   @Test
   void variablesAreForAgentsAlone() {
     Map<String, String> variables = Map.of("DCORE_DATA_DIR", "elsewhere", "DCORE_JSON", "perhaps");

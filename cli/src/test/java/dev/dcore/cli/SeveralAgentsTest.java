@@ -31,9 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Commands with nothing but addresses and a token. The agents a and b share a store, but a fails
-/// every put, get, backup and stream of events, and lacks a route that 0.4 added. The agent c has a
-/// store of its own.
+/// Tests commands that are given only agent addresses and a token. Agents `a` and `b` share a
+/// store, but `a` fails every put, get, backup and event stream, and lacks a route that 0.4 added.
+/// Agent `c` has a standalone store.
 @Tag("slow")
 @ExtendWith(InSimulator.class)
 final class SeveralAgentsTest {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `dcore sim check`: what it prints, and its exit codes.
+/// Tests the output and exit codes of `dcore sim check`.
 @Tag("slow")
 final class SimCheckTest {
   private static final String SOURCE =

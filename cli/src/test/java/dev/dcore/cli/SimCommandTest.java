@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/// What `dcore sim` prints and how it exits.
+/// Tests the output and exit codes of `dcore sim`.
 @ResourceLock("java.lang.System.out()")
 final class SimCommandTest {
   @TempDir private Path directory;

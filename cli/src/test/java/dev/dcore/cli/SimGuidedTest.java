@@ -17,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// `--guided` and `--forks`. The files are combination locks that one seed in 262,144 opens, and
-/// only their branches tell how far a run has come.
+/// Tests `--guided` and `--forks`. The test programs are combination locks that one seed in 262,144
+/// opens, and only branch coverage shows how close a run came.
 @Tag("slow")
 final class SimGuidedTest {
   @TempDir private Path directory;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `dcore sim lessons`: what it prints.
+/// Tests the output of `dcore sim lessons`.
 final class SimLessonsTest {
   @TempDir private Path directory;
 

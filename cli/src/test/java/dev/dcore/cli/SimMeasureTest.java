@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// `dcore sim measure`: what it prints, and its exit codes.
+/// Tests the output and exit codes of `dcore sim measure`.
 @Tag("slow")
 final class SimMeasureTest {
   @TempDir Path directory;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `dcore sim run` and `dcore sim show` of an ordinary program.
+/// Tests `dcore sim run` and `dcore sim show` with ordinary Java programs.
 @Tag("slow")
 final class SimProgramTest {
   @TempDir private Path directory;
@@ -157,8 +157,8 @@ final class SimProgramTest {
     assertPrints(1, ".*the chosen test.*", run(test, "--runs=1", "--faults=none"));
   }
 
-  /// Runs meet in the simulator's list of pools. They also meet in the tables of the JDK, because
-  /// the copies of a class have one identity hash.
+  /// Concurrent runs share the simulator's list of thread pools. They also collide in the JDK's
+  /// hash tables, because all copies of a class have the same identity hash code.
   @Test
   void manyShortRunsAtOnceDoNotDisturbEachOther() throws IOException {
     String program =
@@ -386,7 +386,7 @@ final class SimProgramTest {
     return directory.resolve("run.html");
   }
 
-  /// The lines of the page's data, as `RunPage` describes them.
+  /// Returns the lines of data embedded in the report, in the format that `RunPage` describes.
   private List<String> drawn() throws IOException {
     Matcher data = Pattern.compile("id=\"data\">([^<]*)<").matcher(Files.readString(page()));
     assertTrue(data.find());

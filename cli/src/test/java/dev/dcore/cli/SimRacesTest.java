@@ -19,12 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// `dcore sim run` finds the classic mistakes with threads.
+/// Checks that `dcore sim run` finds classic concurrency bugs.
 @Tag("slow")
 final class SimRacesTest {
   private static final Path SOURCES = Path.of("src/test/resources/races");
 
-  /// @param wrong the text that `right` replaces in the mended form
+  /// @param wrong the source text that is replaced by `right` to fix the bug
   record Mistake(String file, String preempt, String why, String wrong, String right) {}
 
   @TempDir private Path directory;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `dcore sim new` and `dcore sim run`: a protocol in one file.
+/// Tests `dcore sim new` and `dcore sim run` with a single-file protocol.
 @Tag("slow")
 final class SimRunTest {
   @TempDir private Path directory;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `dcore sim script`: a story from a user's file.
+/// Tests `dcore sim script` with a user's script file.
 @Tag("real-time")
 final class SimScriptTest {
   private static final String STORY =

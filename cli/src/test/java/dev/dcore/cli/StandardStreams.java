@@ -25,7 +25,7 @@ public final class StandardStreams implements AutoCloseable {
     this.err = new PrintStream(err, true, StandardCharsets.UTF_8);
   }
 
-  /// Redirects the calling thread, until that thread closes the result.
+  /// Redirects the calling thread's streams until that thread closes the result.
   public static synchronized StandardStreams redirect(
       InputStream in, OutputStream out, OutputStream err) {
     if (!(System.in instanceof RoutedInput)) {
@@ -42,7 +42,7 @@ public final class StandardStreams implements AutoCloseable {
     return streams;
   }
 
-  /// Threads that outlive this, such as those of a pool, return to the JVM's streams.
+  /// Threads that outlive the redirection, such as pool threads, revert to the JVM's streams.
   @Override
   public void close() {
     closed = true;
@@ -79,8 +79,8 @@ public final class StandardStreams implements AutoCloseable {
     }
   }
 
-  /// Every `print` of a [PrintStream] ends in one of its two `write` methods. Text is routed before
-  /// that, because the simulator captures whatever `System.out` itself encodes.
+  /// Overriding the two `write` methods would catch all output of a [PrintStream]. Text is routed
+  /// earlier, though, because the simulator captures any text that `System.out` itself encodes.
   private static final class RoutedOutput extends PrintStream {
     private final Route<PrintStream> route;
 
@@ -129,7 +129,7 @@ public final class StandardStreams implements AutoCloseable {
       return route.stream().checkError();
     }
 
-    /// Other threads still use it.
+    /// Only flushes, because other threads still use this stream.
     @Override
     public void close() {
       flush();

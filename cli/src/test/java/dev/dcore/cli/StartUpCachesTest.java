@@ -70,7 +70,7 @@ class StartUpCachesTest {
     assertEquals(2, trainedOn.size());
   }
 
-  /// The system closes the pipe when the training ends, even by SIGKILL.
+  /// The OS closes the pipe when the training process exits, even after SIGKILL.
   @Test
   void anAgentOfTheTrainingEndsWithItsInput() throws Exception {
     Process agent =

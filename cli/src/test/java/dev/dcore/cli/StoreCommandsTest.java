@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Commands about keys and values, at one agent that votes alone.
+/// Tests the key-value commands on an agent that is the only voter.
 @Tag("real-time")
 class StoreCommandsTest {
   @TempDir private static Path directory;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The store of a real agent that shares it with no other.
+/// Tests the standalone store of a real agent process.
 @Tag("real-time")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StoreIT {
@@ -24,7 +24,7 @@ class StoreIT {
   @BeforeAll
   void up() throws Exception {
     dcore = new Dcore(directory);
-    // Variables for an agent are not for those of `up`, which would refuse these.
+    // `up` must not pass these variables to its agents, which would reject the values.
     new Dcore(directory, Map.of("DCORE_CONFIG", "nope", "DCORE_LOG_LEVEL", "nope"))
         .run("up", "--nodes", "1", "--coordinator", "gossip", "--detach")
         .succeeded();

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The store that three agents keep together, while data directories are lost, and agents are added
-/// and dropped. The agents are real processes wherever `up` has something to decide.
+/// Tests a store replicated across three agents while data directories are lost and agents are
+/// added and removed. The agents are real processes wherever the behaviour of `up` matters.
 @Tag("real-time")
 @Tag("soak")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -65,7 +65,7 @@ class StoreRecoveryIT {
               .succeeded()
               .out());
     }
-    // A new n3 has another id, and votes in the place of the one that is lost.
+    // The new n3 has a different id, and replaces the lost n3 as a voter.
     List<String> voters = dcore.client("n1").get("/v1/group").texts("voters");
     assertEquals(NAMES, voters.stream().sorted().toList());
   }
@@ -145,12 +145,12 @@ class StoreRecoveryIT {
     }
   }
 
-  /// Returns when this replica has all that was acknowledged, as a follower's read does.
+  /// Uses a follower read to wait until this replica has every acknowledged write.
   private void catchUp(String name) throws Exception {
     dcore.client(name).get("/v1/kv", "key", "greeting", "read", "follower");
   }
 
-  /// `status` counts only the voters that a leader has heard in the last seconds.
+  /// Polls, because `status` counts only voters that the leader heard from in the last few seconds.
   private void awaitStatus(String part) throws Exception {
     dcore.look(status -> status.out().contains(part), "status").succeeded();
   }

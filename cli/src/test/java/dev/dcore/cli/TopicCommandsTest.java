@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Commands about topics that keep their messages, at one agent with a store of its own.
+/// Tests the durable topic commands on one agent with a standalone store.
 @Tag("real-time")
 class TopicCommandsTest {
   @TempDir private static Path directory;
@@ -135,7 +135,7 @@ class TopicCommandsTest {
     }
   }
 
-  /// As of `head`.
+  /// Fails with a broken pipe after a number of lines, like a pipe into `head`.
   private static class Lines extends OutputStream {
     final StringBuilder text = new StringBuilder();
     private int left;
@@ -160,7 +160,7 @@ class TopicCommandsTest {
   void idleTimeBeginsWhenNoOtherProgramReads() {
     succeeds("publish", "shared", "one", "--keep");
     KeptTopic<byte[]> topic = agent.node().durableTopic("shared", byte[].class);
-    // This reader dies.
+    // Simulates a reader that dies without releasing the subscriber.
     topic.read("r", 0, 0, Duration.ofMillis(500), Duration.ZERO).join();
     assertEquals("1: one\n", succeeds("subscribe", "shared", "--as", "r", "--idle", "100ms"));
   }
@@ -204,7 +204,7 @@ class TopicCommandsTest {
             .orElse("");
     assertTrue(line.matches("news +2 +1 +2d, 4m +reader +1 +0"), line);
     run("topic", "keep", "news").is(2, "--size");
-    // As of a shell's variable that is not set.
+    // An unset shell variable gives an empty name.
     run("topic", "delete", "news", "--subscriber", "").is(2, "name must have 1 to 200");
     run("subscribe", "news", "--as", "").is(2, "name must have 1 to 200");
     run("topic", "keep", "news", "--size", "lots").is(2, "a size must look like");

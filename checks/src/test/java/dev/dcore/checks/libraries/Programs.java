@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/// One small program for each library. Each runs on three machines under all faults, and must work
-/// again when they have ended.
+/// One small program per library. Each runs on three machines under all kinds of faults, and must
+/// recover once the faults stop.
 enum Programs {
   ZOOKEEPER(Ensemble.class) {
     @Override
@@ -31,7 +31,7 @@ enum Programs {
     this.main = main;
   }
 
-  /// Called by a process each time that its work has succeeded.
+  /// Records one successful operation of the calling process.
   @SuppressWarnings("unchecked")
   static void succeeded() {
     Simulated.shared("successes", Map.class).merge(self(), 1, (a, b) -> (int) a + (int) b);
@@ -41,7 +41,7 @@ enum Programs {
     return System.getenv("HOSTNAME");
   }
 
-  /// The machine that this one calls.
+  /// Returns the peer that this machine sends its requests to.
   static String next() {
     return PEERS.get((PEERS.indexOf(self()) + 1) % PEERS.size());
   }

@@ -11,14 +11,15 @@ import dev.dcore.sim.program.Simulated;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The operations of simulated clients on one register. The test shares it with them, so no fault
-/// affects it. A null value stands for a register that does not exist.
+/// The history of the simulated clients' operations on one register. It is an object that the test
+/// shares with the clients, so faults do not affect it. A null value means that the register does
+/// not exist.
 public class RegisterHistory {
   private static final String KEY = "register";
 
   private final List<Operation<Input, Output>> operations = new ArrayList<>();
 
-  /// @return the operation's number, as from the next two methods
+  /// Records an invocation and returns the operation's number, as do `put` and `swap`.
   public int get(int client) {
     return invoke(client, new Input.Get(KEY));
   }

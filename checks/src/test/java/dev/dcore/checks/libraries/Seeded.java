@@ -7,9 +7,9 @@ import dev.dcore.sim.service.Trial;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Runs seeds of the [Programs] in a JVM of its own.
+/// Runs the [Programs] with the given seeds in a separate JVM.
 final class Seeded {
-  /// Loads the classes that the other seeds reuse.
+  /// The seed of the warm-up run, which loads the classes that later runs reuse.
   private static final long WARM_UP = 1;
 
   private Seeded() {}
@@ -18,7 +18,7 @@ final class Seeded {
     return Simulated.attempt(new Trial(seed, 0, FaultChoice.DRAWN, _ -> {}), program::run);
   }
 
-  /// The seed's trace, its faults and its verdict.
+  /// Runs the seed and returns a line with its trace hash, faults and verdict.
   private static String line(Programs program, long seed) {
     long before = Reuse.runs();
     Simulated.Outcome end = attempt(program, seed);
@@ -28,7 +28,7 @@ final class Seeded {
         .formatted(program, seed, end.traceHash(), end.faults(), verdict, remark);
   }
 
-  /// @param words the seeds, separated by commas, and the programs
+  /// @param words a comma-separated list of seeds, followed by the names of the programs
   public static void main(String[] words) {
     List<Long> seeds = Stream.of(words[0].split(",")).map(Long::valueOf).toList();
     for (int i = 1; i < words.length; i++) {

@@ -7,7 +7,7 @@ import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.RequestOptions;
 
-/// Vert.x's HTTP server and client, with its timers and its own resolver of names.
+/// Exercises the HTTP server, HTTP client, timers and name resolver of Vert.x.
 final class VertxPeer {
   private VertxPeer() {}
 

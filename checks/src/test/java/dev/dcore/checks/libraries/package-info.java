@@ -1,2 +1,2 @@
-/// Other people's servers and libraries, unmodified, as processes in the simulator.
+/// Runs unmodified third-party servers and libraries as processes in the simulator.
 package dev.dcore.checks.libraries;

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What `./dcore dist` makes. Tests share it, since each run would overwrite the same file.
+/// The archive that `./dcore dist` builds. Tests share it, because every build writes the same
+/// file.
 final class Archive {
   private static Path made;
 
@@ -28,7 +29,7 @@ final class Archive {
     return make("--runtime");
   }
 
-  /// Packs the last build, since other tests run from its jars.
+  /// Packages the existing jars without rebuilding them, because other tests are using them.
   private static Path make(String option) throws TestbedFailed {
     String home = "JAVA_HOME=" + System.getProperty("java.home");
     String dcore = ROOT.resolve("dcore").toString();

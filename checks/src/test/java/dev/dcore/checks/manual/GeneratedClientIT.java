@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// OpenAPI Generator validates an agent's document and makes a client of it. A program that knows
-/// nothing of this project then uses the agent through that client.
+/// OpenAPI Generator validates an agent's OpenAPI document and generates a client from it. A
+/// program with no dependency on this project then calls the agent through that client.
 @Tag("real-time")
 @Tag("soak")
 class GeneratedClientIT {
@@ -39,7 +39,7 @@ class GeneratedClientIT {
     generateAndUse("apis=Store:Queue:Members");
   }
 
-  /// The long form of the test above.
+  /// Like the test above, but generates and compiles a client for the whole API.
   @Test
   @Tag("soak-only")
   void aClientOfAllOperationsCompiles() throws Exception {
@@ -102,7 +102,7 @@ class GeneratedClientIT {
     return run("java", all);
   }
 
-  /// @return what the tool of the JDK has printed
+  /// Runs a JDK tool and returns its standard output.
   private String run(String tool, List<String> arguments) throws Exception {
     List<String> command = new ArrayList<>(arguments);
     command.addFirst(Child.ofJdk(tool));

@@ -94,7 +94,7 @@ class JavadocTest {
         PAGES.keySet().stream().filter(page -> PAGES.get(page).contains("invalid-tag")).toList());
   }
 
-  /// Markdown takes the brackets of an array for the end of a link, unless they are escaped.
+  /// Markdown mistakes unescaped array brackets for the end of a link.
   @Test
   void noPageShowsTheSourceOfALink() {
     Pattern source = Pattern.compile("\\[[\\w.]*#\\w+\\(");

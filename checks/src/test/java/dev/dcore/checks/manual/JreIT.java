@@ -19,7 +19,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Agents and commands need no JDK. The short form of the tests for `soak` is `OutsideIT`.
+/// Checks that agents and commands run without a JDK. `OutsideIT` is the quick counterpart of the
+/// soak-only tests here.
 @Tag("real-time")
 class JreIT {
   /// A JRE has neither `jdk.compiler` nor `jdk.attach`.
@@ -100,8 +101,8 @@ class JreIT {
         directory.resolve("Nap.java"), "void main() throws Exception { Thread.sleep(1000); }");
   }
 
-  /// @return the archive's command, in an environment that has only this variable and the system's
-  ///   programs
+  /// @return the command that runs the archive's launcher in a minimal environment, with the
+  ///   system's programs on the path and the given variable set
   private List<String> unpack(Path archive, String variable) throws TestbedFailed {
     String home = directory.toString();
     run(List.of("tar", "-C", home), "--strip-components=1", "-xzf", archive.toString());

@@ -52,7 +52,7 @@ final class Machines implements AutoCloseable {
     }
   }
 
-  /// Destroys a machine with its processes and files, and starts an empty one in its place.
+  /// Destroys a machine, including its processes and files, and boots an empty replacement.
   void lose(String name) throws Exception {
     running.remove(name).close();
     boot(name);
@@ -67,7 +67,7 @@ final class Machines implements AutoCloseable {
     running.put(name, machine);
     String port = "port" + ++boots;
     machine.ip("link", "add", "eth", "type", "veth", "peer", "name", port, "netns", bridge.name());
-    // A replacement keeps the hardware address, which its neighbours still have in their caches.
+    // A replacement keeps the MAC address, which its neighbours still have in their ARP caches.
     machine.ip("link", "set", "eth", "address", "02:00:00:00:00:%02x".formatted(number(name)));
     machine.ip("address", "add", "10.0.0." + number(name) + "/24", "dev", "eth");
     machine.ip("link", "set", "eth", "up");
@@ -94,7 +94,7 @@ final class Machines implements AutoCloseable {
             "MACHINES=" + directory));
   }
 
-  /// Returns a command that runs this one on the workstation.
+  /// Wraps the command so that it runs on the workstation.
   List<String> onWorkstation(String... command) throws IOException {
     String pid = Files.readString(directory.resolve(WORKSTATION + ".pid")).strip();
     List<String> all = environment();
@@ -129,7 +129,7 @@ final class Machines implements AutoCloseable {
     }
   }
 
-  /// Returns the end of everything that the operator and the agents have logged.
+  /// Returns the last lines of the operator's and the agents' logs.
   String logs() throws IOException {
     List<Path> files = new ArrayList<>(List.of(directory.resolve("operator.journal")));
     for (String name : NAMES) {

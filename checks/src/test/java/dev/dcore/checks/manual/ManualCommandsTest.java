@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/// Each `./dcore …` that a page names, also one that no test could run, is a command with such
-/// options.
+/// Checks that every `./dcore …` command line in the documentation uses existing commands and
+/// options. This also covers the command lines that no test can run.
 @Tag("static")
 class ManualCommandsTest {
   private static final Pattern NAMED =
@@ -27,7 +27,7 @@ class ManualCommandsTest {
 
   private static final CommandLine ALL = Main.commandLine();
 
-  /// The launcher runs these itself.
+  /// Commands that the launcher script implements itself.
   private static final Set<String> OF_THE_LAUNCHER =
       Set.of(
           "check",
@@ -93,7 +93,8 @@ class ManualCommandsTest {
     return "";
   }
 
-  /// Its module is not among those of this one, but a golden test keeps its help in this file true.
+  /// Checks the options of `bench` against `scripts/help.md`, which a golden test keeps current.
+  /// This module does not depend on the benchmark module.
   private static String complaintOfBench(String[] words) throws IOException {
     String reference = Files.readString(ROOT.resolve("scripts/help.md"));
     int start = reference.indexOf("Usage: dcore bench");

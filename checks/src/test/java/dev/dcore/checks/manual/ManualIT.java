@@ -27,18 +27,18 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.opentest4j.TestAbortedException;
 
-/// The examples of the manual run, and print what their pages show. [ManualPage] says how a page
-/// marks them, and [ShownOutput] how outputs are compared.
+/// Runs the examples in the manual and checks that they print the documented output. [ManualPage]
+/// describes how examples are marked, and [ShownOutput] how output is compared.
 ///
-/// `check` runs all programs, and the commands of a few pages. `soak` runs all commands, also the
-/// long ones. `-Ddcore.pages='store|log'` runs these pages only, and with `-Ddcore.soak=true` their
-/// long commands too.
+/// `check` runs all programs, and the commands of a few pages. `soak` runs all commands, including
+/// the long-running ones. `-Ddcore.pages='store|log'` selects pages; add `-Ddcore.soak=true` to
+/// include their long-running commands.
 @Tag("real-time")
 @Tag("soak")
 class ManualIT {
   private static final String CHOSEN = System.getProperty("dcore.pages");
 
-  /// The pages whose commands `check` runs. Add a page that has failed in `soak`.
+  /// The pages whose commands `check` runs. When a page fails in `soak`, add it here.
   private static final List<String> IN_CHECK =
       List.of("README", "store", "replication", "store-capacity");
 
@@ -50,7 +50,7 @@ class ManualIT {
 
   @BeforeAll
   static void compileThePrograms() throws IOException {
-    // The first simulation patches the JVM, which would pause a program's real cluster.
+    // The first simulation patches the JVM. Do that now, so it cannot pause a real cluster later.
     Simulated.run(1, () -> {});
     pages =
         ManualPage.all().stream()
@@ -123,7 +123,7 @@ class ManualIT {
     assertAll(comparisons);
   }
 
-  /// @param example gets an empty directory
+  /// @param example is called with an empty directory
   private static DynamicTest example(ManualPage page, String what, ThrowingConsumer<Path> example) {
     return dynamicTest(
         page.name() + ": " + what,

@@ -12,32 +12,33 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A page of the manual, and the examples that it shows.
+/// A page of the manual and its examples.
 ///
-/// A block `text output` is the output of the last example before it. A program without one prints
-/// the comments at the ends of its lines with `println`, and nothing else. Commands without one
-/// only have to succeed.
+/// A `text output` block is the expected output of the preceding example. A program without such a
+/// block must print exactly the trailing comments of its `println` lines. Commands without such a
+/// block only have to succeed.
 ///
-/// @param name `README`, `store` for `docs/guides/store.md`, `examples/api` for that example's page
+/// @param name for example `README`, `store` for `docs/guides/store.md`, or `examples/api` for that
+///   example's page
 record ManualPage(String name, String text, List<Block> blocks) {
   static final Path ROOT = Path.of("").toAbsolutePath().getParent();
 
-  /// A longer fence encloses a text that has blocks itself.
+  /// Matches a fenced block. A block with a longer fence may contain nested blocks.
   private static final Pattern FENCED =
       Pattern.compile("^(```+)([^\n]*)\n(.*?)^\\1$", Pattern.DOTALL | Pattern.MULTILINE);
 
   private static final Pattern PRINTED = Pattern.compile("\\bprintln\\b.*; // (.*)");
 
-  /// How a block is run, by the words after its opening fence.
+  /// How a block is run. The info string after the opening fence selects the kind.
   enum Kind {
-    /// `sh`: in order, in one shell for the page.
+    /// `sh`: all such blocks of a page run in order in the same shell.
     SHELL,
-    /// `sh long`: likewise, but only in `soak`.
+    /// `sh long`: like `sh`, but runs only in `soak`.
     LONG,
     /// `sh endless`: one command, which gets Ctrl-C once it has printed its output.
     ENDLESS,
-    /// `sh background`: likewise, but the rest of the page runs before the Ctrl-C. Such a page
-    /// takes the ports of the examples, so it runs only in `soak`.
+    /// `sh background`: like `sh endless`, but the rest of the page runs before the Ctrl-C. Such a
+    /// page binds the examples' ports, so it runs only in `soak`.
     BACKGROUND,
     /// `sh hosts`: needs several machines, and is not run here; see `ProceduresIT`.
     HOSTS,
@@ -57,9 +58,9 @@ record ManualPage(String name, String text, List<Block> blocks) {
     }
   }
 
-  /// @param line of the opening fence
+  /// @param line the line number of the opening fence
   record Block(String page, int line, Kind kind, String code, Optional<ShownOutput> shown) {
-    /// @throws AssertionError if the page shows another output
+    /// @throws AssertionError if the output differs from what the page shows
     void compare(String printed) {
       if (shown.isPresent() && !shown.get().matches(printed)) {
         throw new AssertionError(
@@ -76,7 +77,7 @@ record ManualPage(String name, String text, List<Block> blocks) {
     }
   }
 
-  /// The README first, then the pages in `docs` and `examples`.
+  /// Returns the README, followed by the pages in `docs` and `examples`.
   static List<ManualPage> all() throws IOException {
     List<ManualPage> pages = new ArrayList<>(List.of(readme()));
     for (var page : Manual.pages().entrySet()) {
@@ -97,7 +98,7 @@ record ManualPage(String name, String text, List<Block> blocks) {
     return parse("README", Files.readString(ROOT.resolve("README.md")));
   }
 
-  /// A page in `docs`.
+  /// Returns the page with this name from `docs`.
   static ManualPage named(String name) throws IOException {
     return parse(name, Files.readString(Manual.page(name)));
   }
@@ -135,7 +136,7 @@ record ManualPage(String name, String text, List<Block> blocks) {
         .collect(Collectors.joining("\n"));
   }
 
-  /// The first group of the first match in the page's text.
+  /// Returns group 1 of the first match in the page's text.
   String find(String regex) {
     return Pattern.compile(regex)
         .matcher(text)

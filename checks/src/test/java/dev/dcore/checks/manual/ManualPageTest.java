@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// How pages mark examples and their outputs.
+/// Tests how examples and their expected output are parsed and matched.
 @Tag("static")
 class ManualPageTest {
   private static boolean matches(String shown, String printed) {

@@ -23,15 +23,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The libraries and the archive serve in an empty directory outside the checkout, by what the
-/// manual says and nothing else.
+/// Checks that a user who follows only the manual can use the libraries and the archive in an empty
+/// directory outside the checkout.
 @Tag("real-time")
 @Tag("soak")
 class OutsideIT {
-  /// A Maven repository of the test's own, with what the user's has: nothing of it stays there.
+  /// A temporary Maven repository that links to the user's artifacts, so that the test installs
+  /// nothing into the user's repository.
   @TempDir private static Path repository;
 
-  /// What `./dcore dist` makes, unpacked.
+  /// The unpacked archive of `./dcore dist`.
   @TempDir private static Path archive;
 
   @TempDir private Path directory;
@@ -118,14 +119,14 @@ class OutsideIT {
             sources.resolve("hello/Hello.java").toString()));
   }
 
-  /// By the libraries that `./dcore install` puts into a Maven repository.
+  /// Uses the libraries that `./dcore install` puts into a Maven repository.
   @Nested
   @Tag("soak-only")
   class WithMaven {
     @BeforeAll
     static void installTheLibraries() throws Exception {
       OutsideProject.linkUsersRepository(repository);
-      // Documentation takes longer than all else here, and nothing below needs it.
+      // Javadoc is the slowest step, and the tests below do not need it installed.
       String printed = run("./dcore install -Dmaven.javadoc.skip=true", ROOT);
 
       assertTrue(tutorial().text().contains(dependencyIn(printed)), printed);
@@ -162,11 +163,11 @@ class OutsideIT {
 
       String said = run(tutorial().find("(?m)^(mvn .*exec:java.*)$"), directory);
 
-      // Maven ends with a code for the terminal.
+      // Maven's output ends with a terminal escape sequence.
       hello().compare(said.lines().findFirst().orElse(""));
     }
 
-    /// `LightClientIT` has the short form.
+    /// `LightClientIT` is the quick version of this test.
     @Test
     void aClientProjectHasALightTreeAndTestsWithMembers() throws Exception {
       layPom(ManualPage.named("test-your-service"));
@@ -211,7 +212,7 @@ class OutsideIT {
     void aModularProgramCompiles() throws Exception {
       layModule();
 
-      // The compiler plugin that older Mavens bring knows no modules.
+      // The default compiler plugin of older Maven versions does not support modules.
       run("mvn -q org.apache.maven.plugins:maven-compiler-plugin:3.16.0:compile", directory);
 
       assertTrue(Files.exists(directory.resolve("target/classes/module-info.class")));
@@ -230,7 +231,7 @@ class OutsideIT {
     Files.writeString(directory.resolve("pom.xml"), page.find("(?s)```xml\n(.*?)```"));
   }
 
-  /// That project as a module, which needs its classes in a package.
+  /// Writes the tutorial's project as a module. A module's classes must be in a named package.
   private Path layModule() throws IOException {
     Path sources = layProject();
     Files.writeString(
@@ -252,7 +253,7 @@ class OutsideIT {
     return ManualPage.named("tutorial");
   }
 
-  /// The snippet to paste, as both the command and the tutorial show it.
+  /// Extracts the dependency snippet that both `./dcore install` and the tutorial show.
   private static String dependencyIn(String text) {
     Matcher version =
         Pattern.compile("<artifactId>dcore-node</artifactId>\\s*<version>.*?<").matcher(text);
@@ -260,9 +261,9 @@ class OutsideIT {
     return version.group().replaceAll("\n *", "\n      ");
   }
 
-  /// Runs it as a shell does.
+  /// Runs the command in Bash.
   ///
-  /// @return what it printed, without errors and warnings
+  /// @return its standard output
   private static String run(String command, Path directory) throws Exception {
     Path out = Files.createTempFile(repository, "out", ".txt");
     Path err = Files.createTempFile(repository, "err", ".txt");

@@ -30,15 +30,15 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/// Compiles `java` blocks, and runs them in this JVM.
+/// Compiles `java` blocks and runs them in this JVM.
 ///
-/// They run as shown, but for two things: their files are in a directory of the test, and a test
-/// has a tenth of its seeds, which `soak` multiplies by ten.
+/// They run as shown, with two exceptions: their files go into a test directory, and a seeded test
+/// runs a tenth of its seeds. `soak` multiplies that number by ten.
 public final class PagePrograms implements AutoCloseable {
   private static final Pattern CLASS =
       Pattern.compile("^(?:public |final )*(?:class|record|interface) (\\w+)", Pattern.MULTILINE);
 
-  /// A compact source file, whose class has the name of the file.
+  /// Detects a compact source file, whose class is named after the file.
   private static final Pattern COMPACT = Pattern.compile("^void main\\(", Pattern.MULTILINE);
 
   private static final Pattern TEST = Pattern.compile("@Test\n|@Seeds\\(");
@@ -50,7 +50,7 @@ public final class PagePrograms implements AutoCloseable {
 
   private final URLClassLoader loader;
 
-  /// Compiles all at once, which takes little longer than one.
+  /// Compiles all programs in one compiler run, which is hardly slower than compiling one.
   PagePrograms(List<Block> programs, Path classes) throws IOException {
     List<String> arguments = new ArrayList<>(List.of("-proc:none", "-d", classes.toString()));
     arguments.addAll(List.of("-encoding", "UTF-8"));
@@ -73,12 +73,12 @@ public final class PagePrograms implements AutoCloseable {
     assertEquals(0, exitCode, () -> complaints.toString(UTF_8));
   }
 
-  /// For the compiled programs.
+  /// The compiled programs call this to find their working directory.
   public static Path directory() {
     return DIRECTORY.get();
   }
 
-  /// Whether the program has files that the commands of its page may use, or the other way round.
+  /// Whether the program may share files with the commands on its page.
   static boolean sharesFiles(Block program) {
     return program.code().contains(RELATIVE_PATH);
   }
@@ -87,12 +87,13 @@ public final class PagePrograms implements AutoCloseable {
     return TEST.matcher(program.code()).find();
   }
 
-  /// Whether it is a client of the agents that the commands of its page start.
+  /// Whether the program connects to agents that the commands on its page start.
   static boolean needsAgents(Block program) {
     return program.code().contains(RELATIVE_PATH + ".dcore");
   }
 
-  /// The file under which the commands of its page run it in the simulator; empty when they do not.
+  /// Returns the file name by which the page passes the program to `dcore sim run`, or empty if the
+  /// page does not simulate it.
   static Optional<String> simulatedAs(Block program, ManualPage page) {
     String file = className(program) + ".java";
     return Optional.of(file).filter(_ -> page.text().contains("./dcore sim run " + file));
@@ -131,7 +132,7 @@ public final class PagePrograms implements AutoCloseable {
     return program.page().replaceAll("\\W", "_") + "_" + program.line();
   }
 
-  /// Runs its tests or its `main`, if it has any, and compares its standard output.
+  /// Runs the program's tests or `main` method, if any, and checks its standard output.
   void run(Block program, Path directory) throws ClassNotFoundException {
     Class<?> type = loader.loadClass(className(program));
     Dcore.Ended ended =
@@ -165,7 +166,7 @@ public final class PagePrograms implements AutoCloseable {
     }
   }
 
-  /// Without the settings and listeners of the surrounding run.
+  /// Runs the tests without the configuration and listeners of the enclosing JUnit run.
   private static void runTests(Class<?> type) {
     SummaryGeneratingListener listener = new SummaryGeneratingListener();
     LauncherFactory.create(

@@ -26,13 +26,13 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Types the commands of a page into one shell, as its reader would. Closing it ends all that they
-/// started.
+/// Runs a page's commands in one shell, as a reader would. Closing the shell stops every process
+/// that the commands started.
 final class PageShell implements AutoCloseable {
-  /// The tests themselves, and benchmarks.
+  /// The commands that run tests or benchmarks.
   private static final String NEVER_RUN = "check|test|soak|bench";
 
-  /// It would write to the user's Maven repository. A [Clone] has one of its own.
+  /// `install` would write to the user's Maven repository. A [Clone] has its own repository.
   private static final String ONLY_IN_A_CLONE = "install";
 
   /// Prepares a process in the shell's directory.
@@ -45,7 +45,8 @@ final class PageShell implements AutoCloseable {
   private static final Pattern PORT =
       Pattern.compile("(?:127\\.0\\.0\\.1:|--dns |--etcd |-p )(\\d+)");
 
-  /// The port of a server that the reader is supposed to have: a collector, or a service to check.
+  /// Matches the port of a server that the page assumes the reader has: an OTLP collector, or the
+  /// target of a health check.
   private static final Pattern READERS_PORT =
       Pattern.compile("(?<=--otlp http://127\\.0\\.0\\.1:)\\d+|(?<=--port )\\d+(?= --check http)");
 
@@ -64,7 +65,7 @@ final class PageShell implements AutoCloseable {
       trap finish EXIT
       """;
 
-  /// On a terminal, the output of each command begins on a new line.
+  /// Makes each command's output start on a new line, as it does on a terminal.
   private static final String END_LINES =
       """
       trap '[[ -z $(tail -c 1 "$transcript") ]] || echo >>"$transcript"' DEBUG
@@ -106,7 +107,7 @@ final class PageShell implements AutoCloseable {
     type(PREAMBLE);
   }
 
-  /// A shell whose `./dcore` runs what this build has packaged.
+  /// Opens a shell in which `./dcore` runs the jars of the current build.
   static PageShell inEmptyDirectory(ManualPage page, Path directory) throws IOException {
     for (String entry : List.of("dcore", "examples")) {
       Files.createSymbolicLink(directory.resolve(entry), ManualPage.ROOT.resolve(entry));
@@ -115,7 +116,7 @@ final class PageShell implements AutoCloseable {
     return new PageShell(page, directory, dcore::process, NEVER_RUN + "|" + ONLY_IN_A_CLONE);
   }
 
-  /// A shell whose `./dcore` builds the clone.
+  /// Opens a shell in which `./dcore` builds the clone.
   static PageShell in(Clone clone, ManualPage page) throws IOException {
     return new PageShell(page, clone.root(), clone::process, NEVER_RUN);
   }
@@ -135,7 +136,8 @@ final class PageShell implements AutoCloseable {
         .collect(Collectors.joining("\n", "", "\n"));
   }
 
-  /// Otherwise the commands would talk to a server that is not theirs.
+  /// Fails if one of the block's ports is in use, because the commands would talk to an unrelated
+  /// server.
   private static void requireFreePorts(Block block) throws IOException {
     String own = READERS_PORT.matcher(block.code()).replaceAll("");
     for (MatchResult port : PORT.matcher(own).results().toList()) {
@@ -148,7 +150,7 @@ final class PageShell implements AutoCloseable {
     }
   }
 
-  /// @return its standard output
+  /// @return the block's standard output
   /// @throws AssertionError if a command fails
   String run(Block block) throws Exception {
     String port = String.valueOf(readersServer.getAddress().getPort());
@@ -234,7 +236,7 @@ final class PageShell implements AutoCloseable {
     shell.getOutputStream().flush();
   }
 
-  /// A process may be in the middle of a character.
+  /// Decodes leniently, because a process may have written only part of a multi-byte character.
   private static String read(Path output) throws IOException {
     return new String(Files.readAllBytes(output), UTF_8);
   }

@@ -17,23 +17,24 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// A program on the workstation of [Machines], with a client for each agent. Each writes keys and
-/// entries of a replicated set, and contends for one lock. It answers these lines:
+/// A load generator that runs on the workstation of [Machines], with one client per agent. Each
+/// client writes keys, adds elements to a replicated set and contends for one lock. The program
+/// accepts these commands:
 ///
 /// ```text
-/// connect     replaces the clients with new ones, which read the trusted CAs again
-/// progress    answers once every client has completed some more rounds
-/// failures    returns the calls that have failed since the last time
-/// backed-up   notes that the next backup holds all that was acknowledged so far
-/// rewind      no longer expects what was acknowledged after that
-/// verify      returns the acknowledged writes that are missing, and fencing tokens that fell
+/// connect     replaces the clients, which reloads the trusted CAs
+/// progress    replies once every client has completed a few more rounds
+/// failures    returns the calls that have failed since the previous `failures`
+/// backed-up   records that the next backup contains all writes acknowledged so far
+/// rewind      stops expecting the writes acknowledged after `backed-up`
+/// verify      returns lost acknowledged writes, and fencing tokens that did not increase
 /// ```
 final class ProcedureLoad {
   private static final Duration PAUSE = Duration.ofMillis(150);
   private static final Duration LOCK_WAIT = Duration.ofMinutes(1);
   private static final int ROUNDS = 3;
 
-  /// Clients in Lua round longer numbers.
+  /// Lua clients round numbers that have more digits.
   private static final long TOKEN_MAX = 100_000_000_000_000L;
 
   private final List<Writer> writers = new ArrayList<>();

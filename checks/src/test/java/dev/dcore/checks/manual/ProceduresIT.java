@@ -21,10 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Every block of `docs/operation/operations.md`, as it stands there, on [Machines] and under a
-/// [ProcedureLoad]. The procedures follow each other on one cluster, as they do in its life. The
-/// short forms are `SeveralMachinesIT`, `ProtectedClusterIT`, `StoreRecoveryIT` and
-/// `RollingUpgradeIT`.
+/// Runs every code block of `docs/operation/operations.md` verbatim on [Machines], under a
+/// [ProcedureLoad]. The procedures run one after another on the same cluster, as they would in
+/// production. The quick counterparts are `SeveralMachinesIT`, `ProtectedClusterIT`,
+/// `StoreRecoveryIT` and `RollingUpgradeIT`.
 @Tag("real-time")
 @Tag("soak")
 @Tag("soak-only")
@@ -78,7 +78,7 @@ class ProceduresIT {
   private void replaceMachines() throws Exception {
     String block = blocks("Replace a machine").getFirst();
     assertTrue(block.startsWith("lost=a\n"));
-    // All machines are alike, but that one of them leads.
+    // The machines are identical, except that one is the leader.
     String leader = machines.run("dcore voters | awk '$2 == \"leads\" { print $1 }'").strip();
     for (String name : Soak.ON || leader.isEmpty() ? Machines.NAMES : List.of(leader)) {
       machines.lose(name);
@@ -119,7 +119,7 @@ class ProceduresIT {
 
   private void loseAMajority() throws Exception {
     machines.run("dcore kv put greeting later");
-    // The survivor has all that was acknowledged some rounds ago.
+    // The survivor has every write that was acknowledged a few rounds ago.
     expectNothing("backed-up", "progress");
     machines.lose("b");
     machines.lose("c");
@@ -150,7 +150,7 @@ class ProceduresIT {
     assertTrue(known.contains(", 1 revocation"), known);
   }
 
-  /// Calls may have failed, but the clients continue by themselves.
+  /// Checks that the clients recover on their own and that no write is lost. Calls may have failed.
   private void expectNoLoss() throws Exception {
     expectNothing("progress", "verify");
     var _ = ask("failures");

@@ -5,8 +5,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What a page says that an example prints. It must be all of the output, line by line; only blank
-/// lines and the number of spaces do not count. An ellipsis stands for what varies or is left out:
+/// The output that a page shows for an example. It must match the whole actual output line by line,
+/// ignoring blank lines and the amount of whitespace. An ellipsis stands for varying or omitted
+/// text:
 ///
 /// | where `…` is | what it matches |
 /// |---|---|
@@ -14,7 +15,8 @@ import java.util.stream.Stream;
 /// | at the end of a line | the rest of that line |
 /// | on a line by itself | any number of lines |
 ///
-/// An output of which only ellipses and punctuation are shown is refused: it would match anything.
+/// Output that consists only of ellipses and punctuation is rejected, because it would match
+/// anything.
 record ShownOutput(String text) {
   private static final String ELLIPSIS = "…";
   private static final String VALUE = "(?:\\d{1,3}(?:,\\d{3})+|[^ ,\"]+)";
@@ -28,7 +30,7 @@ record ShownOutput(String text) {
 
   boolean matches(String printed) {
     List<String> lines = lines(printed);
-    // Element i: whether the shown lines so far account for exactly the first i printed lines.
+    // reached[i] is true if the shown lines so far match exactly the first i printed lines.
     boolean[] reached = new boolean[lines.size() + 1];
     reached[0] = true;
     for (String shown : lines(text)) {

@@ -16,8 +16,8 @@ import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import java.time.Duration;
 
-/// Draws the states of a member and the usual changes between them. Each arrow between two states
-/// names its change in an attribute, which `MemberTableTest` checks against the protocol.
+/// Draws the member states and the usual transitions. Each arrow between two states records its
+/// transition in an attribute, which `MemberTableTest` checks against the protocol.
 final class MemberStates {
   private final Svg svg = new Svg("The states of a member and the changes between them", 400);
 

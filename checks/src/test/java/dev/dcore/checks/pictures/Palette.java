@@ -20,8 +20,7 @@ import javax.imageio.ImageIO;
 final class Palette {
   private static final int COLOURS_MAX = 256;
 
-  /// Colours that are closer than this, as a squared distance, look the same at the edge of a
-  /// letter.
+  /// Two colours whose squared distance is below this value look the same at the edge of a letter.
   private static final int DISTINCT = 150;
 
   private Palette() {}
@@ -44,7 +43,7 @@ final class Palette {
     return file.toByteArray();
   }
 
-  /// The most frequent colours that differ visibly.
+  /// Returns the most frequent colours that are visibly distinct.
   private static List<Integer> choose(int[] pixels) {
     Map<Integer, Long> counts =
         Arrays.stream(pixels)

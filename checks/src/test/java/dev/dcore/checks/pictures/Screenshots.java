@@ -16,11 +16,11 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Takes the screenshots of the manual. They differ from run to run, so this class runs only when
-/// it is named, as `./dcore pictures` does.
+/// Takes the screenshots for the manual. They differ from run to run, so this class runs only when
+/// selected explicitly, as by `./dcore pictures`.
 @Needs("chromium")
 class Screenshots {
-  /// The narrowest page that has two columns, so that it stays legible at 800 pixels.
+  /// The smallest width that has a two-column layout, so the image stays legible at 800 pixels.
   private static final int WIDTH = 1_000;
 
   private static final int BYTES_MAX = 150_000;
@@ -28,7 +28,8 @@ class Screenshots {
   private static final List<String> ZONES =
       List.of("paris", "paris", "dublin", "dublin", "virginia");
 
-  /// The map's estimates are near the injected delays, and each live member has a measurement.
+  /// True once the map's estimates are near the injected delays and each live member has a measured
+  /// round-trip time.
   private static final String ROUND_TRIPS_SETTLED =
       """
       [...document.querySelectorAll('#chart .path-text')]
@@ -106,7 +107,8 @@ class Screenshots {
     dcore.run(command.split(" ")).succeeded();
   }
 
-  /// The font is Inter where that is installed. The frame sets the page off from a white one.
+  /// Uses the Inter font if it is installed, and adds a border so that the screenshot stands out on
+  /// a white page.
   private static void style(Browser.Tab tab) throws IOException {
     tab.dark(false);
     tab.value(

@@ -60,7 +60,7 @@ final class Svg {
     add("<path class='%s' d='M%d %dL%d %d'/>", style, fromX, fromY, toX, toY);
   }
 
-  /// @param element a format, with single quotes around attributes
+  /// @param element a format string with single quotes around attribute values
   void add(String element, Object... values) {
     text.append(String.format(Locale.ROOT, element.replace('\'', '"'), values)).append('\n');
   }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Draws a write to scale from `sim/paths/put.txt`, which is the trace of a simulated one.
+/// Draws the timeline of a write to scale, from the simulator trace in `sim/paths/put.txt`.
 final class WritePath {
   private static final Pattern LINE = Pattern.compile("(?m)^ *([\\d.]+) ms (\\w+) +(.*)$");
   private static final int LEFT = 172;
@@ -25,7 +25,7 @@ final class WritePath {
   private final Svg svg = new Svg("The path of a write through three voters", 486);
   private final List<Event> trace;
 
-  /// From the top: the node that is called, the leader, and the other follower.
+  /// The lanes from top to bottom: the node that receives the call, the leader, the other follower.
   private final List<String> nodes;
 
   private WritePath(String text) {

@@ -17,12 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/// The calls that both the recorder and the tests make, to the agents of any release.
+/// API calls shared by the recorder and the tests. They work with agents of any release.
 ///
 /// @param data the data directory, with a subdirectory for each agent
 record Calls(Path data) {
-  /// For leases, delays and visibility timeouts. They count the time of the log, which stands still
-  /// while no agent runs, so they do not expire in an archive.
+  /// The duration of leases, delays and visibility timeouts. They run on log time, which does not
+  /// advance while all agents are stopped, so they do not expire in an archived recording.
   static final long MONTH_MILLIS = Duration.ofDays(30).toMillis();
 
   AdminClient agent(String name) throws IOException {
@@ -30,7 +30,7 @@ record Calls(Path data) {
     return AdminClient.of(AgentFacts.read(home).orElseThrow(), home).within(PATIENCE);
   }
 
-  /// A client of an agent with another token than the agent's own.
+  /// Returns a client that authenticates with the given token instead of the agent's own.
   AdminClient holder(String agent, String token) throws IOException {
     return new AdminClient(agent, agent(agent).address(), token).within(PATIENCE);
   }
@@ -48,7 +48,7 @@ record Calls(Path data) {
     return agent("n1").send(method, path, body.getBytes(UTF_8), parameters);
   }
 
-  /// Asks the [Shop] of an agent.
+  /// Sends a request to an agent's [Shop] and returns the reply.
   String shop(String agent, String request) throws IOException {
     Object[] parameters = {"to", agent, "name", "shop", "timeout", PATIENCE.toMillis()};
     return agent(agent)
@@ -56,7 +56,7 @@ record Calls(Path data) {
         .exact("answer");
   }
 
-  /// Waits until the [Shop] of an agent has started, and gives this answer.
+  /// Waits until an agent's [Shop] has started and returns the expected answer.
   void awaitShop(String agent, String request, String answer) throws Exception {
     await(request + " at " + agent + " is " + answer, () -> shop(agent, request).equals(answer));
   }
@@ -66,7 +66,7 @@ record Calls(Path data) {
     return post("/v1/queue/take", "queue", queue, "max", max, "time", MONTH_MILLIS).list("jobs");
   }
 
-  /// The next messages of a subscriber, as a new reader.
+  /// Reads a subscriber's next messages as a new reader.
   JsonObject read(String topic, String subscriber) throws IOException {
     return post("/v1/topic/read", "topic", topic, "subscriber", subscriber, "time", MONTH_MILLIS);
   }
@@ -81,7 +81,8 @@ record Calls(Path data) {
     }
   }
 
-  /// Every change of the keys with a prefix, up to a position at which one of them changed.
+  /// Returns every change to keys with the prefix, up to position `last`, which must be the
+  /// position of such a change.
   List<JsonObject> history(String prefix, long last) throws IOException {
     List<JsonObject> changes = new ArrayList<>();
     long deadline = System.nanoTime() + PATIENCE.toNanos();
@@ -101,7 +102,7 @@ record Calls(Path data) {
     return changes;
   }
 
-  /// Waits for a condition; a refusal of an agent that is still starting counts as "not yet".
+  /// Waits for a condition. Error responses are retried, because an agent may still be starting.
   static void await(String what, Callable<Boolean> condition) throws Exception {
     List<IOException> refusals = new ArrayList<>();
     try {

@@ -24,13 +24,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Fills a cluster of `dcore up` with one of everything, and calls each command and route that
-/// needs one: first while all is well, and then while the agent `n3` is dead.
+/// Populates a `dcore up` cluster with every kind of data, and calls each command and route that
+/// needs a cluster: first while the cluster is healthy, then while agent `n3` is dead.
 final class ClusterScenario {
-  /// An offset in the first segment of a log that its records have long passed.
+  /// An offset well inside the written records of the log's first segment.
   private static final int AMONG_RECORDS = 5_000;
 
-  /// Deaths of `n3`, of which one has to be reported by one survivor and confirmed by the other.
+  /// The maximum number of times to kill `n3` until one survivor reports the failure and the other
+  /// confirms it.
   private static final int DEATHS_MAX = 10;
 
   private final Transcript dcore;
@@ -99,7 +100,7 @@ final class ClusterScenario {
     dcore.run(1, "wal inspect .dcore/n2", ".damage.offset number");
     dcore.run(1, "wal verify .dcore/n2", ".damage.offset number");
     Files.write(segment, whole);
-    // The log of a node is not salvaged; that of a program is the same files elsewhere.
+    // A node's log cannot be salvaged. A copy in another directory counts as an application's log.
     Path own = Files.createDirectory(dcore.file("orders"));
     Files.write(own.resolve(segment.getFileName()), whole);
     dcore.run("wal salvage orders salvaged");
@@ -172,7 +173,7 @@ final class ClusterScenario {
     n1.ask("PUT /v1/config?key=limit&by=ann 2");
     dcore.run("config rollback limit --to=1");
     n1.ask("POST /v1/config/rollback?key=limit&to=2&by=ann");
-    // Lists cut the values that exceed 1 MiB together.
+    // Listings truncate values once their total size exceeds 1 MiB.
     for (String key : List.of("large", "large", "large", "larger", "largest")) {
       n1.ask("PUT /v1/config?key=" + key + "&by=ann " + "x".repeat(400_000));
     }
@@ -333,8 +334,8 @@ final class ClusterScenario {
   }
 
   private void resources() throws Exception {
-    // Agents offer themselves once a resource exists, and `create` does not wait for an owner if
-    // none of those that have offered fits. So all must have offered before one has needs.
+    // Agents register as candidates only once a resource exists, and `create` does not wait for an
+    // owner if no registered candidate fits. So let all agents register before using `--needs`.
     dcore.run("resource create r0 --type=shard");
     n1.ask(
         "GET /v1/resources/explain?name=r0",
@@ -363,7 +364,7 @@ final class ClusterScenario {
   }
 
   private void services() throws Exception {
-    // The admin API answers this check with 401, so the instance has a detail.
+    // The admin API fails this health check with 401, which fills the instance's `detail` field.
     int port = Address.parse(n1.facts().admin()).port();
     dcore.run(
         "service register web --agent=n1 --check=http:/v1/status --tag=a --port=" + port,
@@ -403,7 +404,7 @@ final class ClusterScenario {
     dcore.run("up --detach", ".store.replicas[].lag number", ".leader string");
   }
 
-  /// Makes `n1` the leader, since only the leader takes some requests.
+  /// Makes `n1` the leader, because some requests are accepted only by the leader.
   private void lead() throws Exception {
     n1.ask("POST /v1/dashboard/lead?member=n1");
     n1.ask("GET /v1/group", "\"role\":\"leader\"", ".followers[].lag number");
@@ -440,7 +441,7 @@ final class ClusterScenario {
   }
 
   private void agent() throws Exception {
-    // A datagram that is no frame makes the agent count a refusal.
+    // A malformed datagram increments one of the agent's `refused` counters.
     Address address = Address.parse(n1.facts().address());
     try (DatagramSocket socket = new DatagramSocket()) {
       socket.send(
@@ -485,7 +486,7 @@ final class ClusterScenario {
     dcore.run("chaos partition n3 --for=100ms");
     dcore.run("chaos heal");
     n1.ask("DELETE /v1/chaos");
-    // The other way stays open, so n3 remains a member.
+    // The opposite direction stays open, so n3 remains a member.
     dcore.run("chaos net n1->n3 --drop=100% --for=10m");
     String[] broken = {
       ".broken[].from string", ".paths[].missedAgoMillis number", ".paths[].roundTripMillis number"
@@ -508,7 +509,8 @@ final class ClusterScenario {
     dcore.run("chaos heal");
   }
 
-  /// Whether one survivor accused `n3` and the other confirmed it. Both may accuse it at once.
+  /// Kills `n3` and returns whether one survivor accused it and the other confirmed. This is not
+  /// guaranteed, because both may accuse it at the same time.
   private boolean killAndExplain() throws Exception {
     dcore.run("chaos kill n3");
     Set<String> printed = new TreeSet<>();

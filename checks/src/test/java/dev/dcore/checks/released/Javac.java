@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
-/// The Java compiler. It fails a test with its messages.
+/// Runs the Java compiler. A compilation error fails the test with the compiler's messages.
 final class Javac {
   private Javac() {}
 
-  /// Compiles the sources of a directory with the class path of the test.
+  /// Compiles the sources in a directory against the test class path.
   static void compile(Path sources, Path classes) throws IOException {
     compile(List.of(sources), classes, List.of());
   }

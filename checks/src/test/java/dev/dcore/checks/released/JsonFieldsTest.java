@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The comparison of JSON finds fields that are gone or changed, and allows new ones.
+/// Checks that the JSON comparison reports removed or changed fields and allows new ones.
 class JsonFieldsTest {
   @Test
   void aBreakIsFound() throws IOException {

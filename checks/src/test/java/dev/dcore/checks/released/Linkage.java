@@ -21,10 +21,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.JUnitException;
 
-/// Lets the JVM resolve each public member of a release in today's classes, by name and descriptor,
-/// as it does for a compiled program. This does not depend on the recorded promises.
+/// Has the JVM resolve each public member of a release against the current classes, by name and
+/// descriptor, as it would when linking a compiled program. This check is independent of the
+/// recorded API listings.
 ///
-/// @param linked how many members it resolved
+/// @param linked the number of members that resolved
 record Linkage(int linked, List<String> failures) {
   private static final ClassLoader TODAY = Linkage.class.getClassLoader();
 
@@ -34,7 +35,7 @@ record Linkage(int linked, List<String> failures) {
     for (Path jar : ModulePath.jarsIn(lib)) {
       urls.add(jar.toUri().toURL());
     }
-    // The JUnit extensions need JUnit, which a release does not bring.
+    // The JUnit extensions need JUnit, which a release does not bundle.
     for (Class<?> junit : List.of(Test.class, JUnitException.class)) {
       urls.add(junit.getProtectionDomain().getCodeSource().getLocation());
     }
@@ -72,7 +73,7 @@ record Linkage(int linked, List<String> failures) {
     return Modifier.isPublic(type.getModifiers()) && (outer == null || isPublic(outer));
   }
 
-  /// With bridges and inherited members, except for those of the JDK and of libraries.
+  /// Includes bridge methods and inherited members, except those declared by the JDK or a library.
   private static List<Member> members(Class<?> type) {
     return Stream.<Member[]>of(type.getConstructors(), type.getMethods(), type.getFields())
         .flatMap(Stream::of)

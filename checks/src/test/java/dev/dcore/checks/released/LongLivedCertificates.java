@@ -20,8 +20,8 @@ import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/// Signs the certificates of a recording again, unchanged but for their expiry. Those that a
-/// release issues expire after a year, and its authority after ten.
+/// Re-signs a recording's certificates, changing only their expiry. A release issues certificates
+/// for one year and its CA certificate for ten.
 final class LongLivedCertificates {
   static final Duration VALID = Duration.ofDays(36_500);
 

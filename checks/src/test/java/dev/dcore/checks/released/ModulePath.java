@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 public final class ModulePath {
   private ModulePath() {}
 
-  /// Returns the path of the jars of a module and of all that it requires.
+  /// Returns a module path with the module's jar and its transitive dependencies.
   public static String of(String root, Path lib) throws IOException {
     ModuleFinder jars = ModuleFinder.of(jarsIn(lib).toArray(Path[]::new));
     Set<String> found = new TreeSet<>();

@@ -18,9 +18,11 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The comparison of APIs finds each kind of break, and allows each kind of addition.
+/// Checks that the API comparison reports each kind of breaking change and allows each kind of
+/// compatible addition.
 class PublicApiTest {
-  /// Each row has the nested types of a class before, these after, and a part of the complaint.
+  /// Each row has a class body before the change, the body after it, and part of the expected
+  /// message.
   private static final String BREAKS =
       """
       public class A {}                                 |                                                  | $A: is exported
@@ -147,7 +149,7 @@ class PublicApiTest {
     }
     Path classes = directory.resolve(version + "-classes");
     Javac.compile(sources, classes);
-    // It stays open, since reflection loads classes later. For a directory it holds no file.
+    // Left open because reflection loads classes lazily. A directory loader holds no open files.
     URLClassLoader loader = new URLClassLoader(new URL[] {classes.toUri().toURL()});
     return new PublicApi(ExportedClasses.of(classes, loader));
   }

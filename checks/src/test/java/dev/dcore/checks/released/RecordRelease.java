@@ -32,20 +32,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Records the data that [ReleasedDataIT] opens, with the agents of a release. It runs only when it
-/// is named:
+/// Uses the agents of a release to record the data that [ReleasedDataIT] opens. It runs only when
+/// selected explicitly:
 ///
 /// ```sh
 /// ./dcore test -pl checks -Dtest=RecordRelease -Ddcore.release=0.4 -Ddcore.commit=c7e1ce69
 /// ```
 ///
-/// Each recording is `NAME.zip`, the data directory, and `NAME.json`, what the agents answered
-/// about it. Those that end in order, and `shared`, also have `NAME.dcb`, a backup. Everything is
-/// stored twice: under `early` before a checkpoint of the store, and under `late` in the log after
-/// it.
+/// A recording consists of `NAME.zip`, the data directory, and `NAME.json`, the agents' responses
+/// to queries about that data. Recordings that end with a graceful shutdown, and `shared`, also
+/// have a backup, `NAME.dcb`. Everything is stored twice: as `early` before a checkpoint of the
+/// store, and as `late` in the log after the checkpoint.
 @Needs("git")
 class RecordRelease {
-  /// Logs for people, which name paths of the recording machine.
+  /// Text logs are excluded because they contain paths on the recording machine.
   private static final Pattern LEFT_OUT = Pattern.compile("agent\\.(log|out)|LOG(\\.old.*)?");
 
   @TempDir private Path directory;
@@ -111,7 +111,7 @@ class RecordRelease {
       release.run(directory, "backup", into.resolve(name + ".dcb").toString());
     }
 
-    // n2 handles a message whose sender never hears of it, and so sends it again.
+    // n2 handles a message, but the sender never gets the acknowledgement and will resend it.
     calls.shop("n1", "sell n2 held");
     calls.awaitShop("n2", "holding", "true");
     stop("n1", end);
@@ -119,12 +119,12 @@ class RecordRelease {
     calls.awaitShop("n2", "sold held", "1");
     stop("n3", end);
     stop("n2", end);
-    // The port may be taken where the recording is opened.
+    // The port may be in use on the machine that opens the recording.
     new Dcore(directory).cluster().withEtcd(0, false).write(calls.data());
     archive(name);
   }
 
-  /// The store that an agent has for itself.
+  /// Records the store of a standalone agent.
   @Test
   void own() throws Exception {
     release.run(
@@ -139,8 +139,8 @@ class RecordRelease {
     archive("own");
   }
 
-  /// Keys, settings and services that two agents share by gossip. One agent stops in order, and the
-  /// other is killed.
+  /// Records keys, settings and services that two agents share by gossip. One agent shuts down
+  /// gracefully and the other is killed.
   @Test
   void shared() throws Exception {
     release.run(
@@ -185,7 +185,7 @@ class RecordRelease {
     quotas(age);
   }
 
-  /// The quota counts one key that is older than it, and one that is newer.
+  /// The quota covers one key written before the quota was set and one written after.
   private void quotas(String age) throws IOException {
     String prefix = "limited-" + age + "/";
     calls.send("PUT", "/v1/kv", "before", "key", prefix + "before");
@@ -202,7 +202,7 @@ class RecordRelease {
       calls.send("PUT", "/v1/kv", value, "key", prefix + "text");
     }
     calls.send("PUT", "/v1/kv", "", "key", prefix + "empty");
-    // RocksDB stores values above 4 KiB in a layout of their own.
+    // RocksDB uses a different layout for values above 4 KiB.
     calls.send("PUT", "/v1/kv", "large".repeat(1_000), "key", prefix + "large");
     byte[] bytes = {0, (byte) 0xff, (byte) 0xc0, '\n'};
     calls.agent("n1").send("PUT", "/v1/kv", bytes, "key", (prefix + "ÿ").getBytes(ISO_8859_1));
@@ -219,7 +219,7 @@ class RecordRelease {
     }
   }
 
-  /// Each job has its state as its body and its id.
+  /// Creates one job in each state, with the name of the state as its body and id.
   private void jobs(String queue) throws Exception {
     calls.post("/v1/queue/ack", "queue", queue, "receipt", putAndTake(queue, "done", 5));
     calls.post("/v1/queue/release", "queue", queue, "receipt", putAndTake(queue, "dead", 1));
@@ -238,7 +238,7 @@ class RecordRelease {
     return calls.take(queue, 1).getFirst().text("receipt");
   }
 
-  /// Three messages; the subscriber `afterN` has handled N of them.
+  /// Publishes three messages. The subscriber `afterN` has handled N of them.
   private void topic(String topic) throws Exception {
     for (String message : List.of("first", "second", "third")) {
       calls.send("POST", "/v1/topic/publish", message, "topic", topic);

@@ -17,22 +17,23 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.function.Executable;
 
-/// Checks that running agents have everything that [RecordRelease] stored, and that it works.
+/// Checks that the running agents have all the data that [RecordRelease] stored, and that the data
+/// is still usable.
 ///
-/// @param name of the recording, like `0.2/memory-killed`
-/// @param facts what the release answered
+/// @param name the recording's name, such as `0.2/memory-killed`
+/// @param facts the responses recorded from the release
 record RecordedContents(Calls calls, String name, JsonObject facts) {
   static final List<String> AGES = List.of("early", "late");
   static final int QUOTA_BYTES = 1_000;
 
-  /// What a restored agent does not answer as the recorded cluster did.
+  /// Routes with node-specific state, on which a restored agent differs from the recorded cluster.
   private static final List<String> OF_NODES =
       List.of("/v1/message/", "/v1/keys", "/v1/certificates");
 
-  /// What backups hold from 0.4 on.
+  /// Routes whose data is included in backups only since 0.4.
   private static final List<String> OUTSIDE_THE_STORE = List.of("/v1/access", "/v1/crdt");
 
-  /// Fields that change with time or with a restart, by the beginning of the question.
+  /// Fields that change over time or after a restart, keyed by request path prefix.
   private static final Map<String, Set<String>> CHANGING =
       Map.of(
           "/v1/queue/jobs", Set.of("ageMillis", "dueMillis", "next"),
@@ -47,12 +48,12 @@ record RecordedContents(Calls calls, String name, JsonObject facts) {
     return new RecordedContents(recording.calls(), name, Recording.facts(name));
   }
 
-  /// Whether this release or a later one made the recording.
+  /// Whether the recording was made by the given release or a later one.
   boolean since(String version) {
     return name.compareTo(version) >= 0;
   }
 
-  /// The agents give the answers that the release gave; they may have more fields.
+  /// Checks that the agents return the recorded responses. Additional fields are allowed.
   void sameAnswers(boolean fromBackup) throws IOException {
     JsonObject answers = facts.object("answers");
     assertFalse(answers.isEmpty());
@@ -74,7 +75,7 @@ record RecordedContents(Calls calls, String name, JsonObject facts) {
     }
   }
 
-  /// As [#sameAnswers] under `--shared-keys`, where an agent numbers revisions and versions afresh
+  /// Like [#sameAnswers], but for `--shared-keys`, where an agent renumbers revisions and versions
   /// at each start.
   void sameSharedAnswers() throws IOException {
     JsonObject answers = facts.object("answers");
@@ -91,7 +92,8 @@ record RecordedContents(Calls calls, String name, JsonObject facts) {
         && (since("0.4") || OUTSIDE_THE_STORE.stream().noneMatch(question::startsWith));
   }
 
-  /// A restore ends the attempts that were running, and hides their jobs until they time out.
+  /// Adjusts a recorded response for a restore, which ends in-flight attempts and hides their jobs
+  /// until the visibility timeout expires.
   private static void endAttempts(String question, JsonObject recorded) throws IOException {
     if (question.startsWith("/v1/queue/jobs")) {
       List<JsonObject> jobs = recorded.list("jobs").stream().map(JsonObject::new).toList();
@@ -138,7 +140,7 @@ record RecordedContents(Calls calls, String name, JsonObject facts) {
     }
   }
 
-  /// Keys, leases, queues, topics and quotas, which an agent's own store has too.
+  /// Checks keys, leases, queues, topics and quotas, which a standalone store also supports.
   void storeWorks(boolean fromBackup) throws Exception {
     for (String age : AGES) {
       keysWork(age + "/", fromBackup);
@@ -180,7 +182,7 @@ record RecordedContents(Calls calls, String name, JsonObject facts) {
     assertEquals(1, calls.post("/v1/lease/revoke", "lease", lease).number("keys"));
     assertRefused(404, () -> calls.get("/v1/kv", "key", prefix + "leased"));
     long granted = calls.post("/v1/lease", "ttl", Calls.MONTH_MILLIS).number("lease");
-    // An id above the recorded position is a standalone store's, whose offset ends with a restore.
+    // An id above the recorded position includes a standalone store's offset. A restore drops that.
     assertTrue(lease > recorded ? granted != lease : granted > lease);
   }
 
@@ -194,7 +196,7 @@ record RecordedContents(Calls calls, String name, JsonObject facts) {
     assertEquals(List.of("2", "1"), values(due, "attempt"));
 
     String receipt = facts.text(queue + "Receipt");
-    // A restore voids the receipt, because it may have undone what the attempt wrote.
+    // A restore invalidates the receipt, because it may have undone the attempt's writes.
     JsonObject acked = calls.post("/v1/queue/ack", "queue", queue, "receipt", receipt);
     assertEquals(!fromBackup, acked.flag("acked"));
     assertEquals(1, calls.post("/v1/queue/retry", "queue", queue).number("retried"));
@@ -211,7 +213,7 @@ record RecordedContents(Calls calls, String name, JsonObject facts) {
     for (int handled : List.of(0, 1, 3)) {
       String subscriber = "after" + handled;
       if (fromBackup) {
-        // A new reader waits until the one that began after the backup has stopped.
+        // A new reader would wait for any reader that started after the backup, so release that.
         calls.post(
             "/v1/topic/release", "topic", topic, "subscriber", subscriber, "reader", 1L << 32);
       }
@@ -220,7 +222,8 @@ record RecordedContents(Calls calls, String name, JsonObject facts) {
     }
   }
 
-  /// After a restore it is higher than all that the store may have given since the backup.
+  /// Checks the fourth sequence number. After a restore it must exceed every number that the store
+  /// may have issued since the backup.
   private static void assertFourth(long number, boolean fromBackup) {
     if (fromBackup) {
       assertTrue(number > 1L << 32, "a restore lets numbers jump, but this is " + number);
@@ -229,7 +232,7 @@ record RecordedContents(Calls calls, String name, JsonObject facts) {
     }
   }
 
-  /// The state machine, locks, configuration and resources, which only a shared store has.
+  /// Checks the state machine, locks, configuration and resources, which need a shared store.
   void coordinationWorks(boolean fromBackup) throws Exception {
     calls.awaitShop("n1", "holding", "false");
     assertEquals("early;late;new;", calls.shop("n1", "journal new"));
@@ -248,14 +251,14 @@ record RecordedContents(Calls calls, String name, JsonObject facts) {
     }
   }
 
-  /// What recordings hold from 0.3 on.
+  /// Requires a recording of 0.3 or later.
   void crdtsWork() throws IOException {
     for (String age : AGES) {
       new RecordedCrdts(calls, age).work(facts.object("answers"));
     }
   }
 
-  /// What recordings hold from 0.3 on. It leaves etcd's authentication disabled.
+  /// Requires a recording of 0.3 or later. Leaves etcd authentication disabled.
   void etcdWorks(URI endpoint, boolean fromBackup) throws Exception {
     try (HttpClient client = HttpClient.newHttpClient()) {
       RecordedEtcd etcd = new RecordedEtcd(client, endpoint);
@@ -275,7 +278,7 @@ record RecordedContents(Calls calls, String name, JsonObject facts) {
     }
   }
 
-  /// What recordings hold from 0.4 on.
+  /// Requires a recording of 0.4 or later.
   RecordedRights rights() {
     return new RecordedRights(calls, facts);
   }
@@ -289,12 +292,12 @@ record RecordedContents(Calls calls, String name, JsonObject facts) {
     }
   }
 
-  /// Each reliable message is handled exactly once: those handled before, the one whose sender does
-  /// not know that it was, those that waited, and dead letters after a retry.
+  /// Checks that each reliable message is handled exactly once, whether it was already delivered,
+  /// handled but not acknowledged, still queued, or retried as a dead letter.
   void messagesArriveOnce() throws Exception {
     calls.awaitShop("n2", "open", "true");
     calls.awaitShop("n3", "open", "true");
-    // A channel keeps the order: when these are handled, all earlier ones are.
+    // Channels are FIFO, so once these messages are handled, all earlier ones have been too.
     for (String receiver : List.of("n2", "n3")) {
       calls.shop("n1", "sell " + receiver + " new");
       calls.awaitShop(receiver, "sold new", "1");

@@ -9,12 +9,12 @@ import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What a recording holds of the replicated data types: one object of each built-in type, with
-/// removed entries, concurrent values and the additions of every agent.
+/// Records and checks CRDTs: one object of each built-in type, including removed entries,
+/// concurrent values and increments from every agent.
 ///
-/// @param name of all the objects, which differ in their type
+/// @param name the name shared by all the objects, which differ only in type
 record RecordedCrdts(Calls calls, String name) {
-  /// @return the questions whose answers show the objects
+  /// @return the request paths that read the objects
   List<String> record(List<String> agents) throws IOException {
     for (String agent : agents) {
       calls.agent(agent).post("/v1/crdt/add?amount=7&consistency=all&name=" + name);
@@ -42,9 +42,10 @@ record RecordedCrdts(Calls calls, String name) {
     return questions;
   }
 
-  /// The counter continues, and a context that the release gave still replaces its values.
+  /// Checks that the counter continues from its recorded value, and that a write with a causal
+  /// context issued by the release still replaces the values in that context.
   ///
-  /// @param answers of the release
+  /// @param answers the responses recorded from the release
   void work(JsonObject answers) throws IOException {
     calls.post("/v1/crdt/add?amount=1&consistency=all&name=" + name);
     long recorded = answers.object(path("counter")).number("count");

@@ -18,16 +18,16 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 
-/// What a recording holds of etcd's API: leases with their keys, the past revisions of a key, and
+/// Records and checks data of the etcd API: leases with their keys, a key's past revisions, and
 /// users with their roles.
 ///
-/// @param endpoint of an agent's JSON gateway
+/// @param endpoint the address of an agent's JSON gateway
 record RecordedEtcd(HttpClient client, URI endpoint) {
   private static final long TTL_SECONDS = Calls.MONTH_MILLIS / 1_000;
 
-  /// Stores two leases, one with an id that the client chose, and overwrites and deletes a key.
+  /// Creates two leases, one with a client-chosen id, then overwrites and deletes a key.
   ///
-  /// @return the facts for the checks of this class
+  /// @return the expected data for the checks in this class
   JsonObject record(String age, long chosenId) throws Exception {
     String granted = call("lease/grant", "{'TTL':%d}", TTL_SECONDS).text("ID");
     call("lease/grant", "{'TTL':%d,'ID':%d}", TTL_SECONDS, chosenId);
@@ -45,7 +45,7 @@ record RecordedEtcd(HttpClient client, URI endpoint) {
     return new JsonObject().with("age", age).with("leases", leases).with("past", past);
   }
 
-  /// The deleted key can be read at its past revisions.
+  /// Checks that the deleted key can still be read at its past revisions.
   void samePast(JsonObject facts) throws Exception {
     String age = facts.text("age");
     JsonObject past = facts.object("past");
@@ -57,7 +57,8 @@ record RecordedEtcd(HttpClient client, URI endpoint) {
     assertNull(range(age, "0").get("kvs"));
   }
 
-  /// Each lease has its key, which ends with it. A restored lease cannot be renewed.
+  /// Checks that each lease still has its key, that revoking the lease deletes the key, and that a
+  /// restored lease cannot be renewed.
   void leasesWork(JsonObject facts, boolean fromBackup) throws Exception {
     for (String lease : facts.texts("leases")) {
       JsonObject stored = range(lease, "0").list("kvs").getFirst();
@@ -71,8 +72,8 @@ record RecordedEtcd(HttpClient client, URI endpoint) {
     }
   }
 
-  /// Stores a user named after the age who may write one key and read another, and a user who is
-  /// deleted again.
+  /// Creates a user named `age` who may write one key and read another. Also creates and deletes a
+  /// second user.
   void recordUser(String age) throws Exception {
     call("auth/role/add", "{'name':'%s'}", age);
     String permission = "{'name':'%s','perm':{'permType':'%s','key':'%s'}}";
@@ -83,7 +84,7 @@ record RecordedEtcd(HttpClient client, URI endpoint) {
     call("auth/user/delete", "{'name':'%s-deleted'}", age);
   }
 
-  /// From then on, every call needs a user.
+  /// After this, every call must be authenticated.
   void enableAuthentication() throws Exception {
     call("auth/role/add", "{'name':'root'}");
     addUser("root", "root");
@@ -95,7 +96,8 @@ record RecordedEtcd(HttpClient client, URI endpoint) {
     call("auth/user/grant", "{'user':'%s','role':'%s'}", name, role);
   }
 
-  /// Each user logs in with the recorded password, and has exactly the recorded rights.
+  /// Checks that each user can log in with the recorded password and has exactly the recorded
+  /// permissions.
   void usersWork(List<String> ages) throws Exception {
     assertRefused("user name is empty", send("", "kv/range", keyOf("any")));
     for (String age : ages) {
@@ -110,7 +112,8 @@ record RecordedEtcd(HttpClient client, URI endpoint) {
     }
   }
 
-  /// The holder of a grant logs in with its token, and may write only below its name.
+  /// Checks that a grant's holder can log in with its token, and may write only keys prefixed with
+  /// its name.
   void grantWorks(String holder, String password) throws Exception {
     String token = logIn(holder, password);
     succeeded(send(token, "kv/put", "{\"key\":\"" + base64(holder + "/etcd") + "\"}"));
@@ -144,14 +147,14 @@ record RecordedEtcd(HttpClient client, URI endpoint) {
     return call("kv/range", "{'key':'%s','revision':'%s'}", key(name), revision);
   }
 
-  /// @param request a format of JSON, with single quotes
+  /// @param request a JSON format string, written with single quotes
   @SuppressWarnings("AnnotateFormatMethod") // The quotes are replaced first.
   private JsonObject call(String method, String request, Object... values)
       throws IOException, InterruptedException {
     return succeeded(send("", method, request.replace('\'', '"').formatted(values)));
   }
 
-  /// @param token of a login, or empty
+  /// @param token the authentication token, or empty to send none
   private HttpResponse<String> send(String token, String method, String body)
       throws IOException, InterruptedException {
     HttpRequest.Builder request =

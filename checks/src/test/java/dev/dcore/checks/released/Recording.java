@@ -26,7 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// A recorded data directory or backup in a work directory, and this build's agents on it.
+/// Unpacks a recorded data directory or backup into a work directory, and runs agents of the
+/// current build on it.
 final class Recording implements AutoCloseable {
   private static final Path RELEASED = Path.of("src/test/resources/released").toAbsolutePath();
 
@@ -39,7 +40,7 @@ final class Recording implements AutoCloseable {
     this.data = directory.resolve(".dcore");
   }
 
-  /// @param name like `0.2/memory-killed.json`
+  /// @param name for example `0.2/memory-killed.json`
   static Path file(String name) {
     return RELEASED.resolve(name);
   }
@@ -66,7 +67,7 @@ final class Recording implements AutoCloseable {
     return this;
   }
 
-  /// The agents also forget the members, whose addresses may belong to another program.
+  /// Also deletes the saved member lists, because another program may now use those addresses.
   Recording moveToFreePorts() throws Exception {
     ClusterFile cluster = cluster();
     var ports = FreePorts.find(2 * cluster.nodes().size(), Set.of()).iterator();
@@ -103,7 +104,7 @@ final class Recording implements AutoCloseable {
     return awaitStore();
   }
 
-  /// Restores a backup for one new agent, and starts it in this JVM.
+  /// Restores a backup into a single new agent, and starts that agent in this JVM.
   Recording restore(String backup, String state, NodeBuilder builder) throws Exception {
     new Dcore(directory)
         .run("restore", file(backup).toString(), ".dcore/n1", "--state", state)
@@ -112,7 +113,7 @@ final class Recording implements AutoCloseable {
     return awaitStore();
   }
 
-  /// As [#restore], for the backup of an agent without a replicated store.
+  /// Like [#restore], but for the backup of an agent without a replicated store.
   Recording restoreAlone(String backup, NodeBuilder builder) throws Exception {
     Dcore dcore = new Dcore(directory);
     dcore.run("identity", ".dcore/n1").succeeded();
@@ -121,9 +122,9 @@ final class Recording implements AutoCloseable {
     return awaitStore();
   }
 
-  /// Unpacks only the authority of a recording, which an operator saves beside the backups.
+  /// Unpacks only the recording's CA, which an operator would store along with the backups.
   ///
-  /// @return a builder of nodes that get their certificates from it
+  /// @return a builder for nodes that get their certificates from that CA
   NodeBuilder withAuthorityOf(String name) throws IOException {
     Files.createDirectories(authority());
     try (FileSystem zip = FileSystems.newFileSystem(file(name + ".zip"))) {
@@ -136,7 +137,7 @@ final class Recording implements AutoCloseable {
         .authorityDirectory(authority());
   }
 
-  /// The directory of the cluster's authority.
+  /// Returns the directory of the cluster's CA.
   Path authority() {
     return data.resolve("credentials");
   }
@@ -156,13 +157,13 @@ final class Recording implements AutoCloseable {
     return this;
   }
 
-  /// Serves etcd's API of the first agent in this JVM.
+  /// Serves the etcd API on the first agent in this JVM.
   EtcdDoor serveEtcd() throws IOException {
     return EtcdDoor.insecure(
         agents.getFirst().node(), new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
   }
 
-  /// As [#serveEtcd], but only to clients with a certificate.
+  /// Like [#serveEtcd], but requires client certificates.
   EtcdDoor serveEtcdWithTls() throws IOException {
     return EtcdDoor.secure(
         agents.getFirst().node(), new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -176,7 +177,7 @@ final class Recording implements AutoCloseable {
     return FreePorts.isFree(Address.parse(address).port());
   }
 
-  /// Stops the agents in this JVM, without the handover of an orderly stop.
+  /// Halts the agents in this JVM, skipping the handover of a graceful shutdown.
   @Override
   public void close() {
     agents.forEach(agent -> agent.node().halt());

@@ -17,9 +17,9 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A released commit, built from the git history. The build is kept in `target/releases`.
+/// A released commit, built from the git history and cached in `target/releases`.
 ///
-/// @param root of its checkout
+/// @param root the root directory of its checkout
 public record Release(Path root) {
   /// The commit of each release that can run in one cluster with this build, oldest first.
   private static final SortedMap<String, String> COMMITS =
@@ -39,7 +39,7 @@ public record Release(Path root) {
     return new Release(ReleasedCheckout.of(OutsideProject.checkout(), commit).root());
   }
 
-  /// The directory of its jars and their dependencies.
+  /// Returns the directory with the release's jars and their dependencies.
   Path lib() {
     return root.resolve("cli/target/lib");
   }

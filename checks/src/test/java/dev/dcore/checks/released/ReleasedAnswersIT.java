@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Programs written for a release find its routes, and the fields of its `--json` outputs and HTTP
-/// answers. A scenario calls every command and route, also those that are not released yet.
+/// Checks that every released route, and every released field of `--json` output and HTTP
+/// responses, still exists. The scenario calls every command and route, including unreleased ones.
 @Tag("real-time")
 class ReleasedAnswersIT {
   private static final String FILE = "answers.txt";
@@ -56,7 +56,7 @@ class ReleasedAnswersIT {
 
   @TempDir private Path directory;
 
-  /// It makes hundreds of calls, each with a limit of its own.
+  /// The timeout is long because the test makes hundreds of calls. Each call has its own timeout.
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void everyReleasedRouteAndFieldIsKept() throws Exception {
@@ -80,7 +80,7 @@ class ReleasedAnswersIT {
         .filter(each -> commands.of(each).contains("--json takes 0"))
         .forEach(uncalled::add);
     uncalled.removeAll(seen.subjects());
-    // It accepts --json, but only the commands that it runs print anything.
+    // This command accepts --json, but all of its output comes from the commands that it runs.
     uncalled.remove("dcore queue work");
     routes.subjects().forEach(route -> seen.addAll(route, routes.of(route)));
     JsonFields.promises(seen).recordIfAsked(FILE);
@@ -124,13 +124,13 @@ class ReleasedAnswersIT {
     dcore.run(1, "sim merge shard.json");
     dcore.run("sim script " + dcore.run("sim script list").json().texts("scripts").getFirst());
     dcore.run("sim lessons");
-    // As a process, since it writes into the current directory.
+    // Runs in a subprocess, because it writes to the current directory.
     dcore.start("sim lessons 1").await(".promise string");
     dcore.run("sim lessons 1 --hint");
     dcore.run("sim lessons 1 --answer");
   }
 
-  /// Agents that have a store of their own each: two in this JVM, and one of `dcore agent`.
+  /// Exercises agents with standalone stores: two in this JVM and one started by `dcore agent`.
   ///
   /// @return the routes that an agent serves, with their parameters
   private Promises ownStores(Transcript dcore) throws Exception {
@@ -180,7 +180,7 @@ class ReleasedAnswersIT {
     }
   }
 
-  /// Only a program answers such a request, so this agent runs in this JVM.
+  /// Only application code can handle a resource request, so this agent runs in this JVM.
   private void requestToResource(Transcript dcore) throws Exception {
     InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (Agent agent =
@@ -207,7 +207,7 @@ class ReleasedAnswersIT {
     return Agent.start(Node.builder().name(name), directory.resolve(name), anyPort, more);
   }
 
-  /// The table of routes is no part of the API, so this takes reflection.
+  /// Uses reflection, because the route table is not part of the API.
   private static Promises parameters(Routes routes) throws ReflectiveOperationException {
     Method table = routes.getClass().getDeclaredMethod("parameters");
     table.setAccessible(true);

@@ -11,9 +11,9 @@ import dev.dcore.postgres.SimulatedPostgres;
 import dev.dcore.sim.runtime.Simulation;
 import org.junit.jupiter.api.Test;
 
-/// Programs written against a released API compile and link with this one.
+/// Checks that programs written against a released API still compile and link.
 class ReleasedApiTest {
-  /// The modules for Jackson, Spring and Vert.x have a test of their own each.
+  /// The Jackson, Spring and Vert.x modules each have their own test.
   @Test
   void everyReleasedExportIsKeptAndEveryNewOneIsListed() throws Exception {
     ReleasedApi.assertKept(

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Programs that were compiled against the jars of a release run on today's jars without being
-/// compiled again. The short form is [ReleasedApiTest].
+/// Checks binary compatibility: programs compiled against a release's jars run on the current jars
+/// without recompilation. [ReleasedApiTest] is the quick counterpart.
 @Tag("real-time")
 @Tag("soak")
 @Needs("git")
@@ -35,7 +35,7 @@ class ReleasedBinariesIT {
 
   @TempDir private Path directory;
 
-  /// The program of a release also uses the sources of the earlier ones.
+  /// Each release's program also uses the sources written for earlier releases.
   @ParameterizedTest
   @MethodSource("dev.dcore.checks.released.Release#versions")
   void aProgramRunsOnTheClassPathAndAsAModule(String version) throws Exception {
@@ -47,7 +47,7 @@ class ReleasedBinariesIT {
         List.of("--module-path", ModulePath.of(NODE, Release.of(version).lib())));
 
     String modules = classes + ":" + ModulePath.of(NODE, LIB);
-    // As with Maven, the libraries of automatic modules are on the class path.
+    // As in Maven, the dependencies of automatic modules go on the class path.
     String others =
         ModulePath.jarsIn(LIB).stream()
             .map(Path::toString)
@@ -60,7 +60,7 @@ class ReleasedBinariesIT {
     assertTrue(modular.lines().anyMatch(PASSED::equals), "module: " + modular);
   }
 
-  /// It covers the members that the programs do not call, in all modules of the command.
+  /// Covers the members that the programs do not call, in every module that ships with the CLI.
   @ParameterizedTest
   @MethodSource("dev.dcore.checks.released.Release#versions")
   void everyPublicMemberLinks(String version) throws Exception {

@@ -17,8 +17,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/// Scripts written for a release find their commands, options and variables. `bench` has a test of
-/// its own in its module.
+/// Checks that every released command, option and environment variable still exists. `bench` is
+/// tested in its own module.
 class ReleasedCommandsTest {
   private static final String FILE = "commands.txt";
   private static final Path ROOT = Path.of("..");
@@ -26,7 +26,7 @@ class ReleasedCommandsTest {
   /// An arm of the `case` at the end of the launcher.
   private static final Pattern ARM = Pattern.compile("(?m)^  ([a-z'][-a-z' |]*)\\)");
 
-  /// A whole string literal of Java, or an expansion of the shell.
+  /// Matches a variable name as a whole Java string literal or in a shell expansion.
   private static final Pattern VARIABLE = Pattern.compile("(?:\"(?=\\w+\")|\\$\\{)(DCORE_[A-Z_]+)");
 
   @Test
@@ -62,10 +62,10 @@ class ReleasedCommandsTest {
     assertEquals(List.of(), breaks(command(), command().addSubcommand("sub", parameter("1"))));
   }
 
-  /// @param root of the source tree
+  /// @param root the root of the source tree
   static Promises of(CommandLine dcore, Path root) throws IOException {
     Promises promises = CommandFacts.of(dcore);
-    // The variable of an option stands in no source: its name follows from the option's.
+    // An option's variable is derived from the option's name, so it is in no source file.
     promises.addAll(
         "the environment",
         promises.subjects().stream()

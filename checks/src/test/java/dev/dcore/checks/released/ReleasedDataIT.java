@@ -27,11 +27,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// This build opens the data directories and backups of every release, finds all that they held,
-/// and continues to work with it.
+/// Checks that the current build opens the data directories and backups of every release, finds all
+/// their data, and can continue to use it.
 ///
-/// [RecordRelease] describes the recordings from 0.2 on. Those of 0.1 have keys and leases; their
-/// `NAME.json` is what `kv list --limit 1000 --json` printed.
+/// [RecordRelease] describes the recordings of 0.2 and later. The 0.1 recordings contain keys and
+/// leases, and their `NAME.json` is the output of `kv list --limit 1000 --json`.
 @Tag("real-time")
 class ReleasedDataIT {
   @TempDir private Path directory;
@@ -43,8 +43,8 @@ class ReleasedDataIT {
     running.forEach(Recording::close);
   }
 
-  /// Resources get new owners only when the recorded leases have expired, ten seconds after the
-  /// start. So a release's clusters are opened one after another, and share that wait.
+  /// Resources get new owners only after the recorded leases expire, ten seconds after startup. All
+  /// of a release's clusters are opened first, so that these waits overlap.
   @ParameterizedTest
   @CsvSource({
     "0.2, memory-stopped memory-killed rocksdb-stopped",
@@ -62,7 +62,8 @@ class ReleasedDataIT {
     opened.forEach((name, each) -> assertAll(name, () -> assertCoordinationAndJoin(name, each)));
   }
 
-  /// As an operator does it. The agents run the application that the release compiled.
+  /// Starts the cluster as an operator would. The agents run the application that the release
+  /// compiled.
   @ParameterizedTest
   @ValueSource(strings = "0.2/rocksdb-killed")
   void upStartsAClusterWithEverything(String name) throws Exception {
@@ -115,8 +116,9 @@ class ReleasedDataIT {
     }
   }
 
-  /// A backup has the store at one moment, without the history of its keys. From 0.4 on it also has
-  /// replicated data, grants and revocations. The restored agents share the wait for old leases.
+  /// A backup is a snapshot of the store, without key history. Since 0.4 it also contains CRDTs,
+  /// grants and revocations. All agents are restored first, so that their waits for the old leases
+  /// overlap.
   @Test
   void aBackupRestoresEverythingIntoTheOtherKindOfState() throws Exception {
     Map<String, RecordedContents> restored = new LinkedHashMap<>();
@@ -150,7 +152,7 @@ class ReleasedDataIT {
     return contents;
   }
 
-  /// In a directory of its own; its agents run until the test ends.
+  /// Creates a recording in a new directory. Its agents run until the test ends.
   private Recording recording() throws IOException {
     running.add(new Recording(Files.createTempDirectory(directory, "recording")));
     return running.getLast();
@@ -187,7 +189,7 @@ class ReleasedDataIT {
     contents.rights().tokensWork(last);
   }
 
-  /// The backup replaces what the first round has changed.
+  /// Restoring the backup undoes the changes made by the first round of checks.
   @ParameterizedTest
   @ValueSource(strings = {"0.2/own", "0.3/own", "0.4/own"})
   void anAgentsOwnStoreAndItsBackupKeepEverything(String name) throws Exception {
@@ -204,7 +206,8 @@ class ReleasedDataIT {
     }
   }
 
-  /// Three agents, stopped by `down` after two checkpoints, with leases; then a backup of them.
+  /// The recording has three agents with leases, stopped by `down` after two checkpoints. The test
+  /// then restores a backup of that cluster.
   @Test
   void aClusterOfTheFirstReleaseAndItsBackupKeepTheirKeys() throws Exception {
     try (Recording recording = new Recording(directory)) {
@@ -217,8 +220,8 @@ class ReleasedDataIT {
     }
   }
 
-  /// Three agents, killed while clients wrote keys that begin with `late`; they start on other
-  /// ports.
+  /// The three recorded agents were killed while clients wrote keys prefixed with `late`. The test
+  /// starts them on different ports.
   @Test
   void aKilledClusterOfTheFirstReleaseKeepsItsKeysAndLeases() throws Exception {
     try (Recording recording = new Recording(directory)) {
@@ -232,7 +235,7 @@ class ReleasedDataIT {
     }
   }
 
-  /// The store of an agent of `up --coordinator gossip`.
+  /// The recording is the standalone store of an agent started by `up --coordinator gossip`.
   @Test
   void anAgentsOwnStoreOfTheFirstReleaseKeepsItsKeys() throws Exception {
     try (Recording recording = new Recording(directory)) {

@@ -30,7 +30,8 @@ class ReleasedProgramsTest {
     Javac.compile(SOURCES, classes);
   }
 
-  /// A protocol of one's own on the simulated network, with a mistake that some seeds show.
+  /// The program runs a custom protocol on the simulated network, with a bug that some seeds
+  /// expose.
   @Test
   void aCustomProtocolRunsInTheSimulator() throws Exception {
     List<String> said = run("lab.Lab");
@@ -39,7 +40,7 @@ class ReleasedProgramsTest {
     assertEquals(said.get(1).replaceFirst(".*?: ", ""), said.get(2).replaceFirst(".*?: +", ""));
   }
 
-  /// A state machine of one's own on three simulated nodes under the shipped faults.
+  /// The program runs a custom state machine on three simulated nodes under the built-in faults.
   @Test
   void aCustomStateMachineKeepsAcknowledgedWrites() throws Exception {
     List<String> said = run("lab.MachineLab");
@@ -49,7 +50,7 @@ class ReleasedProgramsTest {
     assertEquals(said.get(2).replace("seed 3", ""), said.get(8).replace("again 3", ""));
   }
 
-  /// The deprecated members do what they did in release 0.1.
+  /// Deprecated members still behave as in release 0.1.
   @Test
   void anOperatorsProgramPrintsWhatItDid(@TempDir Path directory) throws Exception {
     assertEquals(

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Agents are replaced one by one with this build, by the steps in `docs/operation/upgrades.md`,
-/// while clients use them. No call fails, and nothing is lost.
+/// Upgrades agents to the current build one at a time under client load, following
+/// `docs/operation/upgrades.md`. No call may fail and no data may be lost.
 @Tag("real-time")
 @Tag("soak")
 class RollingUpgradeIT {
@@ -33,7 +33,8 @@ class RollingUpgradeIT {
 
   private static final Duration PAUSE = Duration.ofMillis(Soak.size("dcore.pauseMillis", 40, 2));
 
-  /// The short form spends its calls on the moments in which an agent leaves.
+  /// Outside `soak`, clients slow down while an agent starts, so that their calls are concentrated
+  /// on the time when an agent leaves.
   private static final Duration STARTING_PAUSE = Soak.ON ? PAUSE : Duration.ofMillis(500);
 
   @FunctionalInterface
@@ -54,7 +55,7 @@ class RollingUpgradeIT {
     dcore.run("down");
   }
 
-  /// These finish their requests when they leave, so they need no `drain`.
+  /// Current agents finish in-flight requests when they leave, so they need no `drain`.
   @Test
   @Tag("soak-only")
   void agentsOfThisBuildAreReplaced() throws Exception {
@@ -88,7 +89,8 @@ class RollingUpgradeIT {
     leave(agent);
   }
 
-  /// Each agent has clients when its turn comes, and at least one of them is the leader.
+  /// Every agent has clients when it is replaced, and at least one is replaced while it is the
+  /// leader.
   private void replaceAll(Stop stop, boolean withCrdts) throws Exception {
     ClusterFile cluster = dcore.cluster();
     Path data = directory.resolve(".dcore");
@@ -118,7 +120,7 @@ class RollingUpgradeIT {
     }
   }
 
-  /// Until the agent has applied all that was committed when this was called.
+  /// Waits until the agent has applied everything that was committed before this call.
   private void awaitCaughtUp(String agent) throws Exception {
     long committed = dcore.client(dcore.leader()).get("/v1/group").number("commit");
     Calls.await(
@@ -126,7 +128,7 @@ class RollingUpgradeIT {
         () -> dcore.client(agent).get("/v1/group").number("applied") >= committed);
   }
 
-  /// The agents whose processes run the release's jars.
+  /// Returns the agents that run the release's jars.
   private List<String> agentsOf(Release release) throws Exception {
     List<String> found = new ArrayList<>();
     for (String agent : dcore.cluster().names()) {

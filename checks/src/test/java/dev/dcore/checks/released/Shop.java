@@ -24,16 +24,17 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 
-/// The application of a recorded cluster. It stores what the admin API cannot: the state of a named
-/// state machine, the state of resources, the values of a reliable channel, and a join token that
-/// lasts for decades. Requests named `shop` drive it; their words are the cases of [#answer].
+/// The application that runs in a recorded cluster. It creates data that the admin API cannot: the
+/// state of a named state machine, the state of resources, the values of a reliable channel, and a
+/// join token that is valid for decades. It is driven by requests named `shop`; [#answer] lists the
+/// commands.
 ///
-/// The recorded release compiles this file by itself, so it uses no other class of the tests.
+/// The recorded release compiles this file on its own, so it must not use other test classes.
 @SuppressWarnings("deprecation") // It is also compiled against the released classes.
 public final class Shop implements Application {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /// Together more than the 16 MiB after which a channel's store writes a checkpoint.
+  /// In total, the fillers exceed the 16 MiB after which a channel's store writes a checkpoint.
   private static final int FILLERS = 40;
 
   private static final int FILLER_BYTES = 450_000;
@@ -41,7 +42,7 @@ public final class Shop implements Application {
   private final CountDownLatch holding = new CountDownLatch(1);
   private final CountDownLatch resumed = new CountDownLatch(1);
 
-  /// Sales wait at their sender until the shop opens, which it must do after each start.
+  /// Sales stay queued at the sender until the shop is opened. It is closed after every start.
   private volatile boolean open;
 
   @Override
@@ -108,7 +109,7 @@ public final class Shop implements Application {
     };
   }
 
-  /// Counts the sales of each item. That of `held` waits for the request `resume`.
+  /// Counts the sales of each item. A sale of `held` blocks until the `resume` request.
   private void onSale(String item, Received received) throws Exception {
     if (!open) {
       throw new NotReady("the shop is closed");
@@ -120,7 +121,7 @@ public final class Shop implements Application {
     received.put(item, Objects.requireNonNullElse(received.get(item, Integer.class), 0) + 1);
   }
 
-  /// Appends each command to a text, and answers with the text.
+  /// Appends each command to a string and returns the whole string.
   private static final class Journal implements StateMachine {
     private static final byte[] TEXT = "text".getBytes(UTF_8);
 
@@ -146,7 +147,7 @@ public final class Shop implements Application {
     }
   }
 
-  /// A room appends each request to its saved state, and answers with the state.
+  /// A room appends each request to its saved state and returns the new state.
   private static final class Rooms implements ResourceHandler {
     private final Map<String, String> texts = new ConcurrentHashMap<>();
 

@@ -26,12 +26,13 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 
-/// Runs commands and requests, and notes the fields of their answers by command and route.
+/// Runs commands and HTTP requests, and records the fields of their responses by command and route.
 ///
-/// A call names the fields that an answer has only in time, such as a measured round trip. It is
-/// repeated until it ends as expected and shows them. Only that last answer is noted.
+/// A call can list fields that appear only eventually, such as a measured round-trip time. It is
+/// retried until it has the expected status and includes those fields. Only the final response is
+/// recorded.
 final class Transcript implements AutoCloseable {
-  /// For a command whose exit code is a verdict on what it has found.
+  /// Accepts any exit code. Used for commands whose exit code depends on their findings.
   static final int ANY_EXIT = -1;
 
   private static final Duration POLL = Duration.ofMillis(200);
@@ -45,7 +46,7 @@ final class Transcript implements AutoCloseable {
     this.dcore = dcore;
   }
 
-  /// What a command printed, or an agent answered.
+  /// A command's output or an agent's response.
   record Answer(String text, Set<String> facts) {
     JsonObject json() throws IOException {
       return JsonObject.parse(text);
@@ -55,15 +56,15 @@ final class Transcript implements AutoCloseable {
       return String.valueOf(json().get(name));
     }
 
-    /// A field of the first element of a list.
+    /// Returns a field of the first element of a list.
     String first(String list, String name) throws IOException {
       return String.valueOf(json().list(list).getFirst().get(name));
     }
   }
 
-  /// Output that does not end by itself.
+  /// An endless output stream.
   interface Feed {
-    /// Waits until it has shown these facts, and notes all that it has shown.
+    /// Waits until the stream contains these facts, then records all facts seen so far.
     void await(String... wanted) throws Exception;
   }
 
@@ -71,7 +72,7 @@ final class Transcript implements AutoCloseable {
     return dcore.workDirectory().resolve(name);
   }
 
-  /// A command has its fields under each of its aliases too.
+  /// Returns the recorded fields. A command's fields are also listed under each of its aliases.
   Promises seen() {
     addAliases(commands.getCommandName(), commands);
     return seen;
@@ -87,7 +88,7 @@ final class Transcript implements AutoCloseable {
 
   /// Runs a command with `--json`.
   ///
-  /// @param line its words, separated by spaces
+  /// @param line the arguments, separated by spaces
   Answer run(String line, String... wanted) throws Exception {
     return run(0, line, wanted);
   }
@@ -115,7 +116,7 @@ final class Transcript implements AutoCloseable {
     seen.addAll(command(line), JsonFields.of(out));
   }
 
-  /// Starts a command with `--json` as a process, which [#close] ends.
+  /// Starts a command with `--json` in a subprocess, which [#close] kills.
   Feed start(String line) throws IOException {
     Dcore.Running running = dcore.start(arguments(line));
     endings.add(() -> running.process().destroyForcibly().onExit().join());
@@ -150,7 +151,7 @@ final class Transcript implements AutoCloseable {
       return note(subject, request, wanted, () -> answer(send(request, token()), status));
     }
 
-    /// Sends a request with another token than the agent's own, and expects an error.
+    /// Sends a request with the given token instead of the agent's own, and expects an error.
     void refuses(int status, String request, String token) throws Exception {
       note("status " + status, request, new String[0], () -> answer(send(request, token), status));
     }
@@ -216,7 +217,7 @@ final class Transcript implements AutoCloseable {
     }
   }
 
-  /// The complete lines of a stream.
+  /// Parses the complete lines of a stream, ignoring a partial last line.
   private static Answer lines(String text) throws IOException {
     return new Answer(text, JsonFields.of(text.substring(0, text.lastIndexOf('\n') + 1)));
   }
@@ -245,7 +246,7 @@ final class Transcript implements AutoCloseable {
     }
   }
 
-  /// As in `dcore kv put`.
+  /// Returns the command's qualified name, such as `dcore kv put`.
   private String command(String line) {
     CommandLine command = commands;
     for (String word : line.split(" ", -1)) {
@@ -263,7 +264,7 @@ final class Transcript implements AutoCloseable {
     return words.toArray(String[]::new);
   }
 
-  /// As it is registered: without parameters, and without the name after a final slash.
+  /// Returns the route as it is registered, without query parameters or a trailing path parameter.
   private static String route(String request) {
     return request
         .replaceFirst("(?s)^(\\w+ [^? ]+).*", "$1")

@@ -30,17 +30,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
-/// Clients that write keys, contend for a lock, put and do jobs, and publish and read messages.
-/// None repeats a call, and each stops at its first failure. Keys, locks and messages go through
-/// the admin API, with a [DcoreClient] each; jobs go through a member without a replica.
+/// Clients that write keys, contend for a lock, enqueue and process jobs, and publish and read
+/// messages. They never retry a call, and each stops at its first failure. Keys, locks and messages
+/// go through the admin API, each with its own [DcoreClient]. Jobs go through a member without a
+/// replica.
 @SuppressWarnings("deprecation") // Programs of release 0.2 make these calls.
 final class UpgradeLoad implements AutoCloseable {
-  /// Calls of each client that show it to work between two steps of an upgrade.
+  /// The number of calls that each client must complete between two upgrade steps.
   private static final int PROGRESS = 5;
 
   private static final List<String> AGENTS = List.of("n1", "n2", "n3");
 
-  /// No job comes a second time because the test is slow.
+  /// Long enough that no job is redelivered just because the test is slow.
   private static final Duration VISIBILITY_TIMEOUT = Duration.ofMinutes(10);
 
   @FunctionalInterface
@@ -62,7 +63,7 @@ final class UpgradeLoad implements AutoCloseable {
   private volatile Duration pause;
   private volatile boolean stopped;
 
-  /// @param pause of each client between two calls
+  /// @param pause how long each client sleeps between calls
   UpgradeLoad(Path data, JobQueue<Integer> queue, Duration pause) {
     this.data = data;
     this.queue = queue;
@@ -101,7 +102,8 @@ final class UpgradeLoad implements AutoCloseable {
         });
   }
 
-  /// A client of all agents that begins with this one, so that each agent has clients.
+  /// Returns a client that knows all agents and tries `first` first, so that every agent gets
+  /// traffic.
   private DcoreClient connect(String first) throws IOException {
     List<String> names = new ArrayList<>(AGENTS);
     Collections.rotate(names, -names.indexOf(first));
@@ -177,7 +179,7 @@ final class UpgradeLoad implements AutoCloseable {
     }
   }
 
-  /// Stops the clients, and finds everything that was acknowledged to them.
+  /// Stops the clients and checks that every acknowledged write is present.
   void assertNothingFailedOrLost() throws Exception {
     stopped = true;
     for (Thread thread : threads) {
@@ -201,7 +203,7 @@ final class UpgradeLoad implements AutoCloseable {
     assertEquals(numbers("producer"), jobsDone.stream().sorted().toList());
     assertEquals(List.of(), queue.list(false, new byte[0], 1).join().jobs());
 
-    // A subscriber whose agent has ended may get its last messages again.
+    // A subscriber whose agent stopped may receive its last messages again.
     int last = count("publisher") - 1;
     Dcore.await("all messages are read", PATIENCE, () -> messagesRead.contains(last));
     assertEquals(numbers("publisher"), messagesRead.stream().distinct().toList());

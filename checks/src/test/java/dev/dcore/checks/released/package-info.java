@@ -1,7 +1,7 @@
-/// The released promise: programs, commands and stored data of a released commit work with today's
-/// code. Start with [ReleasedApiTest].
+/// Backward compatibility tests: the programs, commands and stored data of a released commit work
+/// with the current code. Start with [ReleasedApiTest].
 ///
-/// Invariant: what is recorded here was written by the released commit, and is never written anew.
+/// Invariant: every recording was written by the released commit and is never regenerated.
 @NullMarked
 package dev.dcore.checks.released;
 
