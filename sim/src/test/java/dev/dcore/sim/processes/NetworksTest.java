@@ -103,7 +103,7 @@ final class NetworksTest {
     }
   }
 
-  /// Valid in the year of the simulator's clocks.
+  /// Creates a key store whose certificate is valid at the simulator's date.
   private static String keyStore(Path directory) throws Exception {
     Path file = directory.resolve("server.p12");
     String options =

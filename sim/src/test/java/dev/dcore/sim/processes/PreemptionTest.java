@@ -41,13 +41,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Where the threads of a process are preempted, and what preemption leaves as it is.
+/// Checks where a process's threads are preempted, and which behaviour preemption must preserve.
 @Tag("slow")
 final class PreemptionTest {
   private static final int SEEDS = 60;
   private static final FaultChoice CALM = new FaultChoice(List.of(), FaultChoice.Strength.NONE);
 
-  /// The runs of a process, one for each seed, as they are needed.
+  /// Lazily runs the process once per seed.
   private static Stream<Simulated.Outcome> runs(
       Preemption where, Class<?> main, String... arguments) {
     return LongStream.rangeClosed(1, SEEDS)
@@ -66,7 +66,7 @@ final class PreemptionTest {
     return runs.anyMatch(end -> end.why().startsWith(why));
   }
 
-  /// Two threads read a counter, and write it in a second operation.
+  /// Two threads increment a counter with a separate read and write.
   static class LosesAnUpdate {
     static volatile int ofClass;
 
@@ -246,7 +246,7 @@ final class PreemptionTest {
     runs(Preemption.SYNCHRONIZATION, Spins.class).forEach(Trials::assertPassed);
   }
 
-  /// Has each kind of member that the default version includes or omits.
+  /// Has every kind of member that the default `serialVersionUID` includes or omits.
   @SuppressWarnings({"serial", "unused", "ProtectedMembersInFinalClass"})
   protected static class Stored implements Serializable, Cloneable {
     static final List<String> NAMES = List.of();
@@ -323,7 +323,8 @@ final class PreemptionTest {
     }
   }
 
-  /// Frameworks pass their points in this order.
+  /// The order of reflected members determines the order in which a framework reaches preemption
+  /// points.
   @Test
   void reflectionHasTheSameOrderInEveryRun() {
     assertEquals(
@@ -406,7 +407,7 @@ final class PreemptionTest {
         .forEach(Trials::assertPassed);
   }
 
-  /// A writer of a crowded bucket waits for its readers in real time.
+  /// In a `ConcurrentHashMap` bucket with many collisions, a writer waits for readers in real time.
   static final class ReadsACrowdedBucket {
     static final AtomicInteger COMPARISONS = new AtomicInteger();
 

@@ -55,7 +55,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.spi.SLF4JServiceProvider;
 
-/// How a process starts and ends, and what it has for itself.
+/// Checks how a process starts and exits, and which state is isolated from other processes.
 @Tag("slow")
 final class ProcessesTest {
   static final class Counts {
@@ -502,7 +502,7 @@ final class ProcessesTest {
         try {
           say(node.locks().counter("calls").add(1));
         } catch (DcoreException _) {
-          // The store has no leader now.
+          // The store currently has no leader.
         }
         Thread.sleep(500);
       }

@@ -144,7 +144,8 @@ final class SocketContract extends Contract {
     }
   }
 
-  /// The system words it in the user's language, so a case compares two of them.
+  /// Writes until a write fails and returns the error message. The operating system localizes the
+  /// message, so tests compare it with another message instead of a constant.
   private static String writeFailure(OutputStream out) throws InterruptedException {
     try {
       while (true) {
@@ -176,7 +177,7 @@ final class SocketContract extends Contract {
     }
   }
 
-  /// An option of the module `jdk.net`, which this one does not read.
+  /// Looks up an option by name, because this module does not read `jdk.net`.
   @SuppressWarnings("unchecked")
   static SocketOption<Integer> option(Socket socket, String name) {
     return (SocketOption<Integer>)

@@ -10,16 +10,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Runs for the tests of processes, which report through [#say].
+/// Runs simulations for the process tests. Processes report to the test through [#say].
 final class Trials {
   private Trials() {}
 
-  /// What a test does with the lines that its processes say.
+  /// A test body. It receives the live list of lines that its processes report.
   interface Test {
     void run(List<String> said) throws Exception;
   }
 
-  /// Called in a process.
+  /// Reports a line to the test. Call this from a simulated process.
   @SuppressWarnings("unchecked")
   static void say(Object line) {
     Simulated.shared("said", Consumer.class).accept(String.valueOf(line));
@@ -51,7 +51,7 @@ final class Trials {
     assertEquals("", end.why(), () -> end.details() + "\n" + String.join("\n", end.lately()));
   }
 
-  /// What a program says until it exits, without faults.
+  /// Runs a program to completion without faults and returns the lines it reported.
   static List<String> saidBy(Class<?> main, String... arguments) {
     List<String> all = new ArrayList<>();
     passes(

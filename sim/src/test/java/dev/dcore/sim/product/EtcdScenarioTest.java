@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// etcd's API keeps etcd's guarantees.
+/// Checks that the etcd API provides etcd's guarantees.
 @Tag("slow")
 @Tag("soak")
 class EtcdScenarioTest {
@@ -31,7 +31,7 @@ class EtcdScenarioTest {
     assertFalse(work.containsValue(0), work.toString());
   }
 
-  /// Its short form is the test above.
+  /// The test above is the short version of this one.
   @Test
   @Tag("soak-only")
   void swarmsOfProceduresAndFaultsPass() {

@@ -5,8 +5,8 @@ import dev.dcore.sim.runtime.ScenarioResult;
 import java.util.List;
 import java.util.function.Function;
 
-/// The scenario `cluster` with few features and without an operator, or with one procedure. Queues
-/// and topics are also used by their calls for single steps.
+/// Runs the `cluster` scenario with only a few features and no operator, or with a single operator
+/// procedure. Queues and topics are also exercised through their pull APIs.
 public final class FocusedRun {
   private FocusedRun() {}
 
@@ -36,7 +36,7 @@ public final class FocusedRun {
     return run(seed, log, runState -> List.of(new Rooms(runState), new Channels(runState)));
   }
 
-  /// A swarm of workloads and faults, with an operator who only restores.
+  /// Runs a swarm of workloads and faults in which the operator only performs restores.
   public static ScenarioResult ofRestores(long seed, RunChoices log) {
     return new ProductScenario(ProductScenario.Settings.swarm(seed, 3), log)
         .run(_ -> {}, run -> run.only(Procedures.Procedure.RESTORE));

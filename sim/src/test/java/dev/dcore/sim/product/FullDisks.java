@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Fills all disks when a random fault begins, and frees them when none lasts. The random fault of
-/// a full disk seldom refuses a write of whole nodes: their logs are preallocated, and their other
-/// files are small.
+/// Fills all disks when a random fault begins, and frees them once no fault is active. The ordinary
+/// disk-full fault rarely makes a write fail on a complete node, because its logs are preallocated
+/// and its other files are small.
 final class FullDisks implements Observer {
   private static final List<String> RANDOM =
       Stream.of(FaultKind.values()).map(Faults::label).toList();

@@ -21,11 +21,12 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/// Workers with a backlog, whose next job comes with their acknowledgement. They are closed while
-/// both are in flight, and one is cut off for so long that both fail.
+/// Runs workers with a backlog, which acknowledge a job and take the next one together. Workers are
+/// closed while both operations are in flight, and one worker is partitioned long enough for both
+/// to fail. Checks that:
 ///
 /// - A worker begins a job only when it no longer holds the previous one.
-/// - A closed worker strands no job: without a fault, no job needs a second attempt.
+/// - Closing a worker strands no job: without a fault, no job needs a second attempt.
 /// - Every job whose put was acknowledged is handled and leaves the queue.
 final class JobBursts implements FeatureWorkload {
   private static final String QUEUE = "bursts";
@@ -35,10 +36,10 @@ final class JobBursts implements FeatureWorkload {
   /// Longer than most faults, so that a job whose acknowledgement failed is still held afterwards.
   private static final Duration VISIBILITY = Duration.ofSeconds(30);
 
-  /// For so long after a fault, a take whose caller has given up may still take a job.
+  /// How long after a fault an abandoned take may still claim a job.
   private static final Duration AFTERMATH = Duration.ofSeconds(20);
 
-  /// Outlasts the timeout of a call.
+  /// Longer than the call timeout.
   private static final Duration OUTAGE = Duration.ofSeconds(12);
 
   private final RunState runState;

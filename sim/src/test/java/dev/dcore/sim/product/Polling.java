@@ -3,7 +3,8 @@ package dev.dcore.sim.product;
 import dev.dcore.kernel.errors.DcoreException;
 import java.io.IOException;
 
-/// A consumer that asks for its work. Unlike a [Load#repeat] it continues while the load rests.
+/// A consumer that polls for work. Unlike a [Load#repeat] task, it keeps running while the load is
+/// paused.
 @FunctionalInterface
 interface Polling {
   void poll() throws DcoreException, IOException, InterruptedException;

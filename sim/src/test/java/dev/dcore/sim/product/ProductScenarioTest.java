@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The whole product keeps the manual's promises.
+/// Checks that the whole product provides the guarantees stated in the manual.
 @Tag("slow")
 @Tag("soak")
 class ProductScenarioTest {
@@ -52,9 +52,8 @@ class ProductScenarioTest {
     assertFalse(work.containsValue(0), work.toString());
   }
 
-  /// Seeds that have failed in `./dcore sim cluster --nodes 3 --swarm`. Add each seed that fails in
-  /// `soak`. A change to the code can give a seed another schedule, so its fault also needs a test
-  /// of its own.
+  /// Regression seeds for `./dcore sim cluster --nodes 3 --swarm`. Add every seed that fails in
+  /// `soak`. A code change can alter a seed's schedule, so each bug also needs a dedicated test.
   @ParameterizedTest
   @ValueSource(
       longs = {
@@ -70,7 +69,7 @@ class ProductScenarioTest {
     assertTrue(faults.values().stream().allMatch(count -> (int) count >= 0), faults.toString());
   }
 
-  /// Its short forms are the tests above.
+  /// The tests above are the short versions of this one.
   @Test
   @Tag("soak-only")
   void swarmsOfWorkloadsProceduresAndFaultsPass() {

@@ -16,15 +16,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Callers of [JobQueue#take], which acknowledge, release, extend or forget their jobs, and are
-/// often late. A job has one taker until its visibility timeout, and each attempt is counted. A
-/// taker that was replaced changes nothing. A put that is repeated adds no second job. Every job is
-/// acknowledged in the end, and then it is gone.
+/// Runs consumers that call [JobQueue#take] and then acknowledge, release, extend or abandon their
+/// jobs, often too late. Checks that:
+///
+/// - A job has a single consumer until its visibility timeout expires.
+/// - Every attempt is counted.
+/// - A superseded consumer cannot change the job.
+/// - A repeated put does not add a second job.
+/// - Every job is eventually acknowledged and removed.
 final class PulledJobs implements FeatureWorkload {
   private static final String QUEUE = "pulled";
   private static final Duration VISIBILITY = Duration.ofSeconds(2);
 
-  /// The timeout is measured by a leader's clock, which may be fast.
+  /// How long a job is certain to be held. The leader measures the timeout, and its clock may run
+  /// fast.
   private static final long SURE_NANOS = VISIBILITY.toNanos() * 9 / 10;
 
   private static final class Put {
@@ -35,7 +40,7 @@ final class PulledJobs implements FeatureWorkload {
     int attempts;
     boolean acknowledged;
 
-    /// Acknowledgements that were sent, and not refused.
+    /// The number of acknowledgements that were sent and not rejected.
     int acknowledging;
 
     Put(String id, RunState runState) {
@@ -137,7 +142,7 @@ final class PulledJobs implements FeatureWorkload {
     }
   }
 
-  /// @param call that has just begun
+  /// @param call a call that has just been started
   private static boolean isDone(Put put, Job<Integer> job, CompletableFuture<Boolean> call)
       throws DcoreException, InterruptedException {
     boolean replaced = put.newestToken > job.fencingToken();

@@ -13,12 +13,12 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
-/// Callers of [KeptTopic#read] for a second subscriber of [Topics], with the same promises. Their
-/// lease is short, and they often stop within a page, die, or come back too late.
+/// Adds a second subscriber to [Topics] that uses [KeptTopic#read], and checks the same guarantees.
+/// Its readers have a short lease, and often stop mid-page, die or return too late.
 final class PulledTopic implements FeatureWorkload {
   private static final Duration LEASE = Duration.ofSeconds(2);
 
-  /// The lease is measured by a leader's clock, which may be fast.
+  /// How long the lease is certain to be held. The leader measures it, and its clock may run fast.
   private static final long SURE_NANOS = LEASE.toNanos() * 9 / 10;
 
   private final Topics topics;

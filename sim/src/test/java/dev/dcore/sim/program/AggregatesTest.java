@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// The handles of aggregates, for members and for clients, in virtual time.
+/// Tests the aggregates API of members and clients in virtual time.
 @ExtendWith(InSimulator.class)
 final class AggregatesTest {
   private static final Duration SETTLE = Duration.ofSeconds(4);
@@ -90,7 +90,7 @@ final class AggregatesTest {
       assertThrows(IllegalStateException.class, () -> late.aggregates().publish("a", () -> 1));
       assertEquals(Table.NAMES_MAX, late.aggregates().all().size());
 
-      // As if it had been added during a partition.
+      // Simulates a name that was added during a partition.
       assertTrue(counts(late, "a"));
       Thread.sleep(SETTLE);
       assertEquals(List.of(true, false), List.of(counts(old, "n226"), counts(old, "n227")));

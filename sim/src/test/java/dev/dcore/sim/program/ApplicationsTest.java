@@ -30,7 +30,7 @@ final class ApplicationsTest {
 
   private final BlockingQueue<String> said = new LinkedBlockingQueue<>();
 
-  /// Says when it begins and ends.
+  /// Returns an application that reports when it starts and stops.
   private Application speaking(ApplicationSpec spec) {
     return new Application() {
       @Override
@@ -75,7 +75,7 @@ final class ApplicationsTest {
                 1, node -> node.application(speaking(ApplicationSpec.of("a").needing("b")))));
   }
 
-  /// Fails twice, once at its start and once in a thread.
+  /// Fails twice: first during startup, then in a background thread.
   private final class Shaky implements Application {
     private final AtomicInteger starts = new AtomicInteger();
 
@@ -115,7 +115,7 @@ final class ApplicationsTest {
 
   record Add(String key, int number) {}
 
-  /// Counts by key, and keeps what it has counted.
+  /// A counter that is sharded by key and persists its total.
   private static final class Counter implements Application {
     @Override
     public ApplicationSpec spec() {

@@ -60,7 +60,7 @@ final class AuditLogTest {
     assertEquals(5, lines(home, "queue.take"));
   }
 
-  /// Lets a second pass, in which the log is written in the background.
+  /// Counts the log lines for a route, after giving the background writer a second to write them.
   private static long lines(Path home, String route) throws Exception {
     Thread.sleep(Duration.ofSeconds(1));
     return Files.readAllLines(home.resolve("audit.log")).stream()

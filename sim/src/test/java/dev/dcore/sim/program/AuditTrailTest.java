@@ -32,11 +32,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The audit trail has what no request names, and says where it is incomplete.
+/// Checks that the audit trail records effects that no request names explicitly, and reports its
+/// gaps.
 @Tag("slow")
 @ExtendWith(InSimulator.class)
 final class AuditTrailTest {
-  /// Ample for a join, an election and a snapshot, or for a member to be declared dead.
+  /// Long enough for a join, an election and a snapshot, or for a member to be declared dead.
   private static final Duration SETTLE = Duration.ofSeconds(20);
 
   @TempDir private Path root;

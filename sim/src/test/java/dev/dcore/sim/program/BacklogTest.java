@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// What a slow subscriber of a topic keeps and loses.
+/// Checks which messages a slow topic subscriber retains and which it loses.
 @ExtendWith(InSimulator.class)
 final class BacklogTest {
   private static final Duration QUIET = Duration.ofSeconds(1);

@@ -49,12 +49,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @ExtendWith(InSimulator.class)
 class BackupTest {
-  /// In a group's state there is a record under this key.
+  /// A group's internal state has a record with this same key.
   private static final byte[] KEY = "cterm".getBytes(StandardCharsets.UTF_8);
 
   @TempDir private Path directory;
 
-  /// Its checkpoint is whole, and is all that there is.
+  /// The checkpoint is intact, and is the only data left.
   @Test
   void aReplicaThatADamagedLogHasStoppedStillGivesItsCheckpoint() throws Exception {
     Path backup = directory.resolve("backup");
@@ -196,7 +196,7 @@ class BackupTest {
     return contents;
   }
 
-  /// None of them takes the log that was replaced for one that it has lost.
+  /// No voter may mistake its replaced log for a lost one.
   @Test
   void aMajorityIsEnoughAfterARestore() throws Exception {
     Path backup = directory.resolve("backup");
@@ -210,7 +210,7 @@ class BackupTest {
         Node _ = start(homes.get(2), voters, first.address().toString())) {
       Group group = second.group().orElseThrow();
       var _ = second.keyValues().bytes().put(KEY, KEY).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-      // It is in this replica, too, before that is copied.
+      // Ensure that this replica has the write before backing it up.
       var _ =
           second
               .keyValues()
@@ -239,7 +239,8 @@ class BackupTest {
     }
   }
 
-  /// The first directory is complete when the second fails, and the third still has its old store.
+  /// The restore fails on the second directory: the first is complete, and the third still has its
+  /// old store.
   @Test
   void noNodeStartsOnARestoreThatWasInterrupted() throws Exception {
     Path backup = directory.resolve("backup");
@@ -319,7 +320,7 @@ class BackupTest {
     assertEquals(1, NodeStore.restore(own, directory.resolve("n2"), "dcore"));
   }
 
-  /// Neither the backup nor the new directory knows of the first restore.
+  /// Neither the backup nor the new directory has any record of the first restore.
   @Test
   void aSecondRestoreIntoANewDirectoryReusesNoRevision() throws Exception {
     Path backup = directory.resolve("backup");
@@ -364,7 +365,7 @@ class BackupTest {
     }
   }
 
-  /// Release 0.1 had another layout for it.
+  /// Release 0.1 used a different layout for a standalone store.
   @Test
   void aBackupOfAnEarlierReleasesOwnStoreIsRestored() throws Exception {
     Path backup = directory.resolve("backup");

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The JDK's threads, waits, clocks and random numbers follow the simulation.
+/// Checks that the simulation controls the JDK's threads, waits, clocks and random numbers.
 final class BlockingJavaTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
@@ -135,7 +135,7 @@ final class BlockingJavaTest {
     assertTrue(orders.size() > 15, orders.toString());
   }
 
-  /// Threads that block while they hold a monitor or a lock.
+  /// Runs threads that block while holding a monitor or a lock, and returns the acquisition order.
   private static String contend(long seed) {
     StringBuilder order = new StringBuilder();
     Object monitor = new Object();
@@ -166,7 +166,7 @@ final class BlockingJavaTest {
     return order.toString();
   }
 
-  /// The real thread lets go once it has seen the simulated one blocked.
+  /// The real thread releases the monitor once it sees that the simulated thread is blocked.
   @Test
   void noVirtualTimePassesWhileAThreadOutsideTheRunHoldsAMonitor() throws Exception {
     Object monitor = new Object();

@@ -49,7 +49,7 @@ final class ChangedClassesTest {
     static final OldShop NONE =
         new OldShop(Counter.ZERO, LwwRegister.of(new OldCart(0)), OrSet.empty());
 
-    /// A replica has room for fewer than ten such states.
+    /// Pads the state so that a replica can hold fewer than ten of them.
     OldShop(Counter views, LwwRegister<OldCart> last, OrSet<OldCart> open) {
       this(views, last, open, "-".repeat(20_000));
     }

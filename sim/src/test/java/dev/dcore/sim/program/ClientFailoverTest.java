@@ -29,12 +29,13 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// A client keeps the order of its calls, and leaves an agent that cannot serve them.
+/// Checks that a client preserves the order of its calls, and fails over when its agent cannot
+/// serve them.
 @ExtendWith(InSimulator.class)
 final class ClientFailoverTest {
   private static final byte[] KEY = Bytes.utf8("key");
 
-  /// Knows all agents, and begins with the first.
+  /// Returns a client that knows all agents and tries the first one first.
   private static DcoreClient clientOf(LocalCluster cluster) throws IOException {
     return DcoreClient.connect(Objects.requireNonNull(cluster.node(1).dataDirectory().getParent()));
   }

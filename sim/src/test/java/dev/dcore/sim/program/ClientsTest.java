@@ -40,13 +40,13 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Clients that are no members, HTTP ports and health checks, on simulated TCP.
+/// Tests non-member clients, HTTP ports and health checks over simulated TCP.
 @Tag("soak")
 @Tag("slow")
 final class ClientsTest {
   private static final Duration PAUSE = Duration.ofMillis(300);
 
-  /// Longer than a lease, a visibility timeout and a call to a frozen agent together.
+  /// Longer than a lease, a visibility timeout and a call to a frozen agent combined.
   private static final Duration RECOVERY = Duration.ofMinutes(2);
 
   /// Answers with its node's name.
@@ -66,7 +66,7 @@ final class ClientsTest {
       return () -> {};
     }
 
-    /// @return the whole answer, or a part of it when the server has ended
+    /// @return the response, which may be truncated if the server has stopped
     String ask(String node) throws IOException {
       Address address = addresses.get(node);
       try (Socket socket = new Socket(address.host(), address.port())) {
@@ -77,7 +77,7 @@ final class ClientsTest {
     }
   }
 
-  /// Programs that use a cluster through clients, and what they were told.
+  /// Uses a cluster through clients and records which operations succeeded.
   private static final class Customers {
     private final List<String> written = new ArrayList<>();
     private final Set<String> put = new TreeSet<>();
@@ -127,7 +127,7 @@ final class ClientsTest {
     void run(int round) throws Exception;
   }
 
-  /// Repeats each step on a thread of its own, until it has succeeded after the faults.
+  /// Repeats each step on its own thread until it succeeds after the faults have ended.
   private static void throughFaults(LocalCluster cluster, Step... steps) throws Exception {
     long[] healthyNanos = {Long.MAX_VALUE};
     List<Thread> threads = new ArrayList<>();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Programs of one cluster share their configuration, and the catalogue.
+/// Checks that the programs in a cluster share the configuration and the service catalogue.
 @ExtendWith(InSimulator.class)
 class ConfigurationTest {
   record Limits(int rps, int burst) {}

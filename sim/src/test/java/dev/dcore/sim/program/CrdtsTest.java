@@ -53,7 +53,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The handles of the replicated data types, for members and for clients, in virtual time.
+/// Tests the CRDT API of members and clients in virtual time.
 @Tag("slow")
 @ParameterizedClass
 @ValueSource(booleans = {false, true})
@@ -256,7 +256,7 @@ final class CrdtsTest {
   @Test
   void elementsAreVisitedInTheOrderOfTheirUtf8Bytes() throws Exception {
     var _ = start(1);
-    // As UTF-16, the last two have the opposite order.
+    // In UTF-16, the last two elements sort in the opposite order.
     List<String> ordered = List.of("", "Z", "a", "ab", "b", "é", "€", "Ａ", "😀");
     at(1).set("s").addAll(ordered.reversed());
     List<String> visited = new ArrayList<>();
@@ -266,8 +266,8 @@ final class CrdtsTest {
     assertEquals(ordered, visited);
   }
 
-  /// The earlier writer's share comes back with a concurrent update, and would hide a new share
-  /// that the same writer had begun from 0.
+  /// A concurrent update brings back the writer's old contribution. If the writer were reused, that
+  /// would mask its new contribution, which restarts at 0.
   @Test
   void aWriterIsNotReusedOnAStateThatLacksItsUpdates() throws Exception {
     LocalCluster cluster = start(2);
@@ -342,7 +342,7 @@ final class CrdtsTest {
     converges(Map.of("removed", 1), () -> copy);
 
     Map<String, byte[]> many = new TreeMap<>();
-    // A client's connection buffers more, so its listener only has to keep up with a few.
+    // A client's connection buffers more, so its listener just has to keep up with a few entries.
     for (int i = 0; i < (asClient ? 20 : 300); i++) {
       many.put("k" + i, new byte[Limits.VALUE_BYTES_MAX]);
     }
@@ -377,7 +377,7 @@ final class CrdtsTest {
     for (int i = 0; i < Limits.CHANGES_MAX; i++) {
       elements.add("e" + i);
     }
-    // An agent's page ends among these, so its cursor is as long as a key can be.
+    // A page boundary falls among these elements, so the agent's cursor is a maximum-length key.
     for (int i = 100; i < 400; i++) {
       elements.add(i + "x".repeat(Limits.KEY_BYTES_MAX - 3));
     }

@@ -45,13 +45,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The released calls and subscriptions of a client.
+/// Tests the client calls and subscriptions that earlier releases published.
 @SuppressWarnings("deprecation") // The released calls keep working.
 @ExtendWith(InSimulator.class)
 final class DcoreClientTest {
   private static final Duration SOON = Duration.ofSeconds(10);
 
-  /// Shorter than a subscriber's wait for messages, whose end would make room for a request.
+  /// Shorter than a subscriber's long poll, which would free a request slot when it ends.
   private static final Duration BEFORE_A_POLL_ENDS = Duration.ofSeconds(5);
 
   private static final InetSocketAddress ANY =
@@ -66,7 +66,7 @@ final class DcoreClientTest {
         Node.builder().name(name).bind("127.0.0.1:0").seeds(seeds), directory.resolve(name), ANY);
   }
 
-  /// Each of these agents has a store of its own, so the snapshot shows which one is watched.
+  /// Each agent has its own store, so the snapshot shows which agent is being watched.
   @Test
   void aWatchResumesAtAnotherAgent() throws Exception {
     Agent one = start("n1");
@@ -85,7 +85,7 @@ final class DcoreClientTest {
     }
   }
 
-  /// Each of these agents has a store of its own.
+  /// Each agent has its own store, so a read shows which agent the client uses.
   @Test
   void closingASubscriptionDoesNotMoveTheClientToAnotherAgent() throws Exception {
     try (Agent one = start("n1");
@@ -109,7 +109,7 @@ final class DcoreClientTest {
     }
   }
 
-  /// Else the next agent would be asked, and the handler would do its work twice.
+  /// A retry on the next agent would run the handler twice.
   @Test
   void aRequestWhoseAnswerIsOfAnotherTypeIsNotRepeated() throws Exception {
     try (Agent one = start("n1");
@@ -261,7 +261,7 @@ final class DcoreClientTest {
             try {
               new CountDownLatch(1).await();
             } catch (InterruptedException _) {
-              // As many listeners do.
+              // Swallow the interrupt, as many listeners do.
             }
           };
       try (Subscription _ = client.subscribeKept("kept", "r", String.class, catching)) {

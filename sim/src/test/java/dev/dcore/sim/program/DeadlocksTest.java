@@ -15,7 +15,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.junit.jupiter.api.Test;
 
-/// Threads that wait for each other fail the run at once, although `main` would go on.
+/// Checks that a deadlock fails the run immediately, even if `main` could continue.
 final class DeadlocksTest {
   private final Object stock = new Object();
   private final Object till = new Object();
@@ -43,7 +43,7 @@ final class DeadlocksTest {
     return Thread.ofPlatform().name(name).start(new FutureTask<>(call));
   }
 
-  /// Holds a monitor or a lock for a second, and then goes on inside it.
+  /// Acquires a monitor or a lock, sleeps for a second, and runs `then` while still holding it.
   private static Simulated.Program holding(Object held, Simulated.Program then) {
     return () -> {
       if (held instanceof Lock lock) {
@@ -145,8 +145,8 @@ final class DeadlocksTest {
     assertEquals("", beside(holding(stock, joins)).why());
   }
 
-  /// The lock knows only its first reader. Once that has left, the thread that the writer joined
-  /// earlier must not be taken for the holder.
+  /// The lock records only its first reader. After that reader unlocks, the detector must not
+  /// mistake the thread that the writer joined earlier for the lock's holder.
   @Test
   void anOwnerThatWaitsForAnUnknownReaderIsInNoDeadlock() {
     Simulated.Program writes =

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// A long election timeout keeps the leader through faults to which the default reacts.
+/// Checks that a long election timeout keeps the leader through faults that trigger an election
+/// with the default timeout.
 @Tag("slow")
 @ExtendWith(InSimulator.class)
 final class ElectionTimeoutTest {
@@ -76,7 +77,7 @@ final class ElectionTimeoutTest {
     }
   }
 
-  /// The extremes of the range meet, and each leads the other in turn.
+  /// Mixes nodes with the minimum and the maximum timeout, and lets each kind lead in turn.
   @Test
   void aRollingChangeKeepsEveryLeader() throws Exception {
     AtomicReference<Duration> timeout = new AtomicReference<>(Duration.ofMillis(250));
@@ -131,9 +132,9 @@ final class ElectionTimeoutTest {
     }
   }
 
-  /// Lets these disks complete nothing for [#STALL], three times, while every node writes.
+  /// Stalls the disks of `nodes` for [#STALL] three times, while a different node writes each time.
   ///
-  /// @return the time that the slowest write took
+  /// @return the latency of the slowest write
   private static Duration stall(LocalCluster cluster, int... nodes) throws Exception {
     long slowest = 0;
     for (int round = 1; round <= 3; round++) {

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// etcd's locks and elections on whole nodes.
+/// Tests etcd's locks and elections on complete nodes.
 @ExtendWith(InSimulator.class)
 class EtcdLocksTest {
   private static final byte[] NAME = utf8("name");

@@ -53,7 +53,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// etcd's keys, leases and status on whole nodes.
+/// Tests etcd's keys, leases and status on complete nodes.
 @Tag("slow")
 @ExtendWith(InSimulator.class)
 class EtcdServiceTest {
@@ -149,7 +149,7 @@ class EtcdServiceTest {
     assertTrue(ids.first() > 0);
   }
 
-  /// This is how `etcdctl make-mirror` repeats the deletion of a range.
+  /// `etcdctl make-mirror` replays a range deletion as such a transaction.
   @Test
   void deletionsDoNotCountTowardsTheStepsOfAnUnconditionalTransaction() throws Exception {
     EtcdService etcd = MemberNode.of(LocalCluster.start(1).node(1)).etcd();
@@ -273,7 +273,7 @@ class EtcdServiceTest {
     assertEquals(2_000, etcd.range(Range.of(NUL, NUL, 0, revision)).get().kvs().size());
   }
 
-  /// The responses of one step are all in memory at once.
+  /// All responses that are built in one step are held in memory at the same time.
   @Test
   void onlyAFewOfManyLargeResponsesAreMadeInOneStep() throws Exception {
     LocalCluster cluster = LocalCluster.start(3);
@@ -448,7 +448,7 @@ class EtcdServiceTest {
   void storesWithOneLabelHaveTheirOwnClusterIdsWhichSurviveARestart() throws Exception {
     TreeSet<Long> ids = new TreeSet<>();
     for (int store = 1; store <= 2; store++) {
-      // The simulator seeds a process by its name.
+      // The simulator derives a process's seed from its name.
       String name = "store" + store + "-";
       AtomicInteger started = new AtomicInteger();
       try (LocalCluster cluster =
@@ -477,7 +477,7 @@ class EtcdServiceTest {
     assertEquals(List.of(known, known, known), clusterIds(cluster.nodes()));
   }
 
-  /// Starts all services before it calls one, so that their proposals compete.
+  /// Starts all services before calling any of them, so that their proposals race.
   private static List<Long> clusterIds(List<Node> nodes) throws Exception {
     List<Long> ids = new ArrayList<>();
     for (EtcdService each : nodes.stream().map(one -> MemberNode.of(one).etcd()).toList()) {
@@ -533,7 +533,7 @@ class EtcdServiceTest {
         EtcdRequest.Filter.NONE);
   }
 
-  /// The last node has another store until it restarts.
+  /// Starts three nodes. The last one uses `store` instead of the default until it restarts.
   private static LocalCluster withLastNode(StateMachine store) throws Exception {
     AtomicInteger started = new AtomicInteger();
     return LocalCluster.start(
@@ -549,7 +549,7 @@ class EtcdServiceTest {
     return GroupConfig.everyStore(new KvMachine(limits), new TreeMap<>());
   }
 
-  /// Stops its replica at the first command, or does nothing.
+  /// If `stops` is set, stops its replica at the first command. Otherwise it has no effect.
   private record Stopping(boolean stops) implements StateMachine {
     @Override
     public byte[] apply(byte[] command, StateWriter state) throws UnknownCommand {
@@ -570,7 +570,7 @@ class EtcdServiceTest {
     }
   }
 
-  /// The store as an earlier release announces it: 0.2 with version 2, and 0.3 with version 4.
+  /// A store that announces an earlier release's version: 2 for release 0.2, and 4 for release 0.3.
   private static final class EarlierRelease implements StateMachine {
     private final StateMachine store = store(StoreLimits.DEFAULT);
     private final int version;

@@ -36,13 +36,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The responses of a stream on one node. Faults are in the scenario `etcd`.
+/// Checks the responses of a watch stream on a single node. The `etcd` scenario covers faults.
 @ExtendWith(InSimulator.class)
 class EtcdWatchStreamTest {
   private static final byte[] NONE = {};
   private static final byte[] NO_END = {0};
 
-  /// How many requests a stream queues.
+  /// The capacity of a stream's request queue.
   private static final int REQUESTS_MAX = 1_024;
 
   private final Client client = new Client();
@@ -181,7 +181,7 @@ class EtcdWatchStreamTest {
     send(new WatchRequest.Progress());
     create(Create.of(utf8("l"), NONE, 0));
 
-    // Revisions have gaps, so the first of these may already reach the start.
+    // Revisions have gaps, so the first put may already reach the watch's start revision.
     put("other", "1");
     put("other", "2");
 

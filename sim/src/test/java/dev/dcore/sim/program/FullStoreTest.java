@@ -21,7 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Coordination in a store that answers, but refuses to grow.
+/// Tests coordination on a store that still responds but rejects writes that would make it grow.
 @ExtendWith(InSimulator.class)
 final class FullStoreTest {
   private static final String FILLER = "filler/";

@@ -33,13 +33,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 
-/// Keys, settings and services under the coordinator `gossip`.
+/// Tests keys, settings and services with the `gossip` coordinator.
 @Tag("soak")
 @Tag("slow")
 class GossipTest {
   private static final Duration SOON = Duration.ofSeconds(60);
 
-  /// Longer than a session's lease and the failure detector take together.
+  /// Longer than a session's lease plus the time to detect a failure.
   private static final Duration LEASES_OVER = Duration.ofSeconds(25);
 
   private static final Duration TWO_SWEEPS = Duration.ofSeconds(65);

@@ -30,21 +30,22 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Every member writes keys, settings and services under gossip while the faults last. Afterwards
-/// all members, their watches and their settings must agree, and have every acknowledged write.
+/// Makes every member write keys, settings and services under gossip while faults are injected.
+/// Afterwards all members, their watches and their settings must agree and reflect every
+/// acknowledged write.
 final class GossipWrites {
   private static final Duration WORK = Duration.ofSeconds(30);
   private static final Duration RECOVERY = Duration.ofSeconds(90);
   private static final Duration TTL = Duration.ofSeconds(5);
   private static final Duration POLL = Duration.ofMillis(1);
 
-  /// The keys and services that one writer has put or deleted for good, and whether they exist.
+  /// Whether each single-writer key or service must exist at the end of the run.
   private final Map<String, Boolean> keys = new ConcurrentSkipListMap<>();
 
   private final Map<String, Boolean> services = new ConcurrentSkipListMap<>();
   private final List<String> violations = new CopyOnWriteArrayList<>();
 
-  /// What a program on one run of a member follows.
+  /// The watch and the setting that a program observes on one incarnation of a member.
   private record Follower(
       Node node, Watch<KeyChange> watch, SortedMap<String, String> watched, Setting<String> mode) {
     static Follower of(Node node) throws Exception {
@@ -137,7 +138,7 @@ final class GossipWrites {
         Thread.sleep(random.nextLong(100, 900));
         write(follower(member), member + "-" + step, random);
       } catch (DcoreException | IllegalStateException _) {
-        // The member is down or its disk fails, so the write may or may not have happened.
+        // The member is down or its disk is failing, so the write's outcome is unknown.
       } catch (Exception e) {
         violations.add(e.toString());
       }
@@ -177,7 +178,7 @@ final class GossipWrites {
     }
   }
 
-  /// Returns the first violation that time could still mend, or an empty string.
+  /// Returns the first discrepancy that may still converge, or an empty string if there is none.
   private String difference() throws Exception {
     Set<Object> states = new LinkedHashSet<>();
     for (String member : AGENTS) {

@@ -15,13 +15,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// How often a request is handled whose handler always fails.
+/// Checks how often a request is retried when its handler always fails.
 @ExtendWith(InSimulator.class)
 final class GuardedRequestsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int REQUESTS = 100;
 
-  /// The retries that a new guard may make before it has earned any.
+  /// The initial retry budget of a new guard.
   private static final int FIRST_RETRIES = 10;
 
   @Test

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Resources and shares whose handlers are slow when they have to leave a node.
+/// Tests handing over resources and shares whose handlers are slow to stop.
 @ExtendWith(InSimulator.class)
 final class HandOverTest {
   private static final Duration TIME = Duration.ofSeconds(60);
@@ -60,7 +60,7 @@ final class HandOverTest {
   private final Semaphore mayStop = new Semaphore(0);
   private final Map<String, OwnedResource> started = new ConcurrentHashMap<>();
 
-  /// Counts requests. One that says "hang" waits for an interrupt, and then counts all the same.
+  /// Counts requests. A "hang" request blocks until it is interrupted, and is still counted.
   private final class Counter implements ResourceHandler {
     private final String node;
     private final AtomicInteger count = new AtomicInteger();
@@ -93,7 +93,9 @@ final class HandOverTest {
     }
   }
 
-  /// @return the resources of n1, after n2 has counted one request
+  /// Starts a counter on n2 and sends it one request.
+  ///
+  /// @return the `Resources` handle of n1
   private Resources counterOnSecond(LocalCluster cluster) throws Exception {
     cluster.node(2).resources().type("t", new Counter("n2"));
     Resources resources = cluster.node(1).resources();
@@ -261,7 +263,7 @@ final class HandOverTest {
     return LocalCluster.start(nodes, node -> node.stateMachine(new KvMachine(limits)));
   }
 
-  /// Leaves no byte of room.
+  /// Fills the store to the last byte.
   private static void fill(TextKeyValues store) throws InterruptedException {
     int bytes = 0;
     for (int more = 1 << 17; more > 0; more /= 2) {
@@ -301,9 +303,9 @@ final class HandOverTest {
     }
   }
 
-  /// Has work that goes on after its interrupt until the test lets it end.
+  /// An application whose work outlives an interrupt and runs until the test releases it.
   private final class Lingering implements Application {
-    /// Whether the work is a request over HTTP, and not a thread.
+    /// Whether the work runs in an HTTP handler instead of a background thread.
     private final boolean served;
 
     Lingering(boolean served) {

@@ -18,10 +18,11 @@ import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs each test method as a simulated program without faults, so that its waits take no time.
+/// Runs each test method as a simulated program without faults, so that its waits take no real
+/// time.
 ///
-/// Its `@BeforeEach` and `@AfterEach` methods, which take no parameters, are part of the same run.
-/// A field with `@TempDir` gets a simulated directory.
+/// `@BeforeEach` and `@AfterEach` methods run in the same simulation and must take no parameters. A
+/// `@TempDir` field gets a simulated directory.
 public final class InSimulator implements InvocationInterceptor {
   @Override
   public void interceptBeforeEachMethod(

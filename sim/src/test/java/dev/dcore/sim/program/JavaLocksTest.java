@@ -29,7 +29,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// The contracts of the JDK's `Lock` and `ReadWriteLock` on whole nodes.
+/// Checks the JDK's `Lock` and `ReadWriteLock` contracts on complete nodes.
 @ExtendWith(InSimulator.class)
 @SuppressWarnings("LockNotBeforeTry") // The order of the calls is what is tested.
 class JavaLocksTest {
@@ -254,7 +254,7 @@ class JavaLocksTest {
     assertTrue(first < second && second < third.get());
   }
 
-  /// As after `if (lock.isHeldByCurrentThread()) lock.unlock()` on a thread of a pool.
+  /// This happens when a pooled thread runs `if (lock.isHeldByCurrentThread()) lock.unlock()`.
   @Test
   void aThreadThatHasSeenItsLossCanLockAgainWithoutUnlocking() throws Exception {
     LinearizableStore locks = locks();
@@ -317,13 +317,13 @@ class JavaLocksTest {
     return LocalCluster.start(1).node(1).locks();
   }
 
-  /// The keys of readers come before those of writers.
+  /// Readers' keys sort before writers' keys.
   private static void deleteFirstKey(LinearizableStore locks) throws Exception {
     byte[] key = StoreCalls.list(locks.store(), Bytes.utf8("dcore/lock/l/")).getFirst().key();
     var _ = locks.store().execute(KvOp.Delete.of(key)).get();
   }
 
-  /// Whether another thread gets it without waiting.
+  /// Returns whether another thread can acquire the lock without waiting.
   private static boolean isFree(FencedLock lock) throws Exception {
     return start(
             () -> {

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 
-/// A client and two threads of each member share an account under the JDK's locks, while all faults
-/// strike.
+/// A client and two threads per member share an account through the JDK's lock interfaces, while
+/// all kinds of faults are injected.
 @Tag("soak")
 @Tag("slow")
 class JavaLocksUnderFaultsTest {
@@ -52,7 +52,7 @@ class JavaLocksUnderFaultsTest {
         Awaited.within(RECOVERY, () -> account.served.size() == 7), "only " + account.served);
   }
 
-  /// Stands for a storage outside the cluster, which rejects old tokens.
+  /// Models external storage that rejects stale fencing tokens.
   private static final class Account implements Application {
     private final Set<String> served = new TreeSet<>();
     private long highestToken;
@@ -78,7 +78,7 @@ class JavaLocksUnderFaultsTest {
           deposit(lock);
           served.add(name);
         } catch (LockLost _) {
-          // The next deposit locks afresh.
+          // The next deposit acquires the lock again.
         } catch (InterruptedException _) {
           return;
         }
@@ -122,7 +122,7 @@ class JavaLocksUnderFaultsTest {
       return true;
     }
 
-    /// A holder whose clock has stood still learns of its loss only from the store.
+    /// A holder whose clock was frozen can learn only from the store that it lost the lock.
     private static void requireLoss(FencedLock lock) throws InterruptedException {
       Thread.sleep(lock.grant().remaining());
       Thread.sleep(WORK);

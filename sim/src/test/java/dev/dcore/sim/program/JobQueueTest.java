@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Workers whose node is cut off or halted.
+/// Tests workers whose node is partitioned or halted.
 @ExtendWith(InSimulator.class)
 final class JobQueueTest {
   private static final int JOBS = 50;
@@ -166,7 +166,7 @@ final class JobQueueTest {
     assertTrue(commitsPerJob < 1.5, commitsPerJob + " commits per job");
   }
 
-  /// The number of a job is the position of its put.
+  /// A job's number is the log position of its put.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aBusyWorkerWritesOneLogEntryPerJob(boolean asClient) throws Exception {
@@ -188,7 +188,8 @@ final class JobQueueTest {
     assertEquals(JOBS, (double) (queue.put("last").get() - before), 5);
   }
 
-  /// The leader keeps what it appends without a majority, and commits it after the callers gave up.
+  /// The leader keeps the entries that it appended without a majority, and commits them after the
+  /// callers have timed out.
   @ParameterizedTest
   @ValueSource(ints = {12, 100})
   void aTakeThatCommitsAfterItsTimeoutStrandsNoJob(int outageSeconds) throws Exception {

@@ -11,7 +11,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/// What the metric for the age of the last backup reads.
+/// Checks the data behind the metric for the age of the last backup.
 final class LastBackupTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 

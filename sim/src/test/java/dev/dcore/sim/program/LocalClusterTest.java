@@ -40,7 +40,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// What depends on the clock, or on the order of threads, in a local cluster.
+/// Tests the behaviour of a local cluster that depends on time or on thread scheduling.
 @ExtendWith(InSimulator.class)
 final class LocalClusterTest {
   private static final Duration LEASE_TIME = Duration.ofSeconds(6);
@@ -72,7 +72,7 @@ final class LocalClusterTest {
     assertFalse(lease.held());
   }
 
-  /// A listener that does not return holds the next trace back, until no replica lags.
+  /// The listener blocks to delay the second trace until all replicas have caught up.
   @Test
   void aTracedWriteReportsTheWorkOfAllReplicas() throws Exception {
     String traceId = "4bf92f3577b34da6a3ce929d0e0e4736";
@@ -227,12 +227,12 @@ final class LocalClusterTest {
                   try {
                     never.await();
                   } catch (InterruptedException _) {
-                    // It ends as well.
+                    // An interrupt also ends the wait.
                   }
                   return 0;
                 })) {
-      // A member that stands still for a second is rightly told as silent, or its statement as
-      // late.
+      // Retry, because a member that pauses for a second is correctly listed as silent, or its
+      // report as late.
       Overview overview =
           Awaited.value(
               () -> cluster.node(1).cluster().overview().join(),

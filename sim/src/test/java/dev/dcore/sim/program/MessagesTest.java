@@ -179,7 +179,7 @@ class MessagesTest {
     }
   }
 
-  /// Beside others, and also to the node itself.
+  /// Mixes the message with small ones, and also sends it from a node to itself.
   @Test
   void aFragmentedMessageArrivesInOrder() throws Exception {
     byte[] body = new byte[20_000_000];
@@ -201,7 +201,7 @@ class MessagesTest {
       assertEquals("20000000 ending with 7", large);
       assertEquals(large, two.request(name(1), "blob", body, String.class, PATIENCE).get());
     }
-    // Its future is done when the receiver has it, also when that has no handler.
+    // The send completes when the receiver has the message, even if it has no handler.
     for (int i = 0; i < 30; i++) {
       one.send(name(1), "blob", body).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
@@ -267,7 +267,7 @@ class MessagesTest {
 
   record Numbers(int from) {}
 
-  /// It has no end, so it can only be read bit by bit.
+  /// The stream is infinite, so it can only be read incrementally.
   @Test
   void aStreamOfAnswersIsReadAsFastAsItsReaderTakesThem() throws Exception {
     AtomicInteger made = new AtomicInteger();
@@ -291,7 +291,7 @@ class MessagesTest {
     }
   }
 
-  /// Else a node has soon too many of them.
+  /// Otherwise the node would soon have too many open streams.
   @Test
   void aStreamThatWaitsForItsNextAnswerEndsWhenItIsClosed() throws Exception {
     AtomicInteger closed = new AtomicInteger();
@@ -338,7 +338,8 @@ class MessagesTest {
     assertEquals(got.stream().sorted().toList(), got);
   }
 
-  /// Although the messages wait for the receiver, and the request has room.
+  /// The order must hold even when backpressure delays the messages but there is room for the
+  /// request.
   @Test
   void aRequestComesAfterTheMessagesBeforeIt() throws Exception {
     CountDownLatch asked = new CountDownLatch(1);
@@ -398,7 +399,7 @@ class MessagesTest {
               .send(name((i + 1) % 3), "forward", new byte[1 << 20]);
     }
     for (int i = 0; i < 3; i++) {
-      // It is answered after the loop has taken them.
+      // The loop answers this only after it has processed the sends above.
       var _ = cluster.nodes().get(i).ask(new Messenger.Tell(List::of)).get();
     }
     full.countDown();
@@ -446,7 +447,7 @@ class MessagesTest {
         () -> one.stream("n99", new Numbers(0), Integer.class, PATIENCE).close());
   }
 
-  /// The others go on, also with requests to the node whose handler blocks.
+  /// Other members still get answers, even from the node whose handler is blocked.
   @Test
   void aHandlerThatBlocksDelaysNoOtherMember() throws Exception {
     CountDownLatch release = new CountDownLatch(1);
@@ -539,7 +540,7 @@ class MessagesTest {
     assertEquals(Map.of("number", 1), anything.get("k").orElseThrow());
   }
 
-  /// Else a mistyped number would be 0.
+  /// Otherwise a value of the wrong type would be decoded as 0.
   @Test
   void valuesOfAnotherTypeAreRefused() throws Exception {
     assertEquals(7, Codec.JSON_RECORDS.decode("7".getBytes(StandardCharsets.UTF_8), Integer.class));
@@ -631,7 +632,7 @@ class MessagesTest {
     }
   }
 
-  /// Also errors, like one of a class that cannot be loaded.
+  /// This includes `Error`s, such as a failure to load a class.
   @Test
   void aSubscriberThatFailsReceivesTheNextMessage() throws Exception {
     Semaphore heard = new Semaphore(0);

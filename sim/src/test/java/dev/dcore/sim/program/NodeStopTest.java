@@ -34,7 +34,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A stop that waits for handlers and for other members.
+/// Checks how a stopping node waits for its handlers and for other members.
 @ExtendWith(InSimulator.class)
 final class NodeStopTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -86,7 +86,7 @@ final class NodeStopTest {
                 acknowledged.complete(job.ack().get());
               });
       begun.await();
-      // The job goes on when the idle voters have asked repeatedly, or have left.
+      // The job resumes once the idle voters have polled this node several times.
       busy.messages()
           .onUnordered(
               StoppingMembers.NAME,
@@ -181,7 +181,7 @@ final class NodeStopTest {
   @Test
   void aNodeWithoutAMajorityStillTellsTheOthersThatItLeaves() throws Exception {
     try (LocalCluster cluster = LocalCluster.start(4)) {
-      // Each of these two sessions waits for the store when it ends.
+      // Closing either of these two sessions waits for the store.
       Node node = cluster.node(1);
       var _ = node.coordination(Coordinators.raft()).lock("held").acquire(MINUTE);
       var _ = node.configuration().setting("k", Integer.class, 0);

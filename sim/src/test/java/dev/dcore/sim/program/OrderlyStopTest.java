@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// An agent that stops in order leaves no client in doubt.
+/// Checks that a graceful agent shutdown leaves no client request with an unknown outcome.
 @ExtendWith(InSimulator.class)
 class OrderlyStopTest {
   @TempDir private Path directory;
@@ -105,7 +105,7 @@ class OrderlyStopTest {
       long before = revision(client);
       Callable<JsonObject> take = () -> client.post("/v1/queue/take?queue=empty&wait=20000");
       List<Future<JsonObject>> workers = List.of(inBackground(take), inBackground(take));
-      // Each asks once, and the one that watches the queue asks again.
+      // Each worker tries one take, and the worker that watches the queue tries a second.
       await(() -> revision(client) >= before + 3);
 
       stop(agent, "leave");
@@ -154,7 +154,7 @@ class OrderlyStopTest {
     return agent;
   }
 
-  /// As `dcore agent` does it.
+  /// Stops the agent the way `dcore agent` does.
   private static Agent stop(Agent agent, String how) throws Exception {
     if (how.equals("leave")) {
       client(agent).post("/v1/leave");

@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// A node whose loop does not keep up.
+/// Tests a node whose event loop cannot keep up.
 @Tag("slow")
 @ExtendWith(InSimulator.class)
 final class OverloadedNodeTest {
 
-  /// Its loop is held, and more commands wait for it than it takes.
+  /// Blocks the node's loop and then overfills its command queue.
   @Test
   void anOverloadedNodeRejectsCalls() throws Exception {
     Semaphore held = new Semaphore(0);

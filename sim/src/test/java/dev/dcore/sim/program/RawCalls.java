@@ -30,13 +30,13 @@ import dev.dcore.node.store.StorePort;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One of each call that a Java client can send, each about the same name and lease.
+/// Samples of every call that a Java client can send, all using the same name and lease.
 final class RawCalls {
   private static final long SECOND = 1_000_000_000L;
   private static final byte[] VALUE = utf8("value");
   private static final KvMutation.Txn NO_KEYS = new KvMutation.Txn(List.of(), List.of(), List.of());
 
-  /// @param request what the call carries, decoded
+  /// @param request the decoded payload of the call
   record Sample(Object request, Call call) {
     boolean reads() {
       return switch (call.kind()) {
@@ -46,7 +46,7 @@ final class RawCalls {
       };
     }
 
-    /// Whether it concerns no name, so that only a role allows it.
+    /// Whether the call refers to no name, so that only a role can authorize it.
     boolean needsRole() {
       return request instanceof KvMutation.Compact
           || request instanceof KvMutation.ExpireLease
@@ -167,13 +167,13 @@ final class RawCalls {
     }
   }
 
-  /// Alone, and as the keys of a transaction with state machines.
+  /// Adds the key transaction both on its own and wrapped in a `StoreTransaction`.
   private void transaction(Object request, KvMutation.Txn keys) {
     add(request, Kind.EXECUTE, "", KvMessages.MUTATIONS.encode(keys));
     submit(request, new StoreTransaction(keys, List.of()));
   }
 
-  /// Alone, and as a step of a transaction.
+  /// Adds the command both on its own and as a step of a transaction.
   private void command(Object request, String machine, byte[] body) {
     add(request, Kind.SUBMIT, machine, body);
     var step = new StoreTransaction.Step(NamedMachines.request(machine, body), new byte[0]);

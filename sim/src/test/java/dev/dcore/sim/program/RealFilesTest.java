@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// A simulated file is found by its name, and never mistaken for a real one.
+/// Checks that a simulated file's name resolves to the simulated file, never to a real one.
 final class RealFilesTest {
   interface Use {
     void of(Path simulated) throws IOException;
@@ -107,7 +107,8 @@ final class RealFilesTest {
         });
   }
 
-  /// Saves in place, and notes what a restart finds and which calls fail.
+  /// Repeatedly overwrites a file in place. Records I/O errors and the file's state after a
+  /// restart.
   private record Saver(Set<String> seen) implements Application {
     @Override
     public ApplicationSpec spec() {

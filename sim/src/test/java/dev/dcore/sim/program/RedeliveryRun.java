@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
-/// The tests of skipped messages, failed jobs and late takes, for mutants to run against.
+/// Runs the tests for skipped messages, failed jobs and late takes against mutants.
 @SuppressWarnings("JUnitMethodInvoked") // JUnit cannot run a test against mutated classes.
 public final class RedeliveryRun implements LongFunction<List<String>> {
   /// @return the first failure, if there is one

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Jobs and messages that come again after a timeout or a backoff, for members and for clients.
+/// Tests the redelivery of jobs and messages after a timeout or a backoff, for members and clients.
 @ParameterizedClass
 @ValueSource(booleans = {false, true})
 @ExtendWith(InSimulator.class)
@@ -52,7 +52,8 @@ final class RedeliveryTest {
     this.asClient = asClient;
   }
 
-  /// One of three programs, each at or in the agent of this number. The first call starts them.
+  /// Returns the given agent's node, or a client connected to it. The first call starts all three
+  /// agents.
   private Dcore at(int agent) throws Exception {
     if (programs.isEmpty()) {
       for (Node node : LocalCluster.start(3, NodeBuilder::admin).nodes()) {

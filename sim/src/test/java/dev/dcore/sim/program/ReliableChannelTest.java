@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Messages that arrive although both ends stop.
+/// Checks that messages are delivered even if both the sender and the receiver restart.
 @ExtendWith(InSimulator.class)
 final class ReliableChannelTest {
   private static final Duration SHORT = Duration.ofMillis(300);

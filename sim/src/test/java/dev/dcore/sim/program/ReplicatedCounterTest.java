@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A state machine of a user's own, replicated by three nodes.
+/// Tests a user-defined state machine that is replicated on three nodes.
 @Tag("slow")
 @ExtendWith(InSimulator.class)
 class ReplicatedCounterTest {
@@ -57,7 +57,7 @@ class ReplicatedCounterTest {
 
   @TempDir private Path directory;
 
-  /// As many as a program has that runs a virtual thread for each of its own requests.
+  /// A program with one virtual thread per request can reach this level of concurrency.
   @Test
   void twentyThousandConcurrentIncrementsAreAllCounted() throws Exception {
     int commands = 20_000;

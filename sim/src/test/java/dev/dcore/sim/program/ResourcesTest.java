@@ -41,7 +41,7 @@ final class ResourcesTest {
 
   record Add(int number) {}
 
-  /// Adds numbers; the sum travels along.
+  /// Keeps a running sum, which moves with the resource.
   private static final class Sums implements ResourceHandler {
     private final Map<String, Integer> sums = new ConcurrentHashMap<>();
 
@@ -127,7 +127,8 @@ final class ResourcesTest {
     assertEquals(80, owned(resources, "many", "n3"));
   }
 
-  /// That a node takes a type is known to the others only a moment later.
+  /// Waits until all three nodes are known to host the resource's type, which takes a moment to
+  /// propagate.
   private static void awaitAllHosts(Resources resources, String name) throws Exception {
     assertEquals(3, Awaited.value(() -> resources.options(name), all -> all.size() == 3).size());
   }
@@ -168,7 +169,7 @@ final class ResourcesTest {
     awaitAllHosts(resources, "sick");
     running.values().iterator().next().giveUp("its disk is slow");
     await(() -> running.size() == 2);
-    // This node may hear of the new owner after that has started it.
+    // The new owner may start the resource before this node learns of the move.
     ResourceView second =
         Awaited.value(
             () -> resources.find("sick").orElseThrow(),

@@ -38,22 +38,22 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// What becomes of a replica that a restore leaves out. The backup has the price `good`, and the
-/// store then changes it to `bad`.
+/// Checks what happens to a replica that is left out of a restore. The key `price` is `good` in the
+/// backup, and is changed to `bad` afterwards.
 final class RestoreWithoutAReplicaTest {
-  /// Ample for a join, an election and a snapshot, or for a member to be declared dead.
+  /// Long enough for a join, an election and a snapshot, or for a member to be declared dead.
   private static final Duration SETTLE = Duration.ofSeconds(15);
 
   private static final long FAR_AHEAD = 8_000_000_000_000_000L;
 
-  /// Nodes whose seeds are all nodes that have run.
+  /// A set of nodes, each of which uses all previously started nodes as seeds.
   private static final class Site {
     final Path root = Files.createTempDirectory("restore");
     final Path backup = root.resolve("store.dcb");
     final Map<String, Node> nodes = new TreeMap<>();
     final Map<String, String[]> firstVoters = new TreeMap<>();
 
-    /// @param first the voter with which the store begins
+    /// @param first the store's initial voter
     Site(String first, String... learners) throws Exception {
       start(first).keyValues().put("price", "good");
       for (String name : learners) {
@@ -109,11 +109,12 @@ final class RestoreWithoutAReplicaTest {
       Thread.sleep(Duration.ofSeconds(1));
     }
 
-    /// Makes that node, which does not run, the only voter of a restored store.
+    /// Restores a store with the named node as its only voter, and starts that node. It must not be
+    /// running yet.
     void restore(Path file, String name, long positionMin) throws Exception {
       Group.restore(file, List.of(root.resolve(name)), ids(name), "", positionMin);
       firstVoters.put(name, new String[] {ids(name).getFirst().toString()});
-      // As after any other start with known voters, the replica answers from the first request.
+      // As with any start with known voters, the replica must answer the very first request.
       var _ = Dcore.await(start(name).group().orElseThrow().status());
       Thread.sleep(SETTLE);
     }
@@ -133,7 +134,7 @@ final class RestoreWithoutAReplicaTest {
       }
     }
 
-    /// Gives the backup the contents that release 0.3 writes.
+    /// Rewrites the backup without its lineage record, as release 0.3 would have written it.
     void removeLineage() throws IOException {
       MemoryBytes bytes = new MemoryBytes();
       List<byte[]> records = new ArrayList<>();

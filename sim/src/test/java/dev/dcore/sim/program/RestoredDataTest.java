@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// A restore merges the replicated data of a backup with what survives.
+/// Checks that a restore merges a backup's replicated data with the surviving data.
 final class RestoredDataTest {
   private static final Duration VIRTUAL_TIMEOUT = Duration.ofSeconds(30);
 
@@ -114,7 +114,7 @@ final class RestoredDataTest {
         });
   }
 
-  /// Runs the test after a backup of the members `a` and `b`, which both have written.
+  /// Starts members `a` and `b`, writes on both, takes a backup, and then runs the test.
   private void run(Simulated.Program test) {
     Runs.calmly(
         () -> {

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Numbers that are stored in the keys of resources and of the configuration.
+/// Checks that resources' fencing tokens and configuration change numbers, which are stored in
+/// keys, keep increasing across a restore.
 @ExtendWith(InSimulator.class)
 class RestoredNumbersTest {
   @TempDir private Path directory;
@@ -53,7 +54,7 @@ class RestoredNumbersTest {
     }
   }
 
-  /// The second restore advances the revision only as far as the clock has since the first.
+  /// The second restore advances the revision only by the time elapsed since the first restore.
   @Test
   void aSecondRestoreReusesNoChangeNumber() throws Exception {
     Path backup = directory.resolve("backup");
@@ -84,7 +85,7 @@ class RestoredNumbersTest {
     NodeId voter = Node.identity(directory.resolve("n1"));
     long number;
     try (Node node = start(voter)) {
-      // Without a program it has no owner yet, and the backup no lease to wait for.
+      // With no handler, the resource has no owner yet, so the backup has no lease to wait out.
       var order = Orders.create("r", ResourceSpec.of("t"));
       var _ = node.keyValues().bytes().store().execute(order).get();
       assertEquals(1, change(node));

@@ -26,7 +26,7 @@ final class Runs {
     new ProgramRun(calm(1), main).run().requirePassed();
   }
 
-  /// Why the program fails without faults; empty when it passes.
+  /// Runs the program without faults and returns why it failed, or an empty string if it passed.
   static String why(Simulated.Program main) {
     return Simulated.attempt(calm(1), main).why();
   }

@@ -85,14 +85,14 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/// Two teams share an agent. The requests come from the OpenAPI document, so that a new operation
-/// is tested without a change here.
+/// Checks the isolation of two teams that share an agent. The requests are generated from the
+/// OpenAPI document, so new operations are covered automatically.
 @Tag("slow")
 @ExtendWith(InSimulator.class)
 final class TeamsTest {
   private static final int FORBIDDEN = 403;
 
-  /// They answer a token of any team, with nothing of other teams.
+  /// Operations that accept any team's token but reveal nothing about other teams.
   private static final Set<String> ANSWERED =
       Set.of(
           "GET /v1/proof",
@@ -119,7 +119,7 @@ final class TeamsTest {
           "GET /v1/resources",
           "POST /v1/message/confirm");
 
-  /// Of the operations with a right by name, these are not linearizable.
+  /// Matches the operations that are authorized by name but are not linearizable.
   private static final String EVENTUAL =
       ".* /v1/(crdt|aggregate|message|kv/watch|coordinator/watch|resources/request).*"
           + "|GET /v1/services.*";
@@ -164,14 +164,14 @@ final class TeamsTest {
     shopsLease = fill(granted("shop", "shop"), "shop");
   }
 
-  /// Only the table's own package can list its endpoints.
+  /// Uses reflection because `RouteTable.endpoints` is package-private.
   private static List<Endpoint<?, ?>> endpointsOf(RouteTable table) {
     Method list = ReflectionSupport.findMethod(RouteTable.class, "endpoints").orElseThrow();
     Set<?> all = (Set<?>) ReflectionSupport.invokeMethod(list, table);
     return all.stream().<Endpoint<?, ?>>map(each -> (Endpoint<?, ?>) each).toList();
   }
 
-  /// A new store allows the newest commands a moment after its first write.
+  /// Waits until the new store accepts the newest commands, shortly after its first write.
   private void awaitUpgradedStore() throws Exception {
     agent.node().keyValues().put("first", "write");
     long begun = System.nanoTime();
@@ -190,7 +190,7 @@ final class TeamsTest {
     agent.close();
   }
 
-  /// Makes one thing of each kind.
+  /// Creates one object of each kind for the team, and returns the lease's id.
   private static long fill(AdminClient team, String name) throws IOException {
     byte[] value = utf8(name + " secret");
     long lease = Long.parseLong(team.post("/v1/lease", "ttl", 3_600_000).exact("leaseText"));
@@ -230,7 +230,7 @@ final class TeamsTest {
     assertEquals(before, shopsThings());
   }
 
-  /// The entries of all lists, as the owner sees them.
+  /// Returns the shop team's entries in all lists, as seen by the owner.
   private List<String> shopsThings() throws IOException {
     List<String> things = new ArrayList<>();
     for (String list : LISTS) {
@@ -239,7 +239,7 @@ final class TeamsTest {
         if (field instanceof List<?> entries) {
           entries.stream()
               .map(String::valueOf)
-              // An agent places a resource in its own time.
+              // Ignore a resource's placement, which happens asynchronously.
               .map(each -> list.equals("resources") ? each.substring(0, each.indexOf(',')) : each)
               .filter(each -> each.contains("shop") || each.contains("" + shopsLease))
               .filter(each -> !each.contains("dcore/"))
@@ -276,7 +276,7 @@ final class TeamsTest {
     }
   }
 
-  /// Only the store hears of the withdrawal, as at an agent that was cut off.
+  /// Only the store learns of the revocation, as if the agent were partitioned.
   @Test
   void theStoreRefusesAWithdrawnTokenThatTheAgentStillAccepts() throws Exception {
     AdminClient team = granted("late", "late");
@@ -292,7 +292,7 @@ final class TeamsTest {
       }
     }
     assertEquals(Map.of(), served);
-    // The next grant outranks the version that this agent has missed.
+    // A new grant supersedes the version that this agent missed.
     granted("late", "late").get("/v1/kv", "key", "late");
   }
 
@@ -572,7 +572,8 @@ final class TeamsTest {
         team, RawCalls.of("slow", lease), each -> each.call().kind() != CallFrames.Kind.NOTICE);
   }
 
-  /// Sends each call on a client's stream, and expects exactly some of them to be denied.
+  /// Sends each call on a client's stream, and asserts that exactly the calls matching `denied` are
+  /// denied.
   private static void assertDenied(
       AdminClient team, List<RawCalls.Sample> samples, Predicate<RawCalls.Sample> denied) {
     try (Remote remote = new Remote(List.of(team), () -> List.of(team), Scheduler.SYSTEM)) {
@@ -612,7 +613,7 @@ final class TeamsTest {
       assertForbidden(() -> keys.keepAlive(shopsLease).get());
       assertEquals(List.of(), keys.leases(0, 1_000).get().leases());
 
-      // The lease of a time to live is not the team's own either, but its key may keep it.
+      // The team does not own the lease that a TTL creates either, but its key may stay attached.
       assertTrue(keys.compareAndSet(key, key, utf8("new")).get().succeeded());
       assertEquals(revision, keys.get(key).get().orElseThrow().lease());
     }
@@ -789,7 +790,7 @@ final class TeamsTest {
     return new AdminClient("n1", owner.address(), granted.exact("token"), trust);
   }
 
-  /// Calls an operation with a name wherever it needs one.
+  /// Calls an operation, passing `name` wherever it takes a name.
   private Outcome call(AdminClient client, Endpoint<?, ?> endpoint, String name, long lease)
       throws IOException {
     JsonObject operation =
@@ -818,7 +819,7 @@ final class TeamsTest {
         return new Outcome(200, "" + client.send(endpoint.method(), path, body, query.toArray()));
       }
       try (AdminClient.Events lines = client.stream(path, query.toArray())) {
-        // This stream alone has no first line.
+        // This is the only stream that sends no initial line.
         return new Outcome(200, path.endsWith("/crdt/watch") ? "" : next(lines));
       }
     } catch (AdminClient.Refused e) {

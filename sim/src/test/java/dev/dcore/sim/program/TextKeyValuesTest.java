@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Transactions that meet a conflict, and leases that end behind their holder's back.
+/// Tests transactions that conflict, and leases that are revoked without their holder's knowledge.
 @ExtendWith(InSimulator.class)
 final class TextKeyValuesTest {
   private static final Duration TTL = Duration.ofSeconds(30);

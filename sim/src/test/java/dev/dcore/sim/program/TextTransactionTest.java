@@ -103,7 +103,7 @@ class TextTransactionTest {
       assertEquals(crowd, totals.size());
       assertEquals(crowd, store.list("part/").values().stream().mapToInt(Integer::parseInt).sum());
       long commands = bytes.put(new byte[] {0}, new byte[0]).get().revision() - before;
-      // One that conflicts, one that finds the second hot key, and one that succeeds.
+      // Per caller: one command conflicts, one finds the second hot key, and one succeeds.
       assertTrue(commands <= 3L * crowd, commands + " commands");
     }
   }

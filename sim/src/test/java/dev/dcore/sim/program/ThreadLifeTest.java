@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 final class ThreadLifeTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  /// Starts one node whose application does this, and crashes it a minute later.
+  /// Starts a node whose application runs `start`, and crashes it 2.5 seconds later.
   private static void crashAfter(Runnable start) throws Exception {
     Application application =
         new Application() {

@@ -29,7 +29,7 @@ final class TopicTransactionsTest {
     return dcore.durableTopic("payments", String.class);
   }
 
-  /// Appends to a key, and returns the outcome.
+  /// Appends to the ledger and acknowledges the message in one transaction. Returns the outcome.
   private static String book(Dcore dcore, String text, KeptMessage message)
       throws InterruptedException {
     try {
@@ -92,7 +92,8 @@ final class TopicTransactionsTest {
     assertEquals(Optional.of("second"), successor.keyValues().get("ledger"));
   }
 
-  /// Its handler ignores interrupts, and books when the result is released.
+  /// Subscribes a handler that ignores interrupts, and books the message once the returned
+  /// semaphore is released.
   private static Semaphore subscribe(Node node, String name, BlockingQueue<String> said) {
     Semaphore mayBook = new Semaphore(0);
     var _ =

@@ -35,14 +35,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Bugs in the code that people give to a node.
+/// Checks how a node handles bugs in user-supplied code.
 @Tag("slow")
 @ExtendWith(InSimulator.class)
 class UserCodeTest {
 
   @TempDir private Path directory;
 
-  /// Keeps the last command, and fails as it is told.
+  /// Stores the last command. Throws when a command or query names the method that should fail.
   static class Moody implements StateMachine {
     @Override
     public byte[] apply(byte[] command, StateWriter state) {
@@ -78,7 +78,7 @@ class UserCodeTest {
     }
   }
 
-  /// Another state machine, in whose place the first one is.
+  /// A differently named state machine, for opening a directory that `Moody` created.
   static final class Other extends Moody {}
 
   @Test
@@ -140,7 +140,7 @@ class UserCodeTest {
     }
   }
 
-  /// The leader stops, and says so to the node that waits for it.
+  /// The leader stops and reports the cause to the node that is waiting for the result.
   @Test
   void failingCommandOfAnotherNodeFailsAtOnce() throws Exception {
     List<Node> nodes = start(3);
@@ -185,7 +185,7 @@ class UserCodeTest {
     }
   }
 
-  /// What is said to have been asked was asked.
+  /// `join` must not claim to have contacted an address that it never tried.
   @Test
   void stoppedNodeDoesNotTryToJoin() throws Exception {
     Node node = start(1).getFirst();
@@ -196,7 +196,7 @@ class UserCodeTest {
     }
   }
 
-  /// Makes a value that no message takes, when it gets [#GROW].
+  /// On [#GROW], stores a value that is too large for a single message.
   static final class Growing extends Moody {
     static final byte GROW = 10;
 
@@ -215,8 +215,8 @@ class UserCodeTest {
     try {
       Group group = nodes.getFirst().group().orElseThrow();
       nodes.removeLast().halt();
-      // The log waits for a follower that lags through eight checkpoints. The value comes first, so
-      // that every state that the leader may send has it.
+      // The log is retained for a lagging follower for eight checkpoints. Write the large value
+      // first, so that every snapshot that the leader may send contains it.
       for (byte i = Growing.GROW; i >= 0; i--) {
         await(group.submit(new byte[] {i}));
         for (Node each : nodes) {

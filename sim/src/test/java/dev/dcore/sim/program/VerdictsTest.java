@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
-/// A run that fails says why, and where.
+/// Checks that a failed run reports the cause and the source location.
 final class VerdictsTest {
   private static final String LINE = "VerdictsTest\\.java:\\d+";
 

@@ -34,7 +34,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Nodes as programs start them, on simulated machines.
+/// Runs complete nodes on simulated machines, started through the public API.
 @Tag("soak")
 final class WholeNodesTest {
   private static Application application(Function<ApplicationContext, ApplicationRun> start) {
@@ -153,7 +153,7 @@ final class WholeNodesTest {
     assertTrue(longestGap[0] >= Duration.ofSeconds(1).toNanos(), longestGap[0] + " ns");
   }
 
-  /// A fault at a random time would hit one such window in a thousand.
+  /// A randomly timed fault would hit only one in a thousand of these windows.
   @Test
   void someSeedsPauseANodeBetweenTwoOfItsCalls() {
     long[] longestGap = {0};

@@ -21,17 +21,17 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// One run in which an operator grants and withdraws a team's token again and again while faults
-/// strike. A client at each agent keeps using each token. It returns the violations:
+/// A run in which an operator repeatedly grants and revokes a team's token under faults, while one
+/// client per agent and token keeps making calls. Reports a violation if:
 ///
-/// - A linearizable call that begins after a withdrawal was acknowledged succeeds.
-/// - Any call succeeds that begins after its agent has heard of the withdrawal.
-/// - An agent still accepts a withdrawn token long after the faults have ended.
+/// - A linearizable call succeeds although it began after the revocation was acknowledged.
+/// - Any call succeeds although it began after its agent learned of the revocation.
+/// - An agent still accepts a revoked token long after the faults have ended.
 public final class Withdrawals implements LongFunction<List<String>> {
   private static final List<String> AGENTS = SecuredAgents.NAMES;
   private static final int GRANTS = 7;
 
-  /// The first grants meet no fault but [SecuredAgents#cutLink].
+  /// The number of initial grants during which the only fault is [SecuredAgents#cutLink].
   private static final int CALM_GRANTS = 3;
 
   private static final Duration RECOVERY = Duration.ofSeconds(60);
@@ -55,7 +55,7 @@ public final class Withdrawals implements LongFunction<List<String>> {
   private static final class Token {
     final String text;
 
-    /// A prefix that only this grant has, by which an agent's list of grants shows it.
+    /// A prefix unique to this grant, which identifies it in an agent's list of grants.
     final String mark;
 
     boolean withdrawn;
@@ -106,8 +106,8 @@ public final class Withdrawals implements LongFunction<List<String>> {
 
     // ------------------------------------------------------------------------------- the operator
 
-    /// Grants again or revokes, at any agent. Either withdraws all earlier tokens. A grant is
-    /// repeated until it is acknowledged.
+    /// Issues a new grant or a revocation at a random agent. Both invalidate all earlier tokens. A
+    /// grant is retried until it is acknowledged.
     private void change(boolean grants) throws InterruptedException {
       do {
         String mark = "grant-" + ++attempts + "/";
@@ -144,7 +144,8 @@ public final class Withdrawals implements LongFunction<List<String>> {
 
     // -------------------------------------------------------------------------------- the clients
 
-    /// Calls one agent until that has heard of the withdrawal, and has refused each kind of call.
+    /// Calls one agent until it has learned of the revocation, then checks that it rejects every
+    /// kind of call.
     private void use(Token token, String agent) {
       try (DcoreClient client = connect(token, agent)) {
         while (true) {
@@ -152,7 +153,7 @@ public final class Withdrawals implements LongFunction<List<String>> {
           Node node = agents.node(agent);
           if (withdrawn && hasHeard(agent, token)) {
             for (Call each : Call.values()) {
-              // An agent that restarts may have lost what it heard.
+              // A restarted agent may have forgotten the revocation.
               if (failure(client, each) == null && Objects.equals(node, agents.node(agent))) {
                 violations.add(
                     each + " succeeded at " + agent + ", which had heard of the withdrawal");
@@ -189,7 +190,8 @@ public final class Withdrawals implements LongFunction<List<String>> {
       }
     }
 
-    /// Whether the agent lists a later grant. One that lists none may yet hear of this one.
+    /// Returns whether the agent lists a later grant. An empty list proves nothing, because the
+    /// agent may not have received this token's grant yet.
     private boolean hasHeard(String agent, Token token) {
       try {
         String listed = agents.owner(agent).get("/v1/access").toString();

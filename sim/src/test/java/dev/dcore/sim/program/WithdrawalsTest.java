@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/// The invariants of [Withdrawals] and of the [AccessWorkload].
+/// Checks the invariants of [Withdrawals] and [AccessWorkload].
 @Tag("soak")
 @Tag("slow")
 class WithdrawalsTest {
@@ -30,7 +30,8 @@ class WithdrawalsTest {
     assertEquals(List.of(), new AccessWorkload().apply(seed));
   }
 
-  /// The agent cannot know whether the others have granted to the same name.
+  /// Without the store, the agent cannot know whether another agent has issued a grant for the same
+  /// name.
   @Seeds(1)
   void aGrantThatTheStoreHasNotRecordedFails(long seed) {
     assertEquals("", Simulated.attempt(Runs.drawn(seed), WithdrawalsTest::grantAlone).why());

@@ -49,7 +49,7 @@ final class WorkerGroupTest {
     }
   }
 
-  /// @param send sends "1" or "2", which the group's handler gets
+  /// @param send sends a text to the group's handler
   private void assertDrainsAndResumes(Sender send) throws Exception {
     for (String text : List.of("1", "2")) {
       group.start();

@@ -8,7 +8,7 @@ import dev.dcore.sim.product.FocusedRun;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/// A queue of jobs while nodes crash and pause and the network loses, delays and cuts.
+/// Tests a job queue under crashes, pauses, packet loss, delays and partitions.
 @Tag("soak")
 @Tag("slow")
 class QueuePropertyTest {
@@ -22,14 +22,14 @@ class QueuePropertyTest {
     assertEquals(List.of(), FocusedRun.ofBusyWorkers(run.seed(), run.log()).violations());
   }
 
-  /// Its short form is `eachJobIsDoneAndNoneTwiceAtOnce`.
+  /// The long version of `eachJobIsDoneAndNoneTwiceAtOnce`.
   @Seeds(value = 16, first = 1_001)
   @Tag("soak-only")
   void andForManyMoreSeeds(Run run) {
     eachJobIsDoneAndNoneTwiceAtOnce(run);
   }
 
-  /// Its short form is `aBusyWorkerSettlesEachJobAndStrandsNone`.
+  /// The long version of `aBusyWorkerSettlesEachJobAndStrandsNone`.
   @Seeds(value = 16, first = 1_001)
   @Tag("soak-only")
   void andBusyWorkersForManyMoreSeeds(Run run) {

@@ -103,7 +103,7 @@ class ReconciliationTest {
     return new BigDecimal(new String(text, UTF_8));
   }
 
-  /// Nodes with stores of their own, and what their agents know beside these.
+  /// Nodes with independent stores, and the write times that their agents track separately.
   private record Agents(SimulatedCluster cluster, SortedMap<String, WriteTimes> times) {
     static Agents start(long seed) {
       SimulatedCluster cluster = SimulatedCluster.start(seed, 4);
@@ -139,7 +139,7 @@ class ReconciliationTest {
       return all;
     }
 
-    /// @return whether all members had the same
+    /// @return whether all members already agreed
     boolean reconcile(Runnable meanwhile) throws MalformedFrame {
       Reconciliation plan = Reconciliation.of(read(), StandardRule.LAST);
       meanwhile.run();
@@ -159,19 +159,19 @@ class ReconciliationTest {
     }
   }
 
-  /// A write by a user.
+  /// A user's write.
   ///
-  /// @param ended when it was acknowledged, or `NEVER`: then it may have been done all the same
+  /// @param ended when the write was acknowledged, or `NEVER` if its outcome is unknown
   private record Written(String value, long begun, AtomicLong ended) {
     static final long NEVER = Long.MAX_VALUE;
 
-    /// Whether it is certainly the later one.
+    /// Whether this write definitely took effect after `other`.
     boolean isAfter(Written other) {
       return ended.get() != NEVER && other.ended.get() < begun;
     }
   }
 
-  /// @param history of each key
+  /// @param history the writes to each key
   private static void write(Agents agents, Choice draw, SortedMap<String, List<Written>> history) {
     SimProcess node = agents.cluster().nodes().get(draw.below(4));
     String key = "key" + draw.below(3);
@@ -210,7 +210,7 @@ class ReconciliationTest {
       agents.cluster().simulation().queue().in(at, () -> write(agents, draw, history));
     }
     agents.cluster().runWithFaults(Duration.ofSeconds(20));
-    // A store whose disk has failed opens again with its node.
+    // Restart all nodes to reopen any store whose disk failed.
     agents.cluster().nodes().forEach(SimProcess::kill);
     agents.cluster().nodes().forEach(SimProcess::start);
     agents.cluster().runFor(Duration.ofSeconds(10));

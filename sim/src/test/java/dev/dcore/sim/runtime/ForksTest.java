@@ -75,7 +75,7 @@ final class ForksTest {
     return events.stream().filter(each -> each.atNanos < seconds * SECOND_NANOS).toList();
   }
 
-  /// Of a run with faults from 1 s to 2.4 s.
+  /// Returns the events of a run with faults from 1 s to 2.4 s.
   private static List<Seen> events(RunChoices log) {
     List<Seen> events = new ArrayList<>();
     var settings = new RaftScenario.Settings(1, 3, SECOND_NANOS, 1_400_000_000, 0, false);

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// What [SecondJvmTest] runs in both JVMs.
+/// The simulations that [SecondJvmTest] runs in both JVMs.
 final class SecondJvm {
   private static final int MEMBERS = 50;
   private static final int REPLICAS = 5;

@@ -11,14 +11,14 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A run is a function of its seed and of nothing that a JVM brings: hash codes of objects, the
-/// order of hash tables, timing, the compiler, processors, the heap and regional settings.
+/// Checks that a run depends only on its seed, not on the JVM's identity hash codes, hash table
+/// order, timing, JIT compiler, processor count, heap size or regional settings.
 @Tag("slow")
 @Tag("soak")
 final class SecondJvmTest {
   private static final int SEEDS = 2;
 
-  /// Only a soak goes beyond the first.
+  /// JVM options that imitate different hosts. Only soak runs use more than the first.
   private static final List<List<String>> HOSTS =
       List.of(
           host(16, "700m", "tr", "Asia/Kathmandu", "ISO-8859-9"),

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What can happen to a simulated process.
+/// Tests the lifecycle and the faults of a simulated process.
 final class SimProcessTest {
   private record Traced(SimProcess process, TraceEvent event) {}
 
@@ -65,7 +65,7 @@ final class SimProcessTest {
     assertFalse(of(n1, SwimTrace.ProbeAnswered.class).isEmpty());
   }
 
-  /// A suspended machine does not know that it was away: its clock stood still as well.
+  /// A suspended machine cannot detect the gap, because its clock stops too.
   @Test
   void suspendedMachineDoesNotNoticeTheElapsedTime() {
     n2.suspend();

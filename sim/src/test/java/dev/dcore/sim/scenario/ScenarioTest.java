@@ -178,7 +178,7 @@ class ScenarioTest {
     Attempt smallest = Shrink.of(run, () -> 0, _ -> {});
 
     assertNotNull(smallest);
-    // The slot's draw, and that of its fault.
+    // One draw selects the slot, and one triggers its fault.
     assertEquals(2, smallest.surprises().size(), smallest.surprises()::toString);
     assertEquals(1, smallest.story().size(), smallest.story()::toString);
   }

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Every script prints what it says. `-Ddcore.golden=rewrite` makes it say what it prints.
+/// Checks that every script prints its recorded output. `-Ddcore.golden=rewrite` updates the
+/// recorded output.
 final class ScenarioScriptsTest {
   private static final Path SCRIPTS = Path.of("src/main/resources/scenarios");
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// How scripts are read, and what they say when something is wrong.
+/// Tests script parsing and error messages.
 final class ScriptTest {
   @Test
   void textSurvivesARoundTrip() {
@@ -80,7 +80,8 @@ final class ScriptTest {
         failed.getMessage());
   }
 
-  /// Each form, with a word of the author for each word in capitals, is read as that directive.
+  /// Each directive's syntax, with sample values for its placeholders, must parse as that
+  /// directive.
   @ParameterizedTest
   @EnumSource
   void formsAreRead(Directive directive) {

@@ -28,15 +28,16 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// The production [Founding], on a host whose members change and whose timer fires only on cue.
+/// Runs the production [Founding] on a host whose membership changes and timer firings are
+/// scripted.
 final class Founder implements Service, Host, Surroundings {
   enum Cue {
     LOOK,
-    /// The first node becomes known here.
+    /// This node discovers the first node.
     MEET_FIRST
   }
 
-  /// What a node has on its disk about the store.
+  /// A node's durable bootstrap state.
   record Standing(List<NodeId> voters, boolean begun, boolean settled) {}
 
   private static final RecordCodec<Standing> STANDING =
@@ -50,8 +51,8 @@ final class Founder implements Service, Host, Surroundings {
 
   private static final ChoiceLog QUIET = _ -> (_, _, quiet) -> quiet;
 
-  /// Enough to look, prepare, accept, begin and look again among three nodes. Without a limit, two
-  /// founders could overrule each other forever.
+  /// Enough calls for three nodes to poll, prepare, accept, begin and poll again. Without a limit,
+  /// two founders could preempt each other forever.
   private static final int CALLS_MAX = 15;
 
   private final Host host;
@@ -128,7 +129,7 @@ final class Founder implements Service, Host, Surroundings {
     return Choices.recorded(0, "founding", QUIET, false);
   }
 
-  /// Only the timer for the next look is ever set.
+  /// The only timer that is ever set is the one for the next poll.
   @Override
   public <K> Timers<K> timers(Consumer<K> due) {
     return new Timers<>() {
@@ -144,7 +145,7 @@ final class Founder implements Service, Host, Surroundings {
     };
   }
 
-  /// The periodic action concerns only the leader of a store.
+  /// Does nothing, because only a store's leader needs the periodic action.
   @Override
   public void every(Duration period, Runnable action) {}
 
@@ -172,7 +173,7 @@ final class Founder implements Service, Host, Surroundings {
     };
   }
 
-  /// The look with which a node starts is lost, so that only the script begins one.
+  /// Drops the calls of a node's initial poll, so that only the script starts a poll.
   @Override
   public void call(NodeId to, String subject, byte[] body, long timeout, Consumer<Outcome> done) {
     if (callsLeft > 0) {

@@ -7,11 +7,11 @@ import dev.dcore.sim.service.Trial;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Nodes that bootstrap a store. Those that meet the first node late may propose other voters than
-/// it does.
+/// A search in which nodes bootstrap a store. Nodes that discover the first node late may propose
+/// different voters than it does.
 ///
-/// @param expected the number of voters that each waits for
-/// @param scripts the cues of each node, which a restart begins again
+/// @param expected the number of voters that each node waits for
+/// @param scripts each node's cues, which start over after a restart
 record FoundingSearch(int expected, List<List<Cue>> scripts) implements Consumer<Trial> {
   @Override
   public void accept(Trial trial) {
@@ -32,7 +32,7 @@ record FoundingSearch(int expected, List<List<Cue>> scripts) implements Consumer
         .toList();
   }
 
-  /// A node that is down is judged when it has restarted.
+  /// A node that is down is not checked until it has restarted.
   private static boolean hasMajority(Standing store, SimulatedCluster cluster) {
     long missing =
         cluster.services(Founder.class).stream()

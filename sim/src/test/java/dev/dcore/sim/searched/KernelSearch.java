@@ -42,7 +42,7 @@ public enum KernelSearch implements Supplier<String> {
   /// A follower asks for a read index, restarts, and reads again after a write.
   RESTARTED_READER(oneCrash(), led(cues(WRITE), cues(READ)).readingAt(2).withSlowDisks()),
   TWO_PROPOSERS(calm(), twoProposers(STREAM)),
-  /// The last of the searches that are short enough for `check`.
+  /// The last search that is short enough for `check`.
   CRASH_IN_BOOTSTRAP(
       oneCrash().withTimers(1), new FoundingSearch(3, List.of(cues(LOOK), cues(), cues()))),
   TWO_CANDIDATES(calm(), RaftSearch.of(List.of(), cues(TIMEOUT), cues(TIMEOUT), cues())),
@@ -60,7 +60,7 @@ public enum KernelSearch implements Supplier<String> {
   THREE_PROPOSERS(calm().withDepth(20), threeProposers()),
   FORCED_TO_LEAVE(calm(), forcedToLeave()),
   TWO_FOUNDERS(calm().withTimers(2), twoFounders()),
-  /// Three nodes wait for a store of two.
+  /// Three nodes bootstrap a store that needs only two voters.
   SPARE_NODE(
       oneCrash().withTimers(1), new FoundingSearch(2, List.of(cues(LOOK), cues(LOOK), cues())));
 
@@ -79,7 +79,8 @@ public enum KernelSearch implements Supplier<String> {
     return ModelCheck.run(bounds, search);
   }
 
-  /// Returns the verdict in words, through types that a mutant's class loader shares.
+  /// Returns the verdict as a string, because the caller can use only types that it shares with a
+  /// mutant's class loader.
   @Override
   public String get() {
     return run().toString();
@@ -110,7 +111,7 @@ public enum KernelSearch implements Supplier<String> {
         Move.of(1, HEARTBEAT, 1, 2));
   }
 
-  /// n1 leads. The lists are the cues of n1 and of n2.
+  /// Returns a search in which n1 starts as the leader. The arguments are the cues of n1 and n2.
   private static RaftSearch led(List<RaftNode.Cue> leader, List<RaftNode.Cue> follower) {
     return RaftSearch.of(List.of(Move.of(1, TIMEOUT, 1, 2, 3)), leader, follower, cues());
   }
@@ -135,7 +136,8 @@ public enum KernelSearch implements Supplier<String> {
         STREAM);
   }
 
-  /// n2 is wrongly told that the others have left, begins a lineage, and may return to the old one.
+  /// n2 wrongly believes that the others have left, starts a new lineage, and may rejoin the old
+  /// one.
   private static StableSearch forcedToLeave() {
     return new StableSearch(
         List.of(

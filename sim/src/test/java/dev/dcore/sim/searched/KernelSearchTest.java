@@ -5,8 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// No run of Raft, the stable view or the bootstrap of a store violates a property, within small
-/// bounds.
+/// Model-checks Raft, the stable view and store bootstrap within small bounds.
 @Tag("slow")
 @Tag("soak")
 final class KernelSearchTest {
@@ -16,7 +15,7 @@ final class KernelSearchTest {
     passes(search);
   }
 
-  /// The short form is [#noRunFails].
+  /// The long version of [#noRunFails].
   @ParameterizedTest
   @EnumSource(from = "TWO_CANDIDATES")
   @Tag("soak-only")

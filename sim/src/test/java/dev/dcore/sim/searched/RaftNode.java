@@ -18,8 +18,7 @@ import dev.dcore.kernel.identity.NodeIdentity;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The production [Raft], with its log in a list. Its clock stands still, and its timers fire only
-/// on cue.
+/// Runs the production [Raft] with an in-memory log, a frozen clock and scripted timers.
 final class RaftNode {
   enum Cue {
     TIMEOUT,
@@ -28,19 +27,19 @@ final class RaftNode {
     READ,
     /// Makes this node the only voter.
     VOTE_ALONE,
-    /// Takes this node's vote away.
+    /// Removes this node from the voters.
     RESIGN,
     TRANSFER
   }
 
-  /// One entry in a message, so that a follower can hold any prefix of a log.
+  /// Sends one entry per message, so that a follower can end up with any prefix of the log.
   private static final RaftConfig CONFIG = new RaftConfig(4, 1, 1, 16, 1 << 10, 1 << 20, 1 << 20);
 
   final NodeId id;
   final Raft raft;
   final List<Entry> log = new ArrayList<>();
 
-  /// The terms in which this process has led.
+  /// The terms in which this process was the leader.
   final List<Long> led = new ArrayList<>();
 
   Ballot ballot;
@@ -48,7 +47,7 @@ final class RaftNode {
   List<Entry> savedLog;
   long commit;
 
-  /// Whether a read was answered, and whether one missed an entry that was committed before it.
+  /// Whether any read was answered, and whether any read missed an entry committed before it began.
   boolean hasRead;
 
   boolean hasReadStale;
@@ -75,7 +74,8 @@ final class RaftNode {
     step(new RaftInput.Start(ballot, empty, log, 0, damaged, null));
   }
 
-  /// A follower never holds on to its leader, as if an election timeout had always just passed.
+  /// Disables leader stickiness: followers act as if their election timeout had always just
+  /// expired.
   private static ChoiceLog rarePaths(boolean preVote) {
     return label -> {
       if (!label.contains("buggify")) {
@@ -103,7 +103,7 @@ final class RaftNode {
         });
   }
 
-  /// The ticket of a read is an index that was committed before it.
+  /// A read's ticket is an index that was committed before the read began.
   void step(RaftInput input) {
     raft.step(0, input, this::carryOut);
     if (raft.leads() && !led.contains(raft.term())) {
@@ -152,7 +152,7 @@ final class RaftNode {
     return log.isEmpty() ? 0 : log.getLast().term();
   }
 
-  /// Plays a disk that takes no time.
+  /// Simulates a disk with zero latency.
   void saveAtOnce() {
     while (!isBallotSaved() || !isLogSaved()) {
       if (isBallotSaved()) {
@@ -163,7 +163,7 @@ final class RaftNode {
     }
   }
 
-  /// Removes the messages that rest on nothing unsaved.
+  /// Removes and returns the messages that do not depend on unsaved state.
   List<RaftEffect.Send> takeSendable() {
     List<RaftEffect.Send> sendable = unsent.stream().filter(this::isSendable).toList();
     unsent.removeIf(this::isSendable);

@@ -15,12 +15,13 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
-/// A situation of three Raft nodes, and the properties that hold in every run from there.
+/// An initial state of three Raft nodes, and the properties that must hold in every run from that
+/// state.
 ///
-/// @param opening one fixed run that leads to the situation
-/// @param scripts the cues of each node's first life
-/// @param reader the node at which a client reads after each commit, or 0
-/// @param slowDisks whether saves are steps of their own, as they must be if nodes crash
+/// @param opening the fixed moves that produce the initial state
+/// @param scripts each node's cues for its first incarnation
+/// @param reader the node at which a client reads after each commit, or 0 for no reads
+/// @param slowDisks whether saves are separate steps, which is required if nodes crash
 record RaftSearch(
     List<Move> opening,
     List<List<Cue>> scripts,
@@ -29,10 +30,10 @@ record RaftSearch(
     boolean preVote,
     Damage damage)
     implements Consumer<Trial> {
-  /// A cue of one node, and the messages that follow from it.
+  /// A cue for one node, and the delivery of the resulting messages.
   ///
-  /// @param reached the nodes that get messages; those to others are lost
-  /// @param messages so many are delivered, and the rest are lost
+  /// @param reached the nodes that receive messages; messages to other nodes are dropped
+  /// @param messages how many messages are delivered before the rest are dropped
   record Move(int node, Cue cue, List<Integer> reached, int messages) {
     static Move of(int node, Cue cue, Integer... reached) {
       return new Move(node, cue, List.of(reached), Integer.MAX_VALUE);
@@ -43,7 +44,8 @@ record RaftSearch(
     }
   }
 
-  /// What a restarted node finds missing from its disk. It then asks the others about their logs.
+  /// The data that a node finds missing from its disk after a restart. The node then queries its
+  /// peers' logs.
   enum Damage {
     NONE,
     LAST_ENTRY,
@@ -72,7 +74,7 @@ record RaftSearch(
     return new RaftSearch(opening, scripts, reader, true, preVote, lost);
   }
 
-  /// Returns all nodes as the opening leaves them.
+  /// Plays the opening and returns the resulting nodes.
   List<RaftNode> open(List<NodeId> ids) {
     List<RaftNode> nodes =
         ids.stream()
@@ -155,8 +157,9 @@ record RaftSearch(
     return true;
   }
 
-  /// Looks ahead, which finds a lost entry an election before it is overwritten. A voter may crash
-  /// first, so only its saved log counts. One that knows of damage to its disk has stricter rules.
+  /// Returns whether the candidate could win an election. This detects a lost entry one election
+  /// before it is overwritten. Only a voter's saved log counts, because the voter may crash first.
+  /// Nodes that know their disk is damaged follow stricter rules, and are excluded.
   private static boolean canWin(RaftNode candidate, List<RaftNode> nodes) {
     List<NodeId> votes =
         nodes.stream()

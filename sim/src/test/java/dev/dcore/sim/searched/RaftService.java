@@ -22,8 +22,8 @@ import java.util.stream.IntStream;
 
 /// Connects a [RaftNode] to the network and the disk of a search.
 final class RaftService implements Service {
-  /// A client that has seen this entry committed reads at another node. Its message makes the order
-  /// of the two operations visible in the reader's state.
+  /// Models a client that has seen this index committed and then reads at another node. The message
+  /// makes the order of the two operations visible in the reader's state.
   record ReadAfter(long committed) {}
 
   private record Stored(byte[] payload) {}
@@ -82,7 +82,7 @@ final class RaftService implements Service {
     told = node.commit;
   }
 
-  /// A file that was never written holds what the opening left.
+  /// If a file was never written, the node restarts with its state from the end of the opening.
   private void restart(NodeIdentity self, List<NodeId> ids) {
     Ballot ballot = ballotFile.get().length == 0 ? node.ballot : Ballot.decode(ballotFile.get());
     List<Entry> log = logFile.get().length == 0 ? node.savedLog : decode(logFile.get());

@@ -5,9 +5,9 @@ import dev.dcore.kernel.service.Timers;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// What happens to one node besides messages: its cues, in order, each at any point of a run.
+/// A node's inputs other than messages. The cues fire in order, each at any point in a run.
 ///
-/// A protocol's own timers would fire without end. A script names the few that matter, which keeps
+/// A protocol's own timers would fire forever. A script lists only the few that matter, which keeps
 /// the search small enough to finish.
 final class Script<C> {
   private final Timers<C> timers;

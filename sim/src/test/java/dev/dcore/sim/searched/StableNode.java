@@ -19,10 +19,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The production [Stable], on a weak view and a clock that change only on cue.
+/// Runs the production [Stable] with a scripted weak view and a scripted clock.
 final class StableNode {
   sealed interface Cue {
-    /// The weak view shows that node in this state, rightly or not.
+    /// The weak view reports `node` in `state`, whether or not that is true.
     record Sees(int node, MemberState state) implements Cue {}
 
     /// Enough time passes for this node to propose a change, or to begin a lineage.
@@ -30,16 +30,17 @@ final class StableNode {
 
     record Retries() implements Cue {}
 
-    /// A ping of that node shows that it holds another view.
+    /// A ping from `node` reveals that it holds a different view.
     record Pinged(int node) implements Cue {}
   }
 
   record Sent(NodeId to, StableMessage message) {}
 
-  /// Longer than any wait of the protocol, except for probation.
+  /// Longer than every delay in the protocol except probation.
   private static final long LOOK_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /// A change is noticed, has settled, and those earlier in line have had their turn.
+  /// The timer fires once to notice a change, once when it has settled, and once after
+  /// higher-ranked proposers have had their turn.
   private static final int LOOKS = 3;
 
   private static final ChoiceLog QUIET = _ -> (_, _, quiet) -> quiet;

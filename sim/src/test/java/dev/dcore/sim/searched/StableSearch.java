@@ -17,13 +17,14 @@ import dev.dcore.sim.service.Trial;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Nodes that hold a stable view of them all, and then disagree about who is alive.
+/// A search in which nodes start with a stable view of all members, then disagree about who is
+/// alive.
 ///
-/// @param scripts the cues of each node, which a restart begins again. The beliefs with which a
-///   script begins hold from the start
-/// @param carrier of all messages; in a node, some use datagrams and the others streams
+/// @param scripts each node's cues, which start over after a restart. A script's leading `Sees`
+///   cues apply from the start
+/// @param carrier the carrier for all messages; a real node uses both datagrams and streams
 record StableSearch(List<List<Cue>> scripts, Carrier carrier) implements Consumer<Trial> {
-  /// The first view lists only its founder, and the second lists all.
+  /// The view number after the opening: view 1 lists only the founder, and view 2 lists all nodes.
   private static final long OPENED = 2;
 
   @Override

@@ -12,8 +12,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 
-/// One node's belief about the members, as its script sets it. Nodes are numbered from 1 in the
-/// order of their ids. At first all are alive, and the others are in their first lives.
+/// One node's scripted view of the members. Nodes are numbered from 1 in id order. Initially all
+/// are alive, and the other nodes are on their first boot.
 final class WeakView implements Members {
   private final NodeId self;
   private final List<Member> all = new ArrayList<>();
@@ -40,7 +40,7 @@ final class WeakView implements Members {
         of.rttNanos());
   }
 
-  /// The number of this node, from 0.
+  /// Returns this node's zero-based index.
   int index() {
     return all.indexOf(member(self));
   }

@@ -9,7 +9,8 @@ import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.transport.MessageTable;
 import java.util.function.BiConsumer;
 
-/// A message of a built-in protocol inside one of a service, which may not use the same codes.
+/// Wraps a built-in protocol's message in a service message, because services may not use the
+/// built-in message codes.
 record Wire(byte[] bytes) {
   private static final MessageTable<Wire> TABLE =
       new MessageTable.Builder<Wire>().plain(Channel.CODE_MIN, "wire", Wire.class).build();

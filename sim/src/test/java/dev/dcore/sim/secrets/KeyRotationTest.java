@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Keys of datagrams that change while a cluster works, and nodes that have none of them.
+/// Tests rotating the datagram keys of a running cluster, and nodes that have no valid key.
 @Tag("soak")
 class KeyRotationTest {
   private static final int NODES = 5;
@@ -39,7 +39,7 @@ class KeyRotationTest {
   private static final Secrets FIRST =
       Secrets.NONE.with(changes(Secrets.key(1), key(1), Secrets.KEY, text("1")), NodeId.NONE);
 
-  /// Requests to the next member, and how many were answered.
+  /// Sends a request to the last listed member and reports whether it was answered.
   static final class Asking implements Service {
     record Ask() implements Question<Boolean> {}
 
@@ -76,7 +76,7 @@ class KeyRotationTest {
     assertTogether(cluster);
   }
 
-  /// One is down while the key changes, another stands still, and all others crash now and then.
+  /// During the key rotation, one node is down and another is suspended.
   @Seeds(12)
   void membersThatWereAwayComeBackWithoutAnyKeyThatCounts(long seed) {
     SimulatedCluster cluster = secured(seed);
@@ -112,7 +112,7 @@ class KeyRotationTest {
     assertTogether(cluster);
   }
 
-  /// With these seeds, a buggify point is drawn that would crash a node.
+  /// These seeds enable a buggify point that would crash a node.
   @ParameterizedTest
   @ValueSource(longs = {42, 58})
   void noNodeCrashesBeforeTheFaultsBegin(long seed) {
@@ -188,7 +188,7 @@ class KeyRotationTest {
     }
   }
 
-  /// As an operator does it, with whichever node answers.
+  /// Applies the changes through any node that responds, as an operator would.
   private static void change(SimulatedCluster cluster, SortedMap<String, byte[]> changes) {
     for (int i = 0; i < ATTEMPTS; i++) {
       for (SimProcess node : cluster.nodes()) {
@@ -207,7 +207,7 @@ class KeyRotationTest {
     change(cluster, changes(Secrets.key(number), key(number)));
   }
 
-  /// When all living members have it.
+  /// Activates the key once all live members have it.
   private static void use(SimulatedCluster cluster, int number) {
     for (int i = 0; i < ATTEMPTS; i++) {
       for (SimProcess node : cluster.nodes()) {

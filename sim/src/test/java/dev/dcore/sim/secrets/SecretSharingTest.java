@@ -21,7 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 
-/// Entries of members that were replaced, and of tokens that have ended.
+/// Tests the entries left behind by replaced members and by tokens that are no longer valid.
 @Tag("soak")
 class SecretSharingTest {
   private static final byte[] REMOVED = {};
@@ -31,7 +31,8 @@ class SecretSharingTest {
               Map.of(Secrets.key(1), new byte[Crypto.KEY_BYTES], Secrets.KEY, Bytes.utf8("1"))),
           NodeId.NONE);
 
-  /// The entry of an earlier disk has a higher version than the new one's first.
+  /// The entry written from the member's old disk has a higher version than the first entry from
+  /// its new disk.
   @Seeds(3)
   void memberAnnouncesItsCertificateAgainWhenAnOlderEntryWins(long seed) {
     SimulatedCluster cluster = secured(seed, FIRST);

@@ -24,18 +24,18 @@ import org.junit.jupiter.api.Test;
 @Tag("soak")
 @Tag("slow")
 class DurableValueTest {
-  /// Seeds run side by side.
+  /// Atomic because seeds run in parallel.
   private static final AtomicInteger RESTARTS = new AtomicInteger();
 
-  /// Of one run.
+  /// The observations of one run.
   private static final class Ledger {
-    /// What each node has read or was told that it has saved, over all its lives.
+    /// The highest value that each node has read or seen confirmed as saved, across restarts.
     final Map<NodeId, Long> told = new TreeMap<>();
 
     final List<String> wrong = new ArrayList<>();
   }
 
-  /// Counts, and never forgets what it has counted.
+  /// A counter that persists every increment.
   private static final class Counter implements Service {
     private final Ledger ledger;
     private final DurableValue count;
@@ -84,7 +84,7 @@ class DurableValueTest {
     assertEquals(List.of(), ledger.wrong);
   }
 
-  /// It is read before services start.
+  /// Durable values are loaded before services start.
   @Test
   void valueIsRefusedWhenTheServiceHasStarted() {
     List<String> refusals = new ArrayList<>();

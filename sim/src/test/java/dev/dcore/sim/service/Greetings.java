@@ -19,7 +19,7 @@ import java.util.TreeSet;
 final class Greetings implements Service {
   record Hello(boolean back) {}
 
-  /// How many have greeted this node.
+  /// Asks how many members have greeted this node.
   record HowMany() implements Question<Integer> {}
 
   private static final MessageTable<Hello> MESSAGES =

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What a service may assume of its host.
+/// Checks the guarantees that a host gives its services.
 @Tag("soak")
 final class HostTest {
   private static final int WRITES = 20;
@@ -31,7 +31,7 @@ final class HostTest {
 
   record Write() implements Question<Boolean> {}
 
-  /// Asks for everything that its host could answer at once.
+  /// Makes every kind of request that the host could complete synchronously.
   private static final class Impatient implements Service {
     private final Host host;
     private final List<String> calls;

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A service's keys open even if their log is longer than what may wait to be applied.
+/// Checks that a service's keys open even if their log exceeds the limit on unapplied entries.
 @Tag("slow")
 final class LongKeysLogTest {
   private static final int STARTS = 6;

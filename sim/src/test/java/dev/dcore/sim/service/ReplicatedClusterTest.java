@@ -62,7 +62,7 @@ class ReplicatedClusterTest {
     }
   }
 
-  /// Commands under way are not yet in the state that a refusal sees.
+  /// Oversells, because `refusal` sees a state that does not yet include in-flight commands.
   private static final class Overbooked extends Seats {
     @Override
     public byte[] apply(byte[] command, StateWriter state) {
@@ -196,7 +196,7 @@ class ReplicatedClusterTest {
     assertArrayEquals(new byte[] {3}, assertInstanceOf(Outcome.Ok.class, sold).body());
   }
 
-  /// Of the first seed that finds it.
+  /// Returns the failure message of the first seed that exposes the machine's bug.
   private static String failure(Supplier<StateMachine> machine) {
     for (long seed = 1; seed <= 50; seed++) {
       try {
@@ -238,7 +238,7 @@ class ReplicatedClusterTest {
         Unguarded::new);
   }
 
-  /// Its answers do not follow from the commands, which no replica can tell.
+  /// Query results depend on the log position instead of the commands, which no replica can detect.
   private static final class ByPosition extends Seats {
     @Override
     public byte[] query(byte[] query, StateHistory state) {

@@ -18,7 +18,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Runs whose causes are known: a hundred faults, a thousand delays, and draws of a node's own.
+/// Shrinks synthetic runs whose cause of failure is known. Each has a hundred faults, a thousand
+/// delays and a node's own random draw.
 final class ShrinkTest {
   private static final int FAULTS = 100;
 

@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A client on machine 0, and a Netty server on machine 1 that echoes.
+/// Connects a client on machine 0 to a Netty echo server on machine 1.
 class SimTcpTest {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 

@@ -11,9 +11,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
-/// A simulated thread reads a crowded bucket, while a real thread locks it and waits to write.
+/// A simulated thread reads a hash bucket with many collisions, while a real thread locks the
+/// bucket and waits to write.
 final class CrowdedBucketTest {
-  /// More calls than the JDK lets pass before it compiles a method handle.
+  /// Exceeds the number of calls after which the JDK compiles a method handle.
   private static final int ROUNDS = 150;
 
   private static final int KEYS = 32;
@@ -39,7 +40,8 @@ final class CrowdedBucketTest {
     }
   }
 
-  /// The bucket may be one of the JDK's method types, which linking needs. Linking allocates.
+  /// The bucket could belong to the JDK's table of method types, which linking also needs. The test
+  /// detects linking by its allocations.
   @Test
   void aReaderLinksNothingWhileTheWriterWaitsForIt() {
     race(Thread.ofPlatform().daemon(), ROUNDS);

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/// What counts towards the limit on one step.
+/// Checks which time counts towards the time limit for a single step.
 final class StandstillTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 

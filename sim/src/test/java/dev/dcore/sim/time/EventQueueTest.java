@@ -15,14 +15,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Events run in order of their time and then of their scheduling, near and far ones alike.
+/// Checks that near and far events run in time order, with ties broken by scheduling order.
 final class EventQueueTest {
   private static final long FAR_NANOS = 10_000_000_000L;
 
   private final EventQueue queue = new EventQueue();
   private final List<String> ran = new ArrayList<>();
 
-  /// An event that can be moved and taken back.
+  /// An event that can be rescheduled and cancelled.
   private final class Named extends Event {
     private final String name;
 
@@ -58,7 +58,7 @@ final class EventQueueTest {
     assertEquals(List.of("moved at 9"), ran);
   }
 
-  /// Such as those of a node that wants to be woken at a time that has passed, and then does
+  /// This happens, for example, if a node keeps requesting a wake-up in the past and then does
   /// nothing.
   @Test
   void endlessEventsAtOneInstantAreDetected() {
@@ -94,7 +94,7 @@ final class EventQueueTest {
     assertThrows(Invariant.Violation.class, () -> queue.at(4, new Named("late")));
   }
 
-  /// Against a sorted map, over delays from nothing to a minute.
+  /// Compares the queue with a sorted map, for delays from zero to about half a minute.
   @Test
   void anyMixOfDelaysRunsInOrder() {
     Choices choices = Choices.seeded(7, "queue");

@@ -20,7 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A topic while nodes crash and pause and the network loses, delays and cuts.
+/// Tests a topic under crashes, pauses, packet loss, delays and partitions.
 @Tag("soak")
 @Tag("slow")
 class TopicPropertyTest {
@@ -34,14 +34,14 @@ class TopicPropertyTest {
     assertEquals(List.of(), FocusedRun.ofAcknowledgedTopic(run.seed(), run.log()).violations());
   }
 
-  /// Its short form is the first test.
+  /// The long version of `subscriberHandlesEachMessageInOrder`.
   @Seeds(value = 16, first = 1_001)
   @Tag("soak-only")
   void andForManyMoreSeeds(Run run) {
     subscriberHandlesEachMessageInOrder(run);
   }
 
-  /// Its short form is the second test.
+  /// The long version of `transactionThatAcknowledgesTakesEffectOnce`.
   @Seeds(value = 16, first = 1_001)
   @Tag("soak-only")
   void transactionsForManyMoreSeeds(Run run) {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// What the simulated network does to those who use it.
+/// Checks how the simulated network's faults affect streams and datagrams.
 final class NetworkFaultsTest {
   private static final int MANY = 1_000;
 
@@ -132,7 +132,7 @@ final class NetworkFaultsTest {
     assertTrue(world.await(() -> b.frameCount() == 1));
   }
 
-  /// One a millisecond, far apart from each other.
+  /// Sends numbered datagrams a full millisecond apart, and returns their numbers in arrival order.
   private List<Long> sendMany() {
     for (int i = 0; i < MANY; i++) {
       int number = i;
