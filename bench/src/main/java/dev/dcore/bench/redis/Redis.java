@@ -37,7 +37,7 @@ public final class Redis {
       - `redis-server` is one process that writes nothing to the disk.
       - The load is `redis-benchmark` with 256 clients, values of 256 bytes and 10,000 keys; for *replicated writes* it is `./dcore bench kv`, on the same agents. All share the CPUs.
       - `bench kv` keeps 256 writes in flight on one connection. `redis-benchmark` keeps one request in flight per connection, unless it pipelines.
-      - The loads take turns, in a varying order. A value is the median of its turns; a ratio is the median of the per-round ratios.
+      - The benchmark runs in rounds. Each round runs every load once, in a varying order. A reported rate is the median over all rounds. A ratio is computed within each round, and the median of those ratios is reported.
       """;
 
   private static final Table TABLE = Table.of("figure|value|unit|runs|target|met");

@@ -143,7 +143,8 @@ final class HandlerBeans
       try {
         create(name, definition);
       } catch (BeansException | Misconfigured e) {
-        // The package scan was only a guess. Fail startup only if the bean turned out to have
+        // `classes.subtypes` found a subtype with handlers by scanning packages, but the factory
+        // may never return that subtype. So fail startup only if the bean turned out to have
         // handlers, or is misconfigured.
         if (created.contains(name) || e.getCause() instanceof Misconfigured) {
           throw e;

@@ -81,8 +81,9 @@ public final class OfflineGroup {
   /// Replaces the store of a group's nodes with a backup. Nothing is changed unless the backup is
   /// intact and none of the nodes is running.
   ///
-  /// Normally the nodes must agree on the new era when they first start. They skip that step if a
-  /// single call restored all voters, and they are then started with the same list of voters.
+  /// Normally the nodes must agree on the new era when they first start. They skip that step if two
+  /// conditions hold: a single call restored all voters, and the nodes are started with the same
+  /// list of voters that was passed to that call.
   ///
   /// @param dataDirectories the nodes' data directories, which are created if necessary. Each node
   ///   keeps its identity

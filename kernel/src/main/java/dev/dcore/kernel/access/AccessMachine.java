@@ -107,9 +107,10 @@ public final class AccessMachine implements StateMachine {
   }
 
   /// Returns the command that raises a subject's floor to `version`, so that the store refuses all
-  /// lower versions. Several members may send the same command, and `version` itself stays valid.
+  /// lower versions. `version` itself stays valid even if several members send the same command.
   ///
-  /// First check with [#floorBelow] that the floor is too low, and send the command only if it is.
+  /// Send the command only if [#floorBelow] shows that the floor is too low. Each redundant command
+  /// still adds 1 to the stored number, so 256 of them would raise the floor above `version`.
   /// Release 0.4 stores floors but does not enforce them.
   public static byte[] raiseFloor(String subject, long version) {
     return advance(FLOOR_PREFIX + subject, encodeFloor(version));

@@ -43,8 +43,8 @@ public final class Watcher {
 
   /// The API that the watcher's client uses. If the history that a watcher needs has been
   /// compacted, a client of our own (native) API reads its range again, but an etcd client gives
-  /// up. Watchers of etcd's API therefore skip compacted history whenever that is safe: see
-  /// [FeedMessages.AdjustEtcd].
+  /// up. A watcher of etcd's API therefore skips compacted history if it would miss no event by
+  /// doing so: see [FeedMessages.AdjustEtcd].
   enum Kind {
     NATIVE,
     ETCD,

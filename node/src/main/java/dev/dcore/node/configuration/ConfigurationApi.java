@@ -118,8 +118,8 @@ public final class ConfigurationApi {
       @Field(
               value =
                   "Whether the value was truncated to 256 bytes. Values are truncated once the"
-                      + " response holds 1 MiB of them. A history gives priority to the newest"
-                      + " changes.")
+                      + " response holds 1 MiB of them. In a history, the oldest values are"
+                      + " truncated first.")
           boolean cut) {}
 
   public record Purged(

@@ -217,9 +217,10 @@ public final class Failover implements AutoCloseable {
   /// Opens a stream, failing over as for an idempotent call.
   ///
   /// There are up to two rounds. The first uses the short [#OPEN_TIMEOUT], to skip a frozen agent
-  /// quickly. Once an agent has timed out, that round tries only agents that share their keys and
-  /// leases with the others. If none succeeds, the second round uses the full timeout, because the
-  /// agent may only have been slow.
+  /// quickly. Once an agent has timed out, that round tries another agent only if its coordinator
+  /// shares keys and leases across the cluster. An agent with its own store or its own leases would
+  /// not have the client's data. If no agent succeeds, the second round uses the full timeout,
+  /// because the agent that timed out may only have been slow.
   <T> T open(Duration timeout, Attempt<T> attempt) throws IOException {
     List<AdminClient> slow = new ArrayList<>();
     Attempt<T> quick =

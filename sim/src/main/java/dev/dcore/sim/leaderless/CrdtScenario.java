@@ -71,6 +71,8 @@ public final class CrdtScenario {
   private LeaderlessConfig config() {
     Choices choices = simulation.choices("world").of("replicas");
     return new LeaderlessConfig(
+        // "expects-none" means that a replica expects no peers: with a minimum replica count of 1,
+        // quorum sizes depend only on the replicas that have registered.
         choices.choice("expects-none").chance(0.3) ? 1 : settings.nodes,
         LeaderlessConfig.DEFAULT.bytesMax(),
         Duration.ofMillis(choices.choice("repairs-often").chance(0.3) ? 300 : 1_000),

@@ -13,7 +13,7 @@ import dev.dcore.kernel.annotations.Internal;
 /// @param horizon the log position up to which changes are discarded
 /// @param bytesMax the size limit. The oldest changes are discarded as long as
 ///   [StateView#historyBytes] exceeds it.
-/// @param cleanupBytes how many extra bytes of history this batch may discard. Normally, the amount
-///   that a batch discards is limited according to the size of the batch.
+/// @param cleanupBytes raises the limit on how much history this batch may discard. The limit
+///   normally depends on the size of the batch, and this many bytes are added to it.
 @Internal
 public record JournalRule(byte[] prefix, long horizon, long bytesMax, long cleanupBytes) {}
