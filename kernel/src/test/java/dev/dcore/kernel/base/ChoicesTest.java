@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ChoicesTest {
   private static final long SEED = 7;
 
-  /// These values stand for every recorded seed: when they change, no old failure replays.
+  /// If these values change, recorded seeds no longer reproduce their failures.
   @Test
   void drawsArePinned() {
     Choice choice = Choices.seeded(SEED, "n1").of("swim").choice("relay");

@@ -9,7 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ShownTextTest {
-  /// Of ASCII, above ASCII, those that turn the order of reading, line ends of Unicode, halves.
+  /// Covers ASCII and C1 controls, bidirectional controls, a Unicode line separator, the byte order
+  /// mark and an unpaired surrogate.
   @ParameterizedTest
   @ValueSource(
       chars = {

@@ -58,7 +58,7 @@ class TimerQueueTest {
     assertNull(timers.poll(Long.MAX_VALUE));
   }
 
-  /// Against a sorted map, through growth and shrinking.
+  /// Compares the queue with a sorted map while it grows and shrinks.
   @Test
   void anyMixOfCallsFiresInOrder() {
     Choices choices = Choices.seeded(7, "timers");

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Agents that start at another address than before.
+/// Tests agents that restart at a different address.
 class AgentAddressTest implements Duty.Writes {
   private final MemoryKeys keys = new MemoryKeys(StoreLimits.DEFAULT, 0);
 
@@ -55,7 +55,7 @@ class AgentAddressTest implements Duty.Writes {
                 : CatalogueKeys.register(registration));
   }
 
-  /// @return the instances that the agent finds, before it writes
+  /// Starts an agent and returns the instances that it finds before its first write.
   private List<String> start(String agent, String host) {
     List<Instance> found = new ArrayList<>();
     CatalogueDuty duty = new CatalogueDuty(agent, host, all -> all.values().forEach(found::addAll));

@@ -7,7 +7,7 @@ import dev.dcore.kernel.wire.Golden;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Registrations stay in stores for years.
+/// Pins the encoding, because registrations stay in stores for years.
 class CatalogueBytesTest {
   @Test
   void bytesArePinned() throws Exception {

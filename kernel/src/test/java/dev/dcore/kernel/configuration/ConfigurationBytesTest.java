@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What is in a store is read for ever.
+/// Pins the encoding, because stored data must stay readable forever.
 class ConfigurationBytesTest {
   private static final Change CURRENT =
       new Change(300, -7, "n1", 1_700_000_000_000L, true, 298, "", "");

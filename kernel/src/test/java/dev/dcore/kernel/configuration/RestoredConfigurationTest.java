@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A program that follows a key while its store is restored.
+/// Tests a program that follows a key while the store is restored from a backup.
 class RestoredConfigurationTest implements ConfigurationListener {
   private static final long LEASE = 7;
   private static final long NEW_ERA = 1L << 32;
@@ -52,14 +52,14 @@ class RestoredConfigurationTest implements ConfigurationListener {
     assertEquals(List.of("bad", "good"), told);
   }
 
-  /// An agent of 0.2 gives a number again.
+  /// A version 0.2 agent reuses change numbers.
   @Test
   void aProgramAppliesADifferentChangeWithTheSameNumber() {
     read(NEW_ERA + 2, state(2, 303, NEW_ERA + 2), value(2, "newer", NEW_ERA + 1));
     assertEquals(List.of("bad", "newer"), told);
   }
 
-  /// A failover of ZooKeeper makes revisions jump, and is no restore.
+  /// A ZooKeeper failover also makes revisions jump, and must not be mistaken for a restore.
   @Test
   void aJumpOfTheRevisionDoesNotRefuseAPendingChange() throws Exception {
     Change pending = new Change(2, 202, "ann", 0, false, 0, "", "");

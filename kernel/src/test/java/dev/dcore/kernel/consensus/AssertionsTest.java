@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/// A replica stops before its term, its commit index or its applied position becomes impossible.
+/// Checks that a replica halts before its term, commit index or applied index becomes invalid.
 final class AssertionsTest {
   /// A follower with three entries, of which two are applied.
   private final RaftState replica =

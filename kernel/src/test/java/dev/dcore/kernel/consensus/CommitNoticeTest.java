@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Watchers at a follower wait until it knows what is committed.
+/// Tests how a leader announces its commit index, which watchers on followers are waiting for.
 final class CommitNoticeTest {
   private static final NodeId SELF = new NodeId(1, 1);
   private static final NodeId OTHER = new NodeId(1, 2);

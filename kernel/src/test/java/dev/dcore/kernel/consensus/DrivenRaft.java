@@ -6,7 +6,7 @@ import dev.dcore.kernel.identity.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One of three voters, whose inputs a test writes by hand.
+/// A Raft node, one of three voters, that a test drives with hand-written inputs.
 final class DrivenRaft {
   static final NodeId SELF = new NodeId(1, 1);
   static final NodeId OTHER = new NodeId(1, 2);
@@ -41,14 +41,14 @@ final class DrivenRaft {
     return this;
   }
 
-  /// Starts, and hears [#OTHER] lead in [#TERM].
+  /// Starts as a follower of [#OTHER] in [#TERM].
   DrivenRaft follow(Entry... entries) {
     start(TERM, entries);
     receive(OTHER, new RaftMessage.Heartbeat(TERM, 0, 1));
     return this;
   }
 
-  /// Starts, is elected in [#TERM], and commits its first entry with [#OTHER].
+  /// Starts, wins the election in [#TERM], and commits its first entry with an ack from [#OTHER].
   DrivenRaft lead() {
     start(TERM - 1);
     step(new RaftInput.TimerFired(RaftTimer.ELECTION));
@@ -60,7 +60,7 @@ final class DrivenRaft {
     return this;
   }
 
-  /// Afterwards [#effects] holds the effects of this step.
+  /// Runs one step and replaces the contents of [#effects] with its effects.
   void step(RaftInput input) {
     effects.clear();
     raft.step(nowNanos, input, effects::add);
@@ -70,12 +70,12 @@ final class DrivenRaft {
     step(new RaftInput.Received(from, message));
   }
 
-  /// The effects of this type in the last step.
+  /// Returns the last step's effects of the given type.
   <E> List<E> effects(Class<E> type) {
     return effects.stream().filter(type::isInstance).map(type::cast).toList();
   }
 
-  /// The messages of the last step to that node.
+  /// Returns the messages that the last step sent to `node`.
   List<RaftMessage> sentTo(NodeId node) {
     return effects(RaftEffect.Send.class).stream()
         .filter(send -> send.to().equals(node))

@@ -12,11 +12,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Which candidates get a vote.
+/// Tests which candidates are granted a vote.
 final class ElectionTest {
   private final DrivenRaft voter = new DrivenRaft();
 
-  /// The voter has learnt of the term before the first candidate asks.
+  /// The voter is already in this term when the first vote request arrives.
   @Test
   void voteInTheCurrentTermIsSavedAndGivenOnce() {
     voter.start(TERM);
@@ -92,7 +92,7 @@ final class ElectionTest {
     assertEquals(RaftTimer.ELECTION, voter.effects(RaftEffect.SetTimer.class).getFirst().timer());
   }
 
-  /// Else a candidate that cannot win would keep those that can from standing.
+  /// Otherwise a candidate that cannot win would keep viable candidates from campaigning.
   @Test
   void onlyAGrantedVoteDelaysTheVotersOwnCandidacy() {
     voter.start(TERM, entry(1, TERM));

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What a follower does about a leader that it hears, or does not, and when it stops itself.
+/// Tests how a follower reacts to an active or silent leader, and to its own shutdown.
 final class FollowerTest {
   private static final NodeId SELF = new NodeId(1, 1);
   private static final NodeId LEADER = new NodeId(1, 2);
@@ -23,7 +23,7 @@ final class FollowerTest {
   private final List<RaftEffect> effects = new ArrayList<>();
   private final Raft raft = new Raft(SELF, Abilities.UNKNOWN, CONFIG, Choices.seeded(1, "n1"));
 
-  /// News that its process was restarted may be old.
+  /// A report that the leader's process has restarted may be stale.
   @Test
   void reportThatAnActiveLeaderIsGoneIsIgnored() {
     follow(0);
@@ -36,7 +36,7 @@ final class FollowerTest {
     assertTrue(effects.stream().anyMatch(RaftEffect.SetTimer.class::isInstance));
   }
 
-  /// Also when no other read comes.
+  /// The read must time out even if no further read arrives.
   @Test
   void readThatTheLeaderDoesNotAnswerFails() {
     follow(0);
@@ -84,7 +84,7 @@ final class FollowerTest {
     assertTrue(effects.contains(new RaftEffect.Send(LEADER, new RaftMessage.TimeoutNow(TERM + 1))));
   }
 
-  /// A state that was being gathered takes memory.
+  /// A partially received snapshot takes up memory.
   @Test
   void snapshotIsDroppedWhenTheLogCatchesUp() {
     follow(0);
@@ -103,7 +103,7 @@ final class FollowerTest {
     assertTrue(effects.contains(new RaftEffect.Unstage()));
   }
 
-  /// And the next one is not taken at once, with all its bytes again.
+  /// Accepting the next offer immediately would transfer all the bytes again.
   @Test
   void oversizedSnapshotIsNotRequestedAgainAtOnce() {
     follow(0);

@@ -12,7 +12,8 @@ import dev.dcore.kernel.identity.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The election after the leader's process has exited. The voter under test has the first turn.
+/// Tests the election after the leader's process has exited. The voter under test has the first
+/// turn to campaign.
 final class LeaderExitTest {
   private static final RaftInput EXITED = new RaftInput.Exited(OTHER);
   private static final RaftInput TURN = new RaftInput.TimerFired(RaftTimer.TURN);

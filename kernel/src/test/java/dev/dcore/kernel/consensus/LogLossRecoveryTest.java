@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/// A voter whose log was cut at its end may have acknowledged what it lacks.
+/// Tests the recovery of a voter that has lost the tail of its log, which may have held entries
+/// that it acknowledged.
 final class LogLossRecoveryTest {
   private static final NodeId SELF = new NodeId(1, 1);
   private static final NodeId OTHER = new NodeId(1, 2);
@@ -66,7 +67,7 @@ final class LogLossRecoveryTest {
     assertTrue(effects.contains(new RaftEffect.Whole("")));
   }
 
-  /// Its answer to the earlier question counts no more.
+  /// The leader's reply to the earlier query no longer counts.
   @Test
   void asksALeaderAgainThatComesBackInTheSameTerm() {
     start(VOTERS, true);
@@ -80,7 +81,7 @@ final class LogLossRecoveryTest {
     assertTrue(raft.whole());
   }
 
-  /// A leader may believe that this node has what it had before.
+  /// The leader may believe that this node still has the lost entries.
   @Test
   void ignoresTheCommitIndexInHeartbeats() {
     start(VOTERS, true);
@@ -103,7 +104,8 @@ final class LogLossRecoveryTest {
     assertTrue(effects.contains(new RaftEffect.Whole("")));
   }
 
-  /// Nobody can tell whether it was ever acknowledged, and all have to go on.
+  /// No node can tell whether the lost entries were ever acknowledged, and the cluster must make
+  /// progress.
   @Test
   void recoversWithAWarningWhenAllVotersHaveAnswered() {
     start(VOTERS, true);
@@ -122,7 +124,7 @@ final class LogLossRecoveryTest {
                         && remark.startsWith("the logs of 3 of 3 voters")));
   }
 
-  /// Who has more than this node is who may have been acknowledged.
+  /// The longest log may hold entries that this node acknowledged and then lost.
   @Test
   void votesOnlyForTheNodeWithTheFurthestLog() {
     start(VOTERS, true);
@@ -138,7 +140,7 @@ final class LogLossRecoveryTest {
     assertEquals(new RaftMessage.Voted(TERM + 3, true), sent(OTHER).getLast());
   }
 
-  /// It has lost something before entry 7, and nothing was after that.
+  /// The damaged log ended at entry 7, so nothing after that entry was lost.
   @Test
   void votesForALogThatReachesTheEndOfItsDamagedOne() {
     startAfterDamage(List.of());
@@ -179,7 +181,8 @@ final class LogLossRecoveryTest {
             new RaftInput.SetAside(new LogEnd(TERM, 7), intact)));
   }
 
-  /// An answer of before the promise, or to a question of another life, says nothing.
+  /// A reply proves nothing if its sender has not yet moved to a higher term, or if it answers a
+  /// query from an earlier boot.
   @Test
   void countsNoAnswerThatPromisesNothing() {
     start(VOTERS, true);
@@ -192,7 +195,7 @@ final class LogLossRecoveryTest {
     assertFalse(raft.whole());
   }
 
-  /// The configuration that this node knows may itself be from before what it lost.
+  /// This node's configuration may be stale, because the lost entries may have changed it.
   @Test
   void needsEnoughAnswersInEveryReportedConfiguration() {
     start(VOTERS, true);
@@ -224,7 +227,8 @@ final class LogLossRecoveryTest {
     assertTrue(effects.stream().anyMatch(RaftEffect.SaveBallot.class::isInstance));
   }
 
-  /// What was acknowledged in an earlier term is then agreed on no more behind the asker's back.
+  /// This keeps entries acknowledged in an earlier term from being committed without the recovering
+  /// node's knowledge.
   @Test
   void aQueriedNodeMovesPastTheAskersTerm() {
     start(VOTERS, false);
@@ -238,7 +242,7 @@ final class LogLossRecoveryTest {
     assertEquals(List.of(new RaftMessage.Refused(TERM + 1, 2, 2, TERM)), sent(THIRD));
   }
 
-  /// Else those who lost it wait for ever for what this node alone has.
+  /// Otherwise the recovering voters would wait forever for entries that only this node has.
   @Test
   void aFormerVoterCampaignsWhenItIsQueried() {
     start(Configuration.of(List.of(OTHER, THIRD)), false);
@@ -251,7 +255,8 @@ final class LogLossRecoveryTest {
     assertTrue(sent(OTHER).stream().anyMatch(RaftMessage.PreVote.class::isInstance));
   }
 
-  /// What a follower had acknowledged and lost is not counted, and is sent again.
+  /// Entries that a follower acknowledged and then lost do not count toward a commit, and are
+  /// resent.
   @Test
   void leaderCountsAFollowerAgainOnceItHasCaughtUp() {
     start(VOTERS, false);
@@ -283,7 +288,7 @@ final class LogLossRecoveryTest {
             new Ballot(TERM, NodeId.NONE), new Boundary(0, 0, voters), entries, 0, cut, null));
   }
 
-  /// An entry that there was before may have been agreed on with its help.
+  /// An older entry proves nothing, because this node may have helped to commit it.
   @Test
   void votesWithoutItsBallotOnceANewEntryIsAgreedOnWithoutIt() {
     step(new RaftInput.Start(Ballot.LOST, new Boundary(0, 0, VOTERS), List.of(), 0, true, null));
@@ -298,7 +303,8 @@ final class LogLossRecoveryTest {
     assertTrue(effects.contains(new RaftEffect.SaveBallot(new Ballot(TERM, SELF))));
   }
 
-  /// Such a voter answers no heartbeat, and all others tell it their terms only without a leader.
+  /// Such a voter does not answer heartbeats, and it can collect the terms of all other voters only
+  /// while there is no leader.
   @Test
   void leaderThatNeedsAVoterWithoutItsBallotStepsDown() {
     start(Configuration.of(List.of(SELF, OTHER)), false);
@@ -315,7 +321,7 @@ final class LogLossRecoveryTest {
     assertFalse(raft.leads());
   }
 
-  /// Of a leader whose log ends at entry 5 at first.
+  /// Returns the reply of a leader whose log ends at `commit`, which is initially 5.
   private static RaftMessage.TailIs tailIs(long round, long commit) {
     return new RaftMessage.TailIs(TERM, round, true, commit, TERM, false, VOTERS, commit);
   }

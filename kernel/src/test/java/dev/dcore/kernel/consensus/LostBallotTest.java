@@ -12,11 +12,11 @@ import dev.dcore.kernel.identity.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// When a node that has lost its ballot may vote again.
+/// Tests when a node that has lost its ballot may vote again.
 final class LostBallotTest {
   private final DrivenRaft node = new DrivenRaft();
 
-  /// A candidate that holds one of the forgotten votes has given up only by the third round.
+  /// A candidate that holds a forgotten vote is not certain to have given up until the third round.
   @Test
   void allOthersMustTellTheirTermsInTheThirdRound() {
     node.step(
@@ -57,7 +57,7 @@ final class LostBallotTest {
     assertEquals(1, node.sentTo(added).size());
   }
 
-  /// Its term may be lower than one that it has forgotten.
+  /// Its current term may be lower than a term that it has forgotten.
   @Test
   void nodeWithoutABallotTellsAnotherSuchNodeNoTerm() {
     node.step(
@@ -70,7 +70,8 @@ final class LostBallotTest {
     assertEquals(1, node.sentTo(OTHER).size());
   }
 
-  /// The answer promises to take no entries of earlier terms, so no crash may undo it.
+  /// The reply promises to reject entries from earlier terms, and that promise must survive a
+  /// crash.
   @Test
   void followerAnswersWhenItsTermAndLogAreDurable() {
     node.start(TERM).receive(OTHER, new RaftMessage.AskTail(TERM, TERM, 1, 0, true));

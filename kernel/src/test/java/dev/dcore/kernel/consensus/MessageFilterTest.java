@@ -11,7 +11,7 @@ import dev.dcore.kernel.identity.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Which messages a replica drops, and that they leave it as it was.
+/// Tests which messages a replica drops, and that they leave its state unchanged.
 final class MessageFilterTest {
   private static final NodeId STRANGER = new NodeId(9, 9);
 

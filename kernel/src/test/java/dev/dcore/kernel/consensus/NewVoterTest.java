@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A leader waits for a new voter for as long as that makes progress.
+/// Checks that a leader waits for a new voter as long as the voter keeps making progress.
 final class NewVoterTest {
   private static final NodeId SELF = new NodeId(1, 1);
   private static final NodeId NEW = new NodeId(1, 2);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// A leader whose policy wants voters of two zones, of which one has a single voter.
+/// Tests a leader whose quorum policy requires two zones, one of which has a single voter.
 final class PolicyCommitTest {
   private static final NodeId SELF = new NodeId(1, 1);
   private static final NodeId BESIDE = new NodeId(1, 2);
@@ -35,7 +35,7 @@ final class PolicyCommitTest {
 
   private long index;
 
-  /// Reads need an entry of the leader's term.
+  /// Reads need a committed entry from the leader's term.
   @Test
   void theFirstEntryOfATermNeedsOnlyTheMajority() {
     lead();
@@ -70,7 +70,7 @@ final class PolicyCommitTest {
     assertEquals(index, raft.status().commit());
   }
 
-  /// It would stop all writes.
+  /// Removing this voter would block all writes.
   @Test
   void theOnlyVoterOfAZoneKeepsItsVote() {
     lead();
@@ -96,7 +96,7 @@ final class PolicyCommitTest {
     written();
   }
 
-  /// The last entry is on the disks of the majority in one zone.
+  /// Makes the last entry durable on a majority of the voters, all in the same zone.
   private void written() {
     index++;
     step(new RaftInput.LogDurable(index, TERM));

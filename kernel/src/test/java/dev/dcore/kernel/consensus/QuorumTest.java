@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What a write needs, as formulas: the majority, and a policy beside it.
+/// Tests the conditions for committing a write: a majority, plus the quorum policy.
 final class QuorumTest {
-  /// Of the voters 1 to 5.
+  /// The tags of voters 1 to 5.
   private static final List<Map<String, String>> TAGS =
       List.of(
           Map.of("zone", "a", "role", "db"),
@@ -79,7 +79,7 @@ final class QuorumTest {
         wrong.getMessage());
   }
 
-  /// The new voters alone will hold the data.
+  /// Only the new voters will hold the data after the change.
   @Test
   void whileVotersChangeThePolicyLooksAtTheNewOnes() {
     Configuration joint =

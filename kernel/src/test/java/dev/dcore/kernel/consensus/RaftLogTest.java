@@ -13,7 +13,7 @@ import dev.dcore.kernel.base.Choices;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What the log in memory holds, and how much.
+/// Tests the contents and size limits of the in-memory log.
 final class RaftLogTest {
   private static final int ENTRY_BYTES = entry(1, 1).memoryBytes();
 
@@ -39,7 +39,7 @@ final class RaftLogTest {
 
   @Test
   void appliedEntriesLeaveMemoryWhenTheyExceedTheLimit() {
-    // No follower lags behind a follower, so it keeps a sixteenth of the limit.
+    // A follower has no lagging peers to serve, so it keeps only a sixteenth of the limit.
     RaftConfig small = new RaftConfig(4, 1, 1, 1, 1, 1 << 20, 16L * 2 * ENTRY_BYTES);
     DrivenRaft node = new DrivenRaft(small, Choices.seeded(1, "n1")).start(TERM, entries);
     node.raft.recall(0, 4, _ -> {});

@@ -10,12 +10,12 @@ import dev.dcore.kernel.base.Choices;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What a node makes sure of before it answers a read.
+/// Tests the checks that a node makes before it answers a read.
 final class ReadsTest {
   private static final Abilities ABLE = new Abilities(1, 9, List.of());
 
-  /// The round that a leader begins with says nothing of a read that came after it: another may
-  /// lead by then, and have committed more.
+  /// The leader's first heartbeat round cannot confirm a read that arrived after the round began:
+  /// by then another leader may have committed more entries.
   @Test
   void answerToARoundFromBeforeTheReadConfirmsNothing() {
     DrivenRaft leader = new DrivenRaft().lead();
@@ -115,7 +115,7 @@ final class ReadsTest {
     assertEquals(List.of(new RaftEffect.ReadAt(7, 1)), answers(alone));
   }
 
-  /// Returns the id of the follower's question to its leader.
+  /// Starts a read and returns the id of the follower's read-index request.
   private static long ask(DrivenRaft follower, Object ticket) {
     follower.step(new RaftInput.Read(ticket));
     return ((RaftMessage.AskIndex) follower.sentTo(OTHER).getFirst()).id();

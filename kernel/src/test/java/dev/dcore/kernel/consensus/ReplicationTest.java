@@ -13,13 +13,13 @@ import dev.dcore.kernel.identity.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What a leader sends, counts and keeps, and what a follower makes of it.
+/// Tests log replication on both the leader and the follower.
 final class ReplicationTest {
   private static final long ELECTION_NANOS = RaftConfig.DEFAULT.electionNanos();
 
   private final DrivenRaft node = new DrivenRaft();
 
-  /// It speaks of the log that this node had when it led before.
+  /// Such an acknowledgement refers to the log that this node had in an earlier term as leader.
   @Test
   void acknowledgementOfAnEarlierTermCommitsNothing() {
     write(node.lead());

@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Both ends of the transfer of a snapshot.
+/// Tests the sending and receiving sides of a snapshot transfer.
 final class SnapshotTest {
   private static final byte[] NO_KEY = {};
 
@@ -59,7 +59,7 @@ final class SnapshotTest {
     assertTrue(node.effects.contains(new RaftEffect.ReleaseSnapshot()));
   }
 
-  /// The first entry is neither in the leader's memory nor on its disk.
+  /// Forces a snapshot offer: the first entry is neither in the leader's memory nor on its disk.
   private void offerToThird() {
     node.lead().raft.carriedOut(1);
     node.step(new RaftInput.Compact(1));

@@ -14,7 +14,7 @@ import dev.dcore.kernel.errors.ErrorCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Which voters count while a change of them is neither committed nor abandoned.
+/// Tests which voters count while a configuration change is neither committed nor abandoned.
 final class VotersInEffectTest {
   private static final Configuration JOINT =
       new Configuration(VOTERS.voters(), List.of(SELF, OTHER));
@@ -45,7 +45,7 @@ final class VotersInEffectTest {
     assertFalse(node.raft.configuration().joint());
   }
 
-  /// What is left of a damaged log may name this node alone.
+  /// The surviving part of a damaged log may list this node as the only voter.
   @Test
   void votersThatWereKeptApartFromALostLogAreAsked() {
     Boundary alone = new Boundary(0, 0, Configuration.of(List.of(SELF)));

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What every [Alarm] does.
+/// The tests that every [Alarm] implementation must pass.
 public abstract class AlarmContract extends Contract<AlarmHarness> {
   private static final long MILLI = 1_000_000;
 
@@ -71,7 +71,7 @@ public abstract class AlarmContract extends Contract<AlarmHarness> {
     assertTrue(world.await(() -> world.wakes().size() == 1));
   }
 
-  /// Within one turn of the loop, so that the first cannot go off in between.
+  /// Sets both deadlines in one turn of the event loop, so that the first cannot fire in between.
   private void setBoth(long first, long second) {
     world.onLoop(
         alarm -> {

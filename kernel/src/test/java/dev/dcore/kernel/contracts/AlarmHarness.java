@@ -4,14 +4,14 @@ import dev.dcore.kernel.runtime.Alarm;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// What the world gives to [AlarmContract]: one loop with an alarm.
+/// The environment for [AlarmContract]: one event loop with an alarm.
 public interface AlarmHarness extends World {
-  /// The clock that the alarm goes by.
+  /// Returns the current time on the alarm's clock.
   long nowNanos();
 
-  /// Runs something on the loop and returns when it is done; what it throws comes out.
+  /// Runs the action on the event loop, waits for it, and rethrows anything that it throws.
   void onLoop(Consumer<Alarm> action);
 
-  /// At which times of the clock the alarm went off, in their order.
+  /// Returns the times at which the alarm fired, in order.
   List<Long> wakes();
 }

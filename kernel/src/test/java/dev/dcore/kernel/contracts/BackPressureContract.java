@@ -13,24 +13,25 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What every [Transport] does when a consumer does not keep up: it holds a bounded number of bytes
-/// and says so, and no frame that it took is lost.
+/// The back-pressure tests that every [Transport] must pass. When a consumer falls behind, the
+/// transport buffers a bounded number of bytes, reports that it is full, and loses no accepted
+/// frame.
 public abstract class BackPressureContract extends Contract<TransportHarness> {
   private static final int FRAME_BYTES = 64 << 10;
 
   /// A receiver notices that its window is full only after the read that filled it.
   private static final int READ_BYTES = 256 << 10;
 
-  /// Frames that are sent in one turn of the loop.
+  /// The number of frames sent in one turn of the event loop.
   private static final int BURST_FRAMES = 16;
 
   private TransportEndpoint sender;
   private TransportEndpoint consumer;
 
-  /// The most that can lie between a sender and a consumer that consumes nothing.
+  /// The maximum number of bytes buffered between a sender and a stalled consumer.
   private long heldBytesMax;
 
-  /// Twice as many as can be held, in whole bursts.
+  /// Twice the number of frames that can be buffered, rounded down to whole bursts.
   private long frames;
 
   @BeforeEach
@@ -99,7 +100,7 @@ public abstract class BackPressureContract extends Contract<TransportHarness> {
     consumer.resume();
     assertTrue(world.await(() -> !sender.events(StreamWritable.class).isEmpty()));
 
-    // Full, writable, full, writable, ...: never two of a kind without the other between.
+    // Each writable event must follow a full event, with no other writable event in between.
     boolean full = false;
     for (Object event : sender.events()) {
       if (event instanceof StreamFull) {
@@ -127,8 +128,8 @@ public abstract class BackPressureContract extends Contract<TransportHarness> {
 
   @Test
   void dataThatStallsKeepsNoOtherFrameWaiting() {
-    // Both streams are opened first: a handshake has a time limit, and a JVM that has not compiled
-    // its cipher yet is busy with these megabytes for seconds.
+    // Open both streams first. Until the JIT has compiled the cipher, encrypting the data below
+    // takes seconds, which could make a handshake time out.
     sender.onLoop(
         port -> {
           port.sendData(consumer.address(), 3, TestFrames.frame(3, 100));
@@ -162,7 +163,7 @@ public abstract class BackPressureContract extends Contract<TransportHarness> {
     assertTrue(world.await(() -> consumer.frameCount() == 1));
   }
 
-  /// Sends twice what can be held, a little at a time so that all of it gets full.
+  /// Sends twice as much as can be buffered, in small bursts so that every buffer fills.
   ///
   /// @return the tickets that were refused
   private Set<Long> sendTillRefused() {

@@ -3,11 +3,11 @@ package dev.dcore.kernel.contracts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/// A suite, each test of which has a world of its own.
+/// The base class of the contract suites. Each test gets a fresh environment.
 public abstract class Contract<W extends World> {
   protected W world;
 
-  /// Makes a world.
+  /// Creates the environment for one test.
   protected abstract W harness();
 
   @BeforeEach

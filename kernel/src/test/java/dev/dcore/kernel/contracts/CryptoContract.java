@@ -10,13 +10,13 @@ import dev.dcore.kernel.identity.NodeId;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/// Contract of every [Crypto]: it opens what the same key sealed, and nothing else.
+/// The tests that every [Crypto] must pass: a key opens only unmodified data sealed with that key.
 public abstract class CryptoContract {
   private static final int NONCE = 4;
   private static final int HEADER = 20;
   private static final NodeId SENDER = new NodeId(7, 8);
 
-  /// Makes one, as each node has its own.
+  /// Creates a new instance. Each node has its own.
   protected abstract Crypto crypto();
 
   @Test
@@ -74,7 +74,7 @@ public abstract class CryptoContract {
     assertTrue(key(1, SENDER).open(sealed(9, 1), NONCE, HEADER));
   }
 
-  /// Else it would tell which of two datagrams say the same.
+  /// Otherwise an observer could tell which datagrams have the same contents.
   @Test
   void theSameBodyLooksDifferentUnderAnotherNonce() {
     byte[] one = sealed(40, 1);
@@ -95,7 +95,9 @@ public abstract class CryptoContract {
     return bytes;
   }
 
-  /// @param nonce a number in it
+  /// Returns a plaintext message with room for the tag.
+  ///
+  /// @param nonce the last byte of the nonce
   private static byte[] plain(int body, int nonce) {
     byte[] bytes = new byte[HEADER + body + Crypto.TAG_BYTES];
     for (int i = 0; i < HEADER + body; i++) {

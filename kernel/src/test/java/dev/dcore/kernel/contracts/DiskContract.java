@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/// What every [Disk] does while the power stays. What a power loss leaves is the simulator's own
-/// suite, since nobody can cut the power here.
+/// The tests that every [Disk] must pass. Power loss cannot be induced here, so the simulator tests
+/// it in a separate suite.
 public abstract class DiskContract extends Contract<DiskHarness> {
   @Test
   void absentFileReadsAsEmpty() {

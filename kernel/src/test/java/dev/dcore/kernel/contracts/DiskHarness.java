@@ -5,15 +5,16 @@ import dev.dcore.kernel.persistence.DiskEvent;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// What the world gives to [DiskContract]: one empty data directory on a disk without faults, but
-/// those that the suite asks for.
+/// The environment for [DiskContract]: an empty data directory on a disk that fails only when the
+/// suite asks it to.
 public interface DiskHarness extends World {
-  /// Runs something on the node's loop and returns when it is done; what it throws comes out.
+  /// Runs the action on the node's event loop, waits for it, and rethrows anything that it throws.
   void onLoop(Consumer<Disk> action);
 
-  /// The completions so far, in their order.
+  /// Returns the completion events so far, in order.
   List<DiskEvent> events();
 
-  /// From now on every operation on this file fails: it is a directory, or a fault is injected.
+  /// Makes all further operations on the file fail, by creating a directory in its place or by
+  /// injecting a fault.
   void breakFile(String file);
 }

@@ -25,15 +25,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What every backend of the state does: the same as a sorted map, in atomic batches, with
-/// snapshots that nothing changes.
+/// The tests that every state backend must pass: it behaves like a sorted map with atomic batches
+/// and immutable snapshots.
 public abstract class OrderedBytesContract {
   private static final int STEPS = 4_000;
   private static final int KEYS = 1_500;
 
   protected OrderedBytes bytes;
 
-  /// Makes an empty backend.
+  /// Creates an empty backend.
   protected abstract OrderedBytes open();
 
   @BeforeEach
@@ -104,7 +104,7 @@ public abstract class OrderedBytesContract {
     }
   }
 
-  /// Against a sorted map, with snapshots taken on the way that are compared at the end.
+  /// Also takes snapshots during the run and verifies them at the end.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
   void randomBatchesEqualASortedMap(long seed) {
@@ -114,7 +114,7 @@ public abstract class OrderedBytesContract {
     List<OrderedView> snapshots = new ArrayList<>();
     List<List<String>> expected = new ArrayList<>();
     for (int step = 0; step < STEPS; step++) {
-      // Grows, then shrinks, so that nodes are split and merged.
+      // Grow the map and then shrink it, so that tree nodes split and merge.
       double removing = step < STEPS / 2 ? 0.2 : 0.8;
       ByteWrites writes = new ByteWrites();
       int size = 1 + draw.below(4);
@@ -171,7 +171,7 @@ public abstract class OrderedBytesContract {
     bytes.write(writes);
   }
 
-  /// All of a view, as `key=value` in hexadecimal digits.
+  /// Returns every entry of the view as `key=value` in hexadecimal.
   public static List<String> dump(OrderedView view) {
     return walk(view, new byte[0], null, Order.ASCENDING);
   }
@@ -203,7 +203,7 @@ public abstract class OrderedBytesContract {
     return lines;
   }
 
-  /// Of several lengths, with prefixes of each other and bytes above 7F.
+  /// Generates keys of varying length. Some are prefixes of others, and some have bytes above 0x7F.
   private static byte[] key(int number) {
     byte[] key = {(byte) (number * 37), (byte) (number >> 3), (byte) number};
     return Arrays.copyOf(key, 1 + number % 3);

@@ -17,9 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// What a state store should hold, in the plainest way: of each key all that it ever was.
+/// A simple reference model of a state store, which keeps every version of every key.
 final class StateModel {
-  /// @param value null when the key was gone
+  /// @param value null if the key was deleted or expired
   private record Version(long position, long created, int count, String value, long expires) {}
 
   private final TreeMap<String, List<Version>> versions = new TreeMap<>();
@@ -70,7 +70,7 @@ final class StateModel {
     }
   }
 
-  /// Ranges as they were, and what was written since, at every position that can be asked for.
+  /// Checks historical range reads and change queries at every position from the horizon on.
   void comparePast(StateView view) {
     KeyRange range = new KeyRange(StateStoreContract.key("k1"), StateStoreContract.key("k3"));
     for (long at = horizon; at <= position; at++) {
@@ -88,7 +88,7 @@ final class StateModel {
     }
   }
 
-  /// Pages of any size add up to all changes, each with the version before it.
+  /// Checks that paging returns every change, each with its previous version, for any page size.
   void comparePages(StateView view, KeyRange range, long after, int changesMax) {
     List<Entry> all = new ArrayList<>();
     for (long through = after; through < position; ) {
@@ -110,7 +110,7 @@ final class StateModel {
     compareChanges(all, range, after);
   }
 
-  /// Each key of a range at each position since this one, alone and in lists.
+  /// Checks point reads and listings of the range at every position from `oldest` on.
   void compareSince(StateView view, KeyRange range, long oldest) {
     List<String> keys =
         versions.keySet().stream()

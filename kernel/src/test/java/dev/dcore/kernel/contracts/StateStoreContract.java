@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a state store promises, over every backend.
+/// The tests that a state store must pass on every backend.
 public abstract class StateStoreContract extends OrderedBytesContract {
   private static final int LIMIT = 10_000;
   private StateStore store;
@@ -131,7 +131,7 @@ public abstract class StateStoreContract extends OrderedBytesContract {
     assertNull(latest("k"));
   }
 
-  /// A million leases that end at once do not stop the world: batch by batch they go.
+  /// A mass expiry of leases must not stall the store, so each batch removes a bounded number.
   @Test
   void aBacklogIsWorkedOffByTheBatchesThatFollow() {
     int keys = 2_000;
@@ -150,7 +150,7 @@ public abstract class StateStoreContract extends OrderedBytesContract {
     for (int i = 0; forgotten < 2 * keys; i++) {
       StateStore.Applied applied = apply(++position, 1_000, position);
       assertTrue(applied.forgotten() > 0 && applied.forgotten() < keys / 2, "a bounded step");
-      // A version without its tombstone would be a key that comes back.
+      // Dropping a tombstone before the version that it hides would resurrect the key.
       assertNull(store.latest().get(key("k" + i), position));
       forgotten += applied.forgotten();
     }
@@ -267,7 +267,7 @@ public abstract class StateStoreContract extends OrderedBytesContract {
     }
   }
 
-  /// Against lists of versions, with the horizon some way behind.
+  /// Compares the store with per-key version lists, while the horizon trails the current position.
   @ParameterizedTest
   @ValueSource(longs = {11, 12, 13, 14, 15, 16})
   void randomBatchesEqualAModel(long seed) {
@@ -301,7 +301,7 @@ public abstract class StateStoreContract extends OrderedBytesContract {
     model.compare(store.latest());
   }
 
-  /// The journal begins in the middle of a history, covers some of the keys, and is limited by
+  /// The journal is enabled partway through the history, covers only some keys, and is limited by
   /// position or by size.
   @ParameterizedTest
   @ValueSource(longs = {Long.MAX_VALUE, 30_000, 20_000})

@@ -7,14 +7,14 @@ import java.nio.file.Path;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/// Directories that a released commit wrote, as zip archives among a module's test resources. Every
-/// later release opens them whole.
+/// Unpacks data directories written by earlier releases, which are stored as zip archives in a
+/// module's test resources. Every later release must open them without losing data.
 public final class StoredFiles {
   private StoredFiles() {}
 
-  /// Unpacks `released/NAME.zip` of the module that the test belongs to.
+  /// Unpacks `released/NAME.zip` from the test's module.
   ///
-  /// @return the directory, which a test may write to
+  /// @return the unpacked directory, which the test may modify
   public static Path unpack(Class<?> test, String name, Path into) throws IOException {
     Path directory = Files.createDirectories(into.resolve(name));
     try (InputStream resource = test.getResourceAsStream("/released/" + name + ".zip")) {

@@ -3,9 +3,9 @@ package dev.dcore.kernel.contracts;
 import dev.dcore.kernel.base.Invariant;
 import java.nio.ByteBuffer;
 
-/// Frames as transports carry them: the first four bytes are the length of the whole, big endian,
-/// which is all that a transport knows of a frame. The next eight hold a number, the rest is a
-/// pattern made from it.
+/// Builds frames for transport tests. The first four bytes hold the total length in big-endian
+/// order, and are the only part that a transport interprets. The next eight hold a number, and the
+/// rest is a pattern derived from that number.
 ///
 /// ```text
 /// offset 0        4        12

@@ -16,8 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/// What every [Transport] does. What it does when a consumer does not keep up is in
-/// [BackPressureContract].
+/// The tests that every [Transport] must pass. [BackPressureContract] covers slow consumers.
 public abstract class TransportContract extends Contract<TransportHarness> {
   @Test
   void datagramArrivesWholeAndSaysFromWhere() {
@@ -157,8 +156,8 @@ public abstract class TransportContract extends Contract<TransportHarness> {
           }
         });
     assertTrue(world.await(() -> a.closedCount() > 0));
-    // The next frame opens a new stream, which fails as the first did; so if the first had said it
-    // twice, there would be three.
+    // The next frame opens a second stream, which also fails. If the first failure had been
+    // reported twice, there would be three close events.
     a.onLoop(port -> port.sendStream(nobody, 10, TestFrames.frame(10, 100)));
 
     assertTrue(world.await(() -> a.closedCount() >= 2));
@@ -240,7 +239,7 @@ public abstract class TransportContract extends Contract<TransportHarness> {
           assertEquals(before, a.eventCount(), "a call to the transport called back");
         });
 
-    // All of it comes later.
+    // All of the events are delivered after the calls have returned.
     assertTrue(world.await(() -> !a.events(DatagramReceived.class).isEmpty()));
     assertTrue(world.await(() -> !a.events(TransportEvent.StreamFull.class).isEmpty()));
     assertTrue(world.await(() -> a.closedCount() == 1));

@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One end of the network under test. It stands where a node stands: it records what its transport
-/// tells it, and says `consumed` to each frame at once, unless it is stalled.
+/// A network endpoint that stands in for a node. It records its transport's events and, unless
+/// stalled, reports each frame as `consumed` immediately.
 ///
-/// Events come on the endpoint's loop, questions from the test's thread, so its state is guarded.
+/// Its state is synchronized, because events arrive on the event loop while the test thread reads
+/// them.
 public final class TransportEndpoint {
   private final Consumer<Runnable> loop;
   private final Runnable crash;
@@ -22,9 +23,9 @@ public final class TransportEndpoint {
   private @Nullable Address address;
   private boolean stalled;
 
-  /// @param loop runs something on the endpoint's loop and returns when it is done; what it throws
-  ///   comes out. In a world of one thread this is `Runnable::run`.
-  /// @param crash ends the endpoint as a killed process ends: its sockets are closed by the system
+  /// @param loop runs a task on the endpoint's event loop, waits for it, and rethrows anything that
+  ///   it throws. In a single-threaded environment this is `Runnable::run`.
+  /// @param crash terminates the endpoint like a killed process, whose sockets the OS closes
   public TransportEndpoint(Consumer<Runnable> loop, Runnable crash) {
     this.loop = loop;
     this.crash = crash;
@@ -36,7 +37,7 @@ public final class TransportEndpoint {
     transport = port;
   }
 
-  /// Where the transport's events go. Called on the loop.
+  /// Receives the transport's events. Called on the event loop.
   public synchronized void deliver(TransportEvent event) {
     events.add(event);
     if (event instanceof TransportEvent.StreamReceived received) {
@@ -60,12 +61,12 @@ public final class TransportEndpoint {
     crash.run();
   }
 
-  /// From now on frames are received and not consumed.
+  /// Stops consuming frames, but keeps receiving them.
   public synchronized void stall() {
     stalled = true;
   }
 
-  /// Consumes what was owed, and from now on each frame at once.
+  /// Consumes the backlog and goes back to consuming each frame as it arrives.
   public void resume() {
     onLoop(
         port -> {
@@ -79,7 +80,7 @@ public final class TransportEndpoint {
         });
   }
 
-  /// All events so far.
+  /// Returns all events recorded so far.
   public synchronized List<TransportEvent> events() {
     return List.copyOf(events);
   }
@@ -88,19 +89,19 @@ public final class TransportEndpoint {
     return events.size();
   }
 
-  /// The events of one kind so far.
+  /// Returns the recorded events of the given type.
   public <T extends TransportEvent> List<T> events(Class<T> kind) {
     return events().stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 
-  /// The stream frames that were received so far.
+  /// Returns the stream frames received so far.
   public List<byte[]> frames() {
     return events(TransportEvent.StreamReceived.class).stream()
         .map(TransportEvent.StreamReceived::frame)
         .toList();
   }
 
-  /// Their numbers, as [TestFrames] has them.
+  /// Returns the [TestFrames] numbers of the stream frames received so far.
   public List<Long> numbers() {
     return frames().stream().map(TestFrames::number).toList();
   }

@@ -2,28 +2,28 @@ package dev.dcore.kernel.contracts;
 
 import dev.dcore.kernel.transport.Address;
 
-/// What the world gives to [TransportContract]: a network without faults (nothing lost, duplicated
-/// or reordered), some delay at will, and endpoints on it.
+/// The environment for [TransportContract]: endpoints on a network that may delay traffic but never
+/// loses, duplicates or reorders it.
 public interface TransportHarness extends World {
-  /// Opens an endpoint on a free address. An implementation makes `new TransportEndpoint(runner,
-  /// crash)`, gives [TransportEndpoint#deliver] to its transport as the place where events go, and
-  /// calls [TransportEndpoint#attach].
+  /// Opens an endpoint on a free address. An implementation creates `new TransportEndpoint(loop,
+  /// crash)`, passes [TransportEndpoint#deliver] to its transport as the event sink, and calls
+  /// [TransportEndpoint#attach].
   TransportEndpoint open();
 
-  /// Opens an endpoint on the address that a crashed one had.
+  /// Opens a new endpoint on the address of a crashed endpoint.
   TransportEndpoint reopen(Address address);
 
-  /// An address of a machine that runs, where nobody listens.
+  /// Returns an address on a live host that nothing listens on.
   Address deadAddress();
 
-  /// How many bytes of one stream may lie between outbox and window, where the transport does not
-  /// count them: the socket buffers of the operating system, or 0.
+  /// Returns how many bytes of a stream can sit between the outbox and the receive window without
+  /// the transport counting them: the size of the OS socket buffers, or 0.
   long uncountedBytes();
 
-  /// Lets an endpoint send a frame to itself and waits for it: what was already on its way has come
-  /// by then.
+  /// Flushes in-flight events by having the endpoint send itself a frame and waiting for that
+  /// frame.
   ///
-  /// @return whether the frame came
+  /// @return whether the frame arrived
   default boolean settle(TransportEndpoint endpoint) {
     int before = endpoint.frameCount();
     endpoint.onLoop(

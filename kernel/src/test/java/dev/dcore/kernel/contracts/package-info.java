@@ -1,11 +1,11 @@
-/// The contract suites of the ports: every implementation, real or simulated, passes the same
-/// tests. Start with [TransportContract]; [DiskContract] and [AlarmContract] are alike.
+/// Contract tests for the ports: every implementation, real or simulated, passes the same suite.
+/// Start with [TransportContract]; [DiskContract] and [AlarmContract] follow the same pattern.
 ///
-/// A suite knows neither threads nor virtual time. It talks to a small harness that each world
-/// writes once: `onLoop` runs code where the node would run, `await` lets the world go on until
-/// something is so. A subclass in `io` or `sim` returns its harness, and that is all it does.
+/// A suite knows nothing about threads or virtual time. It uses a small harness that each
+/// environment implements: `onLoop` runs code on the node's event loop, and `await` runs the
+/// environment until a condition holds. A subclass in `io` or `sim` only supplies the harness.
 ///
-/// Invariant: this package never asks in which world it runs.
+/// Invariant: this package never checks which environment it runs in.
 @NullMarked
 package dev.dcore.kernel.contracts;
 

@@ -17,7 +17,7 @@ import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The first waiter of a lock, and what it asks the store before it holds the lock.
+/// Tests which store reads the first waiter for a lock needs before it acquires the lock.
 final class ClaimTest {
   private static final byte[] HOLDER = Bytes.utf8("q/w/holder");
   private static final byte[] OWN = Bytes.utf8("q/w/own");
@@ -53,7 +53,7 @@ final class ClaimTest {
     assertEquals(List.of("held"), done);
   }
 
-  /// It keeps waiting until then, because its session may notice a lost lease meanwhile.
+  /// The waiter does not fail earlier, because its session may detect a lost lease in the meantime.
   @Test
   void aWaiterWhoseKeyWasDeletedFailsAtTheRelease() {
     enqueue();
@@ -136,7 +136,7 @@ final class ClaimTest {
     assertFalse(((KvAnswer.Decided) keys.execute(0, late)).succeeded());
   }
 
-  /// Returns the first request, and leaves its retry in the effects.
+  /// Lets the enqueue request time out and returns it, leaving the retry in `effects`.
   private KvMutation timeOutEnqueue() {
     claim.step(0, new HolderInput.Begin(), effects::add);
     KvMutation first = ((HolderEffect.Execute) effects.remove()).command();

@@ -12,7 +12,7 @@ import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.StoreLimits;
 import org.junit.jupiter.api.Test;
 
-/// When leases expire, to the nanosecond.
+/// Checks lease expiry times to the nanosecond.
 final class MemoryKeysTest {
   private static final byte[] KEY = {1};
   private static final long START_NANOS = 7;

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/// Clients that one outage fails together do not retry together.
+/// Checks that clients hit by the same outage do not all retry at the same time.
 final class RetryJitterTest {
   private static final int CLIENTS = 20;
   private static final KeyRange QUEUE = KeyRange.ofPrefix(Bytes.utf8("q/"));

@@ -46,7 +46,8 @@ class WatchResumeTest {
     return notices.stream().map(WatchNotice::revision).toList();
   }
 
-  /// A store that streams its history in pieces, breaks streams anywhere, and forgets.
+  /// Simulates a store that streams its history in arbitrary chunks, breaks streams at any point,
+  /// and compacts old revisions.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
   void eachRevisionIsDeliveredOnceInFullOrCoveredByAResync(long seed) {
@@ -65,7 +66,7 @@ class WatchResumeTest {
         List<KvEvent> written =
             IntStream.range(0, 1 + draw.below(3)).mapToObj(key -> event(revision, key)).toList();
         history.add(written);
-        // Those of one revision come in any order.
+        // Events within a revision may arrive in any order.
         unsent.addAll(written.reversed());
       }
       if (!Objects.equals(served, open)) {

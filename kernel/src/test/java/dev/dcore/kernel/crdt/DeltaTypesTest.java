@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// What the types do about conflicts. `CrdtLawsTest` in the simulator checks their laws.
+/// Tests how each CRDT resolves conflicts. `CrdtLawsTest` in the simulator checks their laws.
 class DeltaTypesTest {
   private static final Writer ANN = new Writer(0, 0, 1);
   private static final Writer BOB = new Writer(0, 0, 2);

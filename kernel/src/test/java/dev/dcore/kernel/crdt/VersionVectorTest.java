@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class VersionVectorTest {
-  /// Two lineages of three epochs with two writers each, and three dots of each writer.
+  /// Two lineages, with three epochs per lineage, two writers per epoch and three dots per writer.
   private static final List<Dot> DOTS =
       IntStream.range(0, 36)
           .mapToObj(i -> new Dot(new Writer(i / 18, i / 6 % 3, i / 3 % 2), 1 + i % 3))

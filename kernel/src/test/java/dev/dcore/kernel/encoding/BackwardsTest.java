@@ -33,7 +33,7 @@ class BackwardsTest {
     }
   }
 
-  /// @return the same value as protobuf writes it
+  /// Writes a random value to `backwards` and returns protobuf's encoding of that value.
   private static byte[] writeAny(Choice choice, Backwards backwards) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     CodedOutputStream forwards = CodedOutputStream.newInstance(bytes);

@@ -15,12 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// The Protocol Buffers library is the reference: the same values, and the same refusals.
+/// Checks that the reader decodes the same values and rejects the same inputs as the Protocol
+/// Buffers library.
 class ForwardsTest {
   private static final String REFUSED = "refused";
 
-  /// Small numbers and tags, long varints, and UTF-8: valid, U+FFFD, overlong, a surrogate, and
-  /// beyond the last code point.
+  /// Input fragments: small numbers and tags, long varints, and UTF-8 sequences (valid, U+FFFD,
+  /// overlong, a surrogate, and beyond the last code point).
   private static final String[] PIECES =
       ("00 01 02 03 04 08 09 0a 0b 0c 0d 0e 0f 7f 80 81 ff 80808080 ffffffff 8280808010"
               + " ffffffffffffffffff c3a9 e282ac f09f9880 efbfbd c080 eda080 f4908080 f09f98")
@@ -64,7 +65,7 @@ class ForwardsTest {
       String actual =
           outcome(new Forwards(slice), in -> kind.ours.from(in) + " before " + rest(in));
 
-      // The library reads some varints that have not ended after ten bytes, but never skips one.
+      // The library accepts some varints over ten bytes long when reading, but not when skipping.
       boolean endless = kind == Kind.VARINT && hex(slice.copy()).matches("([89a-f].){10}.*");
       assertEquals(endless ? REFUSED : expected, actual, hex(slice.copy()));
       refused += actual.equals(REFUSED) ? 1 : 0;
@@ -77,7 +78,7 @@ class ForwardsTest {
     assertEquals("a\uFFFD", new Forwards(Slice.of(HexFormat.of().parseHex("0461efbfbd"))).text());
   }
 
-  /// Inside a larger array, whose other bytes must not be read.
+  /// Returns random input embedded in a larger array, whose other bytes must not be read.
   private static Slice draw(Choice choice) {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     all.write(1);

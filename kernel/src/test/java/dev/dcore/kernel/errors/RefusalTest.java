@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RefusalTest {
-  /// A sentence that release 0.2 used for another code than most of these tests give it.
+  /// A message that means `STORE_FULL` in release 0.2. Most tests here pair it with another code.
   private static final String FULL = "the store is full: it holds 9 of at most 8 bytes";
 
   /// [RequestMessage.Reply] as release 0.2 reads and writes it.

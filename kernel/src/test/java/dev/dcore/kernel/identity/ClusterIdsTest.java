@@ -29,7 +29,8 @@ class ClusterIdsTest {
     assertEquals(moved, moved.heard(A));
   }
 
-  /// In whatever order: rings in which each goes over to the next among them.
+  /// Each node in a ring switches to the next node's cluster. They then exchange ids in random
+  /// order.
   @Test
   void nodesThatExchangeIdsConvergeOnOne() {
     for (int seed = 0; seed < 500; seed++) {

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 class IdTableTest {
   private static final int IDS = 200;
 
-  /// Few ids, so that rows collide and free ones lie between those that were displaced. Among them
-  /// is [NodeId#NONE], which looks like a free row.
+  /// Uses few ids, so that rows collide and removals leave gaps between displaced rows. The ids
+  /// include [NodeId#NONE], which looks like a free row.
   @Test
   void isAMap() {
     Random random = new Random(1);

@@ -30,7 +30,7 @@ class HeldDotsTest {
         held.contextOf(List.of(own), seen));
   }
 
-  /// Dots arrive and go in any order, and the vector is ahead of the rows or behind them.
+  /// Dots are added and removed in random order, and the vector may be ahead of or behind the rows.
   @Test
   void aContextCoversTheSameDotsOfItsRowAsTheVector() {
     SplittableRandom random = new SplittableRandom(1);

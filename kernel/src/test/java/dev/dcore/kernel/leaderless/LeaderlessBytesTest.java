@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /// Members of different releases must read each other's messages and their own old files.
 class LeaderlessBytesTest {
-  /// The sample of a comparison also pins the hashes of keys and rows.
+  /// The `Compare` sample also pins the hashes of keys and rows.
   @Test
   void everyMessageHasASampleWhoseBytesArePinned() throws Exception {
     List<Message> samples = LeaderlessSamples.messages();

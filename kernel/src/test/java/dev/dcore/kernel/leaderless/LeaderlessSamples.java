@@ -10,7 +10,7 @@ import dev.dcore.kernel.leaderless.Message.Difference;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.util.List;
 
-/// One sample of each message between replicas.
+/// One sample of each message type that replicas exchange.
 public final class LeaderlessSamples {
   public static final RecordCodec<?> CODEC = Messages.ENVELOPE;
 

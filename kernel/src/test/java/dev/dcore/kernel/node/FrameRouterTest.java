@@ -33,8 +33,8 @@ class FrameRouterTest {
         public void consumed(long inboundStream, int bytes) {}
       };
 
-  /// An answer goes to an address and says which request it is for: one to a node that is gone
-  /// would pass for one to the node that took its place.
+  /// A reply is matched by address and request number. If numbers repeated, a node could accept a
+  /// reply meant for its predecessor at that address.
   @Test
   void nodesThatFollowEachOtherAtAnAddressNumberTheirRequestsDifferently() {
     Set<Long> numbers = new HashSet<>();

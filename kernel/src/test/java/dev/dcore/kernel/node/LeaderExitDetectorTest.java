@@ -21,7 +21,7 @@ final class LeaderExitDetectorTest implements LeaderExitDetector.Outputs {
     detector.onLeader(LEADER, 1);
   }
 
-  /// As when the peer's certificate is rejected.
+  /// This happens, for example, when the peer's certificate is rejected.
   @Test
   void streamsThatKeepBreakingCauseAFewConnectionsAndNoReport() {
     for (int i = 0; i < 100; i++) {

@@ -22,7 +22,7 @@ class RequestsTest {
   private static final NodeId OTHER_ID = new NodeId(0, 3);
   private static final byte[] BODY = {1};
 
-  /// Requests with ids from 1, and what they send and how they end.
+  /// Wraps `Requests` with ids that start at 1, and records the messages sent and the outcomes.
   private static final class Node {
     final List<RequestMessage> sent = new ArrayList<>();
     final List<Address> to = new ArrayList<>();
@@ -69,7 +69,7 @@ class RequestsTest {
     assertEquals(List.of(new Outcome.Indeterminate("no answer in time")), node.outcomes);
   }
 
-  /// Each pair of what can end a call, in both orders, another call pending beside it.
+  /// Tries every ordered pair of events that can complete a call, while a second call is pending.
   @Test
   void eachCallHasTheOutcomeOfWhatComesFirst() {
     List<Consumer<Node>> ends =

@@ -35,7 +35,7 @@ class SlotPairTest {
         operations);
   }
 
-  /// Values of other lengths, because a write does not shorten a file.
+  /// The values vary in length, because overwriting a file does not truncate it.
   @ParameterizedTest
   @CsvSource({"old value, new value", "a long old value, new", "old, a long new value"})
   void afterACrashAtAnyPointTheOldOrTheNewValueIsThere(String old, String fresh) {
@@ -67,7 +67,7 @@ class SlotPairTest {
     }
   }
 
-  /// Nobody saw the first value before it was stored, so nothing is lost.
+  /// The first value is not visible until its store completes, so an empty directory loses nothing.
   @Test
   void aCrashInTheFirstStoreLeavesTheValueOrAnEmptyDirectory() {
     List<SlotPairEffect> effects = store(EMPTY, VALUE);
@@ -84,8 +84,8 @@ class SlotPairTest {
     }
   }
 
-  /// A process that ended between a write and its sync leaves what the next one reads and the power
-  /// takes away.
+  /// If a process dies between a write and its sync, the next process reads data that a power loss
+  /// can still destroy.
   @Test
   void aValueSurvivesAnUnsyncedStoreAndAPowerLossInTheNext() {
     byte[][] before = carriedOut(EMPTY, store(EMPTY, bytes("old value")), Integer.MAX_VALUE);
@@ -146,7 +146,7 @@ class SlotPairTest {
     assertThrows(Invariant.Violation.class, () -> store(EMPTY, over));
   }
 
-  /// All effects of one store onto these files, as they follow when each completes.
+  /// Runs one store against these files, completing each disk operation, and returns its effects.
   private static List<SlotPairEffect> store(byte[][] files, byte[] value) {
     SlotPair slots = new SlotPair();
     List<SlotPairEffect> effects = new ArrayList<>();
@@ -176,7 +176,7 @@ class SlotPairTest {
         : found.toString();
   }
 
-  /// The files after so many of these effects.
+  /// Returns the contents of the files after the first `done` effects.
   private static byte[][] carriedOut(byte[][] files, List<SlotPairEffect> effects, int done) {
     byte[][] after = files.clone();
     effects.stream()
@@ -190,8 +190,8 @@ class SlotPairTest {
     return after;
   }
 
-  /// What a power loss during this effect can leave: of a write, every prefix. A write that is not
-  /// synced yet is one that is still under way.
+  /// Returns the file contents that a power loss during this effect can leave. Any prefix of a
+  /// write may survive, and an unsynced write counts as still in flight.
   private static List<byte[][]> tornBy(byte[][] files, SlotPairEffect effect) {
     if (!(effect instanceof SlotPairEffect.WriteSlot(int slot, byte[] bytes))) {
       return List.<byte[][]>of(files);

@@ -30,7 +30,7 @@ class SlotTurnsTest {
     assertEquals(List.of(0, 1, 0), written);
   }
 
-  /// Torn at any byte, the store before counts; and the next store does not go over it.
+  /// Wherever the write is torn, the previous value is loaded and the next store preserves it.
   @Test
   void aCrashDuringAStoreLeavesThePreviousValue() {
     SlotTurns first = loaded();
@@ -49,8 +49,8 @@ class SlotTurnsTest {
     assertEquals("next", value(load()));
   }
 
-  /// A process that ended between a write and its sync leaves what the next one reads and the power
-  /// takes away. Whatever the power leaves of what that one has not synced, a value is there.
+  /// If a process dies between a write and its sync, the next process reads data that a power loss
+  /// can still destroy. A value must survive wherever the second process's writes are torn.
   @Test
   void aValueSurvivesAnUnsyncedStoreAndAPowerLossInTheNext() {
     store(loaded(), "old", Integer.MAX_VALUE);
@@ -77,7 +77,7 @@ class SlotTurnsTest {
     assertEquals("new", value(load()));
   }
 
-  /// Until it is synced, nobody knows that it will stay.
+  /// The loaded slot is not known to be durable until it has been synced.
   @Test
   void theLoadedSlotIsSyncedFirstEvenAfterAFailure() {
     store(loaded(), "old", Integer.MAX_VALUE);
@@ -137,7 +137,9 @@ class SlotTurnsTest {
     return slots;
   }
 
-  /// @param bytesMax how much of the last write arrives before a crash
+  /// Stores a value, optionally tearing the last write.
+  ///
+  /// @param bytesMax how many bytes of the last write reach the disk before a crash
   /// @return the slot that was written last
   private int store(SlotTurns slots, String value, int bytesMax) {
     List<SlotPairEffect> effects = new ArrayList<>();

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Queues in a state of its own.
+/// A test fixture that runs the queue state machine on its own state.
 final class Jobs {
   private static final long SECOND = 1_000_000_000;
 
@@ -38,7 +38,7 @@ final class Jobs {
     return ((QueueAnswer.Added) apply(seconds, put)).number();
   }
 
-  /// @param time for which they are taken, in seconds
+  /// @param time the visibility timeout, in seconds
   List<QueuedJob> take(double seconds, int max, long time) {
     QueueCommand take = new QueueCommand.Take("q", max, time * SECOND);
     return ((QueueAnswer.Taken) apply(seconds, take)).jobs();
@@ -72,7 +72,7 @@ final class Jobs {
     var _ = machine.state().apply(machine.state().position() + 1, entry);
   }
 
-  /// @param storeVersion what the leader allows first
+  /// @param storeVersion the store version that the leader enables before the command is checked
   Refusal refusal(QueueCancellation command, int storeVersion) throws Exception {
     return refusalAt(storeVersion, QueueMessages.CANCELLATIONS.encode(command));
   }
@@ -89,7 +89,7 @@ final class Jobs {
         .toList();
   }
 
-  /// @return the time in the notice that a waiting worker gets
+  /// Puts a job and returns the time in the notice that a waiting worker receives.
   long noticeOfPut(long nowNanos, long delayNanos) throws Exception {
     Companion companion =
         new NamedMachines(

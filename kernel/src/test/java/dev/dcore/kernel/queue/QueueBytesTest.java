@@ -8,7 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What is in a log and in a state is read for ever.
+/// Pins the encoding, because logs and stored state must stay readable forever.
 class QueueBytesTest {
   @Test
   void everyMessageHasASampleWhoseBytesArePinned() throws Exception {

@@ -46,7 +46,7 @@ class QueueMachineTest {
     assertEquals(noticed * SECOND, jobs.noticeOfPut(5 * SECOND, delay * SECOND));
   }
 
-  /// With the separator in it, the name would match the keys of another queue's jobs.
+  /// A name that contains the separator would match the keys of another queue's jobs.
   @Test
   void aQuestionAboutAnIllegalNameIsRefused() {
     long _ = jobs.put(1, "a", 5);

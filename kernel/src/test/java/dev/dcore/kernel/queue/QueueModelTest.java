@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Random commands, with right and wrong receipts, beside a model that looks at all jobs each time.
+/// Runs random commands, with valid and invalid receipts, and compares the answers with a naive
+/// model that scans all jobs.
 class QueueModelTest {
   private static final int RUNS = Soak.size("dcore.queue.runs", 10, 100);
   private static final int COMMANDS = 3_000;

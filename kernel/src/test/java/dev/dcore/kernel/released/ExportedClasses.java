@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// The classes of the packages that a module exports to everyone. A jar without a module
-/// descriptor, such as that of `adapters`, exports all its packages.
+/// Finds the classes in a module's unqualified exports. A jar without a module descriptor, such as
+/// `adapters`, exports all its packages.
 public final class ExportedClasses {
   private static final String SUFFIX = ".class";
 
@@ -31,7 +31,7 @@ public final class ExportedClasses {
     List<Class<?>> classes = new ArrayList<>();
     try (Stream<Path> files = Files.walk(module)) {
       for (String file : files.map(each -> module.relativize(each).toString()).toList()) {
-        // A hyphen is in module-info, package-info and META-INF.
+        // The hyphen check excludes module-info, package-info and META-INF.
         if (file.endsWith(SUFFIX) && !file.contains("-")) {
           String name =
               file.substring(0, file.length() - SUFFIX.length())

@@ -16,11 +16,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Facts that programs rely on, by subject: a type, a command or a route. Thread-safe.
+/// The compatibility facts that programs rely on, grouped by subject: a type, a command or a route.
+/// Thread-safe.
 ///
-/// Each release has its files in `released/promises/VERSION` of the module `checks`. In a file a
-/// subject begins a line, and its facts follow, indented. `-Ddcore.release=VERSION` makes the tests
-/// write the files of a new release from today's code.
+/// Each release's files are under `released/promises/VERSION` in the `checks` module. A file lists
+/// each subject on its own line, followed by its facts on indented lines. With
+/// `-Ddcore.release=VERSION`, the tests generate a new release's files from the current code.
 public final class Promises {
   private static final Path RELEASES =
       ProjectRoot.find().resolve("checks/src/test/resources/released/promises");
@@ -28,7 +29,7 @@ public final class Promises {
 
   private final SortedMap<String, SortedSet<String>> facts = new TreeMap<>();
 
-  /// The promises of each release that has this file, by version.
+  /// Returns the promises of every release that has this file, keyed by version.
   public static SortedMap<String, Promises> released(String file) throws IOException {
     SortedMap<String, Promises> releases = recorded(file);
     if (releases.isEmpty()) {
@@ -49,13 +50,14 @@ public final class Promises {
     return releases;
   }
 
-  /// The entries of a release's `withdrawn.txt`: what a later release did not keep, and why.
+  /// Returns the entries of a release's `withdrawn.txt`, which lists the promises that a later
+  /// release dropped, and why.
   public static SortedSet<String> withdrawn(String version) throws IOException {
     Path file = RELEASES.resolve(version).resolve("withdrawn.txt");
     return parse(Files.exists(file) ? Files.readAllLines(file) : List.of()).subjects();
   }
 
-  /// The lines of `additions.txt`: what has been exported since the latest release.
+  /// Returns the lines of `additions.txt`, which lists the exports added since the latest release.
   static List<String> additions() throws IOException {
     return List.copyOf(
         parse(Files.readAllLines(RELEASES.resolveSibling("additions.txt"))).subjects());
@@ -75,9 +77,9 @@ public final class Promises {
     return promises;
   }
 
-  /// Writes these as the promises of the release that `dcore.release` names, if it is set.
+  /// If `dcore.release` is set, records these promises for that release.
   ///
-  /// @throws java.nio.file.FileAlreadyExistsException when that release has the file already
+  /// @throws java.nio.file.FileAlreadyExistsException if that release already has the file
   public void recordIfAsked(String file) throws IOException {
     String version = System.getProperty("dcore.release");
     if (version != null) {
@@ -102,7 +104,7 @@ public final class Promises {
     return new TreeSet<>(facts.getOrDefault(subject, Collections.emptySortedSet()));
   }
 
-  /// The facts that the other lacks, each as `SUBJECT: FACT`.
+  /// Returns the facts that `other` lacks, formatted as `SUBJECT: FACT`.
   public List<String> missingFrom(Promises other) {
     List<String> missing = new ArrayList<>();
     for (String subject : subjects()) {

@@ -24,12 +24,12 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What the sources and binaries of programs depend on in a set of types.
+/// Checks the source and binary compatibility of a set of types.
 ///
 /// A release promises facts about each type: its kind, supertypes, record components and members,
-/// and which methods a subtype has to implement. A later version keeps a promise if it offers the
-/// same fact, also by inheritance. It may add enum constants and permitted subtypes. A final class
-/// may become abstract if it has no public constructor.
+/// and the methods that a subtype must implement. A later version keeps a promise if it offers the
+/// same fact, directly or through inheritance. It may add enum constants and permitted subtypes. A
+/// final class may become abstract if it has no public constructor.
 public final class PublicApi {
   private static final String EXTENSIBLE = "can be extended";
   private static final String ABSTRACT = "requires ";
@@ -45,12 +45,12 @@ public final class PublicApi {
 
   private final Map<String, Class<?>> types = new TreeMap<>();
 
-  /// @param exported all classes of the exported packages, whatever their access
+  /// @param exported all classes in the exported packages, including non-public classes
   public PublicApi(Collection<Class<?>> exported) {
     exported.stream().filter(PublicApi::isVisible).forEach(type -> types.put(name(type), type));
   }
 
-  /// What a release of these types promises.
+  /// Returns the promises that releasing these types would make.
   public Promises promises() {
     Promises promises = new Promises();
     types.forEach(
@@ -74,7 +74,7 @@ public final class PublicApi {
     return promises;
   }
 
-  /// The promises that these types break, each as `TYPE: FACT`.
+  /// Returns the released promises that these types break, formatted as `TYPE: FACT`.
   public List<String> breaks(Promises released) {
     List<String> breaks = new ArrayList<>();
     for (String name : released.subjects()) {
@@ -99,7 +99,8 @@ public final class PublicApi {
     return breaks;
   }
 
-  /// A class that programs cannot extend promises nothing to the subclasses of its subclasses.
+  /// Returns whether the supertype's own promises cover what `type` inherits from it. They do not
+  /// if programs can extend `type` but not its superclass.
   private static boolean makesOwnPromises(Class<?> supertype, Class<?> type) {
     return isVisible(supertype)
         && (supertype.isInterface() || isExtensible(supertype) || !isExtensible(type));
@@ -115,8 +116,9 @@ public final class PublicApi {
     return facts;
   }
 
-  /// The changes that break an override in a compiled subtype. The JVM refuses to load one of a
-  /// final method, and does not call one whose return type is wider than today's.
+  /// Returns the changes that break an override in an already compiled subtype. The JVM refuses to
+  /// load a class that overrides a final method, and does not dispatch to an override whose return
+  /// type is wider than the current method's.
   private static SortedSet<String> brokenOverrides(Class<?> type, Set<String> promised) {
     SortedSet<String> facts = new TreeSet<>();
     methods(type)
@@ -146,7 +148,7 @@ public final class PublicApi {
         .map(member -> describe(member, type))
         .forEach(
             fact -> {
-              // Dropping `final`, or accepting varargs for an array, takes nothing away.
+              // Dropping `final` or changing an array parameter to varargs is compatible.
               for (String form : List.of(fact, fact.replace("...)", "[])"))) {
                 offered.add(form);
                 offered.add("final " + form);
@@ -159,14 +161,14 @@ public final class PublicApi {
     List<String> facts = new ArrayList<>();
     facts.add("is " + kind(type) + parameters(type.getTypeParameters()));
     if (type.isRecord()) {
-      // Record patterns depend on these.
+      // Record patterns depend on the components.
       facts.add(
           Arrays.stream(type.getRecordComponents())
               .map(each -> name(each.getGenericType()) + " " + each.getName())
               .collect(joining(", ", "has the components (", ")")));
     }
     if (type.isSealed() && !type.isEnum()) {
-      // A switch without a default depends on it.
+      // A switch without a default relies on the type being sealed.
       facts.add("is sealed");
     }
     if (isExtensible(type)) {
@@ -191,7 +193,8 @@ public final class PublicApi {
         && (type.isInterface() || constructors(type).findAny().isPresent());
   }
 
-  /// For an annotation, the elements that have no default.
+  /// Returns the methods that a subtype must implement or, for an annotation, the elements that
+  /// have no default.
   private static SortedSet<String> abstractMethods(Class<?> type) {
     SortedSet<String> facts = new TreeSet<>();
     if (isExtensible(type)) {
@@ -203,9 +206,9 @@ public final class PublicApi {
     return facts;
   }
 
-  /// Those that a program can use, inherited ones included.
+  /// Returns the members that a program can access, including inherited members.
   private static Stream<Member> members(Class<?> type) {
-    // A field hides those of its name in supertypes, even if it is private.
+    // Even a private field hides supertype fields of the same name.
     Set<String> names = new TreeSet<>();
     Stream<Field> fields =
         ancestry(type).stream()
@@ -222,7 +225,7 @@ public final class PublicApi {
     return Arrays.stream(type.getDeclaredConstructors()).filter(PublicApi::isAccessible);
   }
 
-  /// Without overridden ones.
+  /// Returns the declared and inherited methods, excluding overridden methods.
   private static Stream<Method> methods(Class<?> type) {
     List<Method> methods = new ArrayList<>(List.of(type.getMethods()));
     Set<String> seen = new TreeSet<>();
@@ -236,8 +239,8 @@ public final class PublicApi {
     return methods.stream();
   }
 
-  /// A bridge stands for the method that it overrides: binaries link to the bridge, and sources
-  /// accept the narrower return type.
+  /// Resolves a bridge to the method that it overrides. Old binaries link to the bridge, and old
+  /// sources accept the narrower return type.
   private static Method overridden(Method bridge) {
     return overriddenBy(bridge).stream()
         .filter(each -> each.getReturnType() == bridge.getReturnType())
@@ -269,8 +272,8 @@ public final class PublicApi {
         + erasures(member, type);
   }
 
-  /// A binary names a type variable by its first bound. This lists those of an inherited member
-  /// whose bound does not follow from the variables of the type itself.
+  /// Binaries erase a type variable to its first bound. This lists the erasures of an inherited
+  /// member's type variables, unless the type's own variables imply them.
   private static String erasures(Member member, Class<?> type) {
     List<String> own = Arrays.stream(type.getTypeParameters()).map(PublicApi::erasure).toList();
     List<String> used =
@@ -333,7 +336,7 @@ public final class PublicApi {
         && (RuntimeException.class.isAssignableFrom(type) || Error.class.isAssignableFrom(type)));
   }
 
-  /// The type and all its supertypes.
+  /// Returns the type and all its supertypes.
   private static Set<Class<?>> ancestry(Class<?> type) {
     Set<Class<?>> all = new LinkedHashSet<>(List.of(type));
     supertypes(type).forEach(each -> all.addAll(ancestry(raw(each))));

@@ -13,13 +13,13 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// Checks the exports of modules: they keep what each release promised, and add only what
+/// Checks that module exports keep every release's promises, and add only what
 /// `released/additions.txt` lists.
 public final class ReleasedApi {
   private ReleasedApi() {}
 
-  /// @param file of each release's record
-  /// @param modules one class of each module that the file covers
+  /// @param file the name of the promises file in each release's directory
+  /// @param modules one class from each module that the file covers
   public static void assertKept(String file, Class<?>... modules) throws Exception {
     List<Class<?>> exported = new ArrayList<>();
     for (Class<?> module : modules) {
@@ -49,9 +49,9 @@ public final class ReleasedApi {
     assertListed(offered, latest, Promises.additions());
   }
 
-  /// Requires that the list names exactly what is new since the latest release.
+  /// Asserts that the list names exactly the exports added since the latest release.
   ///
-  /// @param list also has the lines of other modules, which are ignored
+  /// @param list may also contain lines for other modules, which are ignored
   static void assertListed(Promises today, Promises latest, List<String> list) {
     Set<String> added = new TreeSet<>();
     Set<String> modules = new TreeSet<>();
@@ -62,7 +62,7 @@ public final class ReleasedApi {
         Set<String> facts = today.of(type);
         facts.removeAll(latest.of(type));
         if (facts.contains("can be extended")) {
-          // Like the line of a new type, this line stands for the members that come with it.
+          // As with a new type, a single line also covers the accompanying members.
           facts.removeIf(fact -> fact.startsWith("requires ") || fact.equals("protected new()"));
         }
         facts.forEach(fact -> added.add(type + ": " + fact));

@@ -1,7 +1,7 @@
-/// Compares today's code with the records of the releases, for the tests of every published module.
-/// Start with [ReleasedApi].
+/// Compares the current code with the recorded API of each release. The tests of every published
+/// module use this package. Start with [ReleasedApi].
 ///
-/// Invariant: this package never changes a record that exists.
+/// Invariant: this package never modifies an existing release record.
 @NullMarked
 package dev.dcore.kernel.released;
 

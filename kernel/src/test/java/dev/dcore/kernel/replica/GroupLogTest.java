@@ -27,7 +27,7 @@ class GroupLogTest {
           (_, _) -> {},
           (_, message) -> sent.add(message));
 
-  /// Else a node whose disk hangs would fill its memory.
+  /// Otherwise a node with a hung disk would run out of memory.
   @Test
   void repliesHeldForAStalledDiskAreDeduplicated() {
     messages.onBallotRequested();

@@ -23,7 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class GroupStateTest {
-  /// Elections that led to nothing, since a crash followed each, raise the term and leave no entry.
+  /// An election followed by a crash raises the term without adding an entry.
   @Test
   void groupFormatIsRecognizedWhenTheTermExceedsThePosition() {
     MemoryBytes bytes = new MemoryBytes();
@@ -80,7 +80,8 @@ class GroupStateTest {
     assertThrows(IllegalArgumentException.class, () -> new NewEra(5_000, 1L << 53));
   }
 
-  /// A deposed leader has the higher position, and lacks what was acknowledged.
+  /// The position alone is not enough: a deposed leader can have a higher position and still lack
+  /// acknowledged writes.
   @Test
   void aBackupHasTheTermOfItsLastEntry() {
     MemoryBytes bytes = new MemoryBytes();

@@ -29,7 +29,7 @@ import dev.dcore.kernel.store.StoreLimits;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The eras here are close together, as those of restores in quick succession are.
+/// These tests use closely spaced eras, as restores in quick succession would produce.
 class RestoredSettingsTest {
   private static final Change CURRENT = new Change(1, 101, "ann", 0, false, 0, "", "");
   private static final byte[] IDLE =
@@ -39,7 +39,7 @@ class RestoredSettingsTest {
   private final GroupState state =
       new GroupState(new MemoryBytes(), machine, ReplicatedState.Config.DEFAULT, _ -> {});
 
-  /// A deletion has no value key, so only the state says that it is pending.
+  /// A deletion has no value key, so only the state key shows that it is pending.
   @Test
   void aPendingChangeIsRefusedAndALateDecisionFails() throws Exception {
     byte[] key = ConfigurationKeys.state("k");

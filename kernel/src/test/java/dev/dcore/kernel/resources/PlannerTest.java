@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Plans for members and resources, as they are in the names of the tests.
+/// Tests how the planner assigns resources to members.
 class PlannerTest {
   private final List<Host> hosts = new ArrayList<>();
   private final SortedMap<String, Resource> resources = new TreeMap<>();
@@ -114,7 +114,6 @@ class PlannerTest {
         Planner.options(hosts, resources, Strategy.LEAST, "r0000"));
   }
 
-  // ----------------------------------------------------------------------------------------- parts
 
   private static ResourceSpec spread() {
     return new ResourceSpec("room", 1, "zone", Metadata.EMPTY, Metadata.EMPTY, "", "", "");
@@ -149,7 +148,7 @@ class PlannerTest {
     }
   }
 
-  /// Numbers of resources, by member.
+  /// Returns the number of resources on each member.
   private List<Integer> counts() {
     return hosts.stream()
         .map(

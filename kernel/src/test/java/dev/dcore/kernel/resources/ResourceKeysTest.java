@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// The bytes of resources in a store, which later versions have to read.
+/// Pins the stored encoding of resources, which later versions must be able to read.
 class ResourceKeysTest {
   private static final Resource RESOURCE =
       new Resource(

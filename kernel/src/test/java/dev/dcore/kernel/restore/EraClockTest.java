@@ -25,7 +25,7 @@ class EraClockTest {
     assertTrue(era(micros("2056-10-01T00:00:00Z"), 7, 7) > EraClock.SHORT_END);
   }
 
-  /// The second restore knows only the backup.
+  /// The second restore knows only the backup's position, not the writes since the first restore.
   @Test
   void theClockStaysAheadOfAHundredThousandWritesASecond() {
     assertEquals(era(NOW, 7, 7) + 100_000, era(NOW + SECOND, 7, 7));

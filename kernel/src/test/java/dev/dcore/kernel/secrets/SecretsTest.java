@@ -36,7 +36,7 @@ class SecretsTest {
             List.of(
                 first,
                 with(first, "a", "2", N1),
-                // At the same time as the one before.
+                // Concurrent with the previous write.
                 with(first, "a", "3", N2),
                 with(Secrets.NONE, "b", "1", N1),
                 with(with(Secrets.NONE, "b", "1", N1), "b", "", N1)));
@@ -143,7 +143,7 @@ class SecretsTest {
     }
   }
 
-  /// It has no later version, and nothing may stop a node.
+  /// The version cannot be incremented, but that must not crash the node.
   @Test
   void anEntryAtTheMaximumVersionCanStillBeWritten() throws Exception {
     byte[] entry =
@@ -174,7 +174,7 @@ class SecretsTest {
     assertEquals("now", with(full, Secrets.REVOKED + "1f", "now", N1).text(Secrets.REVOKED + "1f"));
     assertEquals("2", with(full, Secrets.KEY, "2", N1).text(Secrets.KEY));
     assertNull(with(full, "one/0", "", N1).get("one/0"));
-    // Two halves of a cluster may both be full.
+    // Both sides of a partition may fill up independently.
     Secrets both = full.merge(full("two/"));
     assertEquals(both.digest(), Secrets.decode(both.encode()).digest());
     assertSame(both, both.merge(full("three/")), "it does not grow for ever");
@@ -210,8 +210,8 @@ class SecretsTest {
     assertEquals(protection == Protection.PREPARED ? 0 : 1, secrets.keyring(protection).used());
   }
 
-  /// A member can write any entry, by a mistake too, and each node makes a keyring of it on its
-  /// loop.
+  /// A member can write a malformed entry by mistake, and every node builds its keyring from the
+  /// entries on its event loop.
   @ParameterizedTest
   @ValueSource(strings = {"key/abc", "key/0", "key/256", "key/-1", "key/01", "key/+1", "key/"})
   void anInvalidKeyNumberIsIgnored(String name) {
@@ -229,7 +229,7 @@ class SecretsTest {
     assertEquals(2, keyring.used());
   }
 
-  /// One member began to use a key when another removed it.
+  /// This happens if one member activates a key while another removes it.
   @ParameterizedTest
   @ValueSource(strings = {"7", "abc", "", "99999999999"})
   void allFallBackToTheSameKeyIfTheActiveOneIsRemoved(String used) {
@@ -286,7 +286,8 @@ class SecretsTest {
     }
   }
 
-  /// A merge with a part of the entries knows no horizon, as a member of 0.2 does not.
+  /// Merging a partial set of entries ignores compaction horizons, which models a version 0.2
+  /// member.
   @Test
   void memberWithoutHorizonsLosesWhatWasRemovedAndCompacted() {
     Secrets away = with(with(Secrets.NONE, "access/gone", "1", N1), "access/kept", "1", N2);

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A state machine beside keys and values in a state of its own, to which commands are applied at
-/// times that a test chooses.
+/// Runs a named state machine alongside the key-value machine on a fresh state, and applies
+/// commands at times that the test chooses.
 ///
-/// @param <C> its commands
-/// @param <Q> its questions
-/// @param <A> its answers
+/// @param <C> the command type
+/// @param <Q> the query type
+/// @param <A> the answer type
 public final class AppliedMachine<C, Q, A> {
   private static final long SECOND = 1_000_000_000;
 

@@ -39,7 +39,7 @@ class ClientTest {
     assertEquals(new ClientEffect.Completed(7, new Outcome.Rejected(FULL)), completed());
   }
 
-  /// The first time may have filled the store.
+  /// The first attempt may have been applied, and may be what filled the store.
   @Test
   void aRefusedRetryIsIndeterminate() {
     reply(new ClientReply.Indeterminate("the stream broke"));
@@ -57,7 +57,7 @@ class ClientTest {
     assertEquals(new ClientEffect.Completed(7, new Outcome.Indeterminate(FULL)), completed());
   }
 
-  /// No other node is asked, so a majority has nothing to do with it.
+  /// A local read contacts no other node, so the error must not blame a missing majority.
   @Test
   void aLocalReadReportsWhyTheReplicaCannotAnswer() {
     Client own = new Client(true, Choices.seeded(1, "client"), () -> ++calls);
@@ -70,7 +70,7 @@ class ClientTest {
     assertEquals(new ClientEffect.Completed(8, new Outcome.Rejected(damaged)), completed());
   }
 
-  /// Else people would look for a majority that is there.
+  /// Otherwise operators would wrongly suspect that the majority is lost.
   @Test
   void aCommandThatNoNodeExecutesEndsWithTheReason() {
     String full = "n1: its disk is full";
@@ -79,7 +79,7 @@ class ClientTest {
     assertEquals(new ClientEffect.Completed(7, new Outcome.Rejected(full)), completed());
   }
 
-  /// Else the loop that has to vote would be busy with those that wait for its vote.
+  /// Otherwise retries from the waiting operations would swamp the event loop that has to vote.
   @Test
   void oneOperationProbesForALeaderWhileTheOthersWait() {
     reply(new ClientReply.NotLeader("an election", NodeId.NONE));
@@ -163,7 +163,7 @@ class ClientTest {
         effects.getLast());
   }
 
-  /// A command that the leader sends back would otherwise find its session closed.
+  /// Otherwise a command that the leader returns for a retry would find its session closed.
   @Test
   void theSessionEndsAfterItsCommands() {
     step(new ClientInput.Submit(8, new byte[] {2}, 10 * SECOND));
@@ -271,7 +271,7 @@ class ClientTest {
     step(new ClientInput.Wake());
   }
 
-  /// The body of each command that was sent, and the sequence that it follows.
+  /// Returns the body of each command sent, with its predecessor's sequence number if it has one.
   private List<String> commands() {
     List<String> sent = new ArrayList<>();
     for (ClientEffect.Call call : calls()) {

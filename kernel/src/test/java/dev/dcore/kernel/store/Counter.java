@@ -2,7 +2,7 @@ package dev.dcore.kernel.store;
 
 import java.nio.ByteBuffer;
 
-/// The least that a user writes: a number that commands add to.
+/// A minimal user-defined state machine: a counter that commands add to.
 final class Counter implements StateMachine {
   private static final byte[] KEY = {'n'};
 

@@ -7,7 +7,7 @@ import dev.dcore.kernel.wire.EtcdSamples;
 import dev.dcore.kernel.wire.Golden;
 import org.junit.jupiter.api.Test;
 
-/// Commands stay in logs and responses in states, so their bytes never change.
+/// Commands persist in logs and responses in the state, so their encoding must never change.
 class EtcdBytesTest {
   @Test
   void everyMessageHasASampleWhoseBytesArePinned() throws Exception {

@@ -21,8 +21,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Drawn requests with extreme fields, some with damaged bytes, among native commands. Any member
-/// can send such bytes, and an exception in `apply` would stop every replica.
+/// Fuzzes the store with etcd requests that have extreme field values or corrupted bytes, mixed
+/// with native commands. Any member can send such bytes, and an exception in `apply` would stop
+/// every replica.
 @Tag("soak")
 class EtcdDrawsTest {
   private static final int COMMANDS = Soak.size("dcore.etcdDraws", 10_000, 300_000);
@@ -60,7 +61,7 @@ class EtcdDrawsTest {
     assertTrue(succeeded > COMMANDS / 4, succeeded + " succeeded");
   }
 
-  /// The loop, a snapshot and a command read through different code.
+  /// Reads on the event loop, from a snapshot and inside a command take different code paths.
   private void assertReadsAgree(Range range) throws Exception {
     EtcdResponse read = replica.read(range);
     byte[] expected = EtcdMessages.RESPONSES.encode(read);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The revisions of etcd's API, and its watches where the history has expired.
+/// Tests revisions in the etcd API, and watches that start in expired history.
 class EtcdHistoryTest {
   private static final List<String> CANCELED = List.of("canceled");
   private static final KeyRange SERVICES = KeyRange.ofPrefix(utf8("services/"));
@@ -171,7 +171,8 @@ class EtcdHistoryTest {
     assertTrue(stored < 2_500, stored + " entries");
   }
 
-  /// Long keys are marked by their prefixes, and large deletions outlast their batch's cleanup.
+  /// Deletion marks keep only a prefix of a long key, and cleaning up after a large deletion takes
+  /// more than one batch.
   @ParameterizedTest
   @ValueSource(ints = {1, 300})
   void aWatchFromAnyRevisionGetsAllItsEventsOrIsCanceled(int prefixBytes) throws Exception {
@@ -182,7 +183,7 @@ class EtcdHistoryTest {
     limitHistory();
     int resumed = 0;
     for (int step = 0; step < 1_500; step++) {
-      // Low numbers are rare, so their keys are often quiet for longer than the history.
+      // Low numbers are rare, so their keys often stay unchanged for longer than history is kept.
       String key = prefix + (int) StrictMath.sqrt(draw.below(100)) + draw.below(4);
       KeyRange group = KeyRange.ofPrefix(utf8(key.substring(0, prefixBytes + 1)));
       long revision = draw.chance(0.7) ? put(key) : delete(draw.chance(0.5) ? group : only(key));
@@ -274,7 +275,7 @@ class EtcdHistoryTest {
     return watch(new Join(1, new KvWatch(range, from), false, 0));
   }
 
-  /// @return the id of a new feed with this watcher
+  /// Opens a feed with this watcher and returns the feed's id.
   private long watch(Join join, Long... ignoringPuts) throws Exception {
     byte[] open = FeedMessages.REQUESTS.encode(new FeedMessages.Open());
     assertEquals("", replica.companion.watch(++feeds, open, replica.state.reader()));

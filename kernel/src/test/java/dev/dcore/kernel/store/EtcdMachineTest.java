@@ -42,7 +42,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// What the key-value store answers to etcd's requests.
+/// Tests the key-value store's responses to etcd requests.
 class EtcdMachineTest {
   private static final long SECOND = 1_000_000_000L;
   private static final byte[] NONE = {};
@@ -192,7 +192,7 @@ class EtcdMachineTest {
     assertEquals(" of 2", shown(only(false, true)));
   }
 
-  /// A command holds several copies of each key that it deletes.
+  /// A command keeps several copies of each deleted key in memory.
   @Test
   void noCommandDeletesLongKeysWithoutBound() throws Exception {
     replica.write(new LeaseGrant(7, 10));
@@ -359,7 +359,7 @@ class EtcdMachineTest {
     assertEquals(KvState.KEYS_MAX, keys.keys().size());
   }
 
-  // ----------------------------------------------------------------------------- the product's own
+  // ------------------------------------------------------------------------ native keys and leases
 
   @Test
   void reservedKeysAreHiddenAndCannotBeChanged() throws Exception {

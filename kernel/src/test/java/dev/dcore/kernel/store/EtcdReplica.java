@@ -8,7 +8,7 @@ import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.persistence.state.StateView;
 
-/// A leader's state and companion, to which a test applies etcd's commands and the native ones.
+/// A leader's state and companion, to which a test applies both etcd and native commands.
 final class EtcdReplica {
   final ReplicatedState state;
   final Companion companion;
@@ -50,7 +50,7 @@ final class EtcdReplica {
     return KvMessages.ANSWERS.decode(execute(KvMessages.MUTATIONS.encode(command)));
   }
 
-  /// As the loop answers it.
+  /// Runs the query through the event loop's read path.
   EtcdResponse read(EtcdRequest.Query query) throws Exception {
     return EtcdMessages.RESPONSES.decode(state.query(EtcdMessages.QUERIES.encode(query)));
   }

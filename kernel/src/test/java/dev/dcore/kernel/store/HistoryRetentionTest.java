@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// How much history a store keeps, with the test in the role of its leader.
+/// Tests how much history a store retains. The test plays the role of the leader.
 class HistoryRetentionTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final long MINUTE = 60 * SECOND;
@@ -189,7 +189,7 @@ class HistoryRetentionTest {
     int _ = lead(0);
   }
 
-  /// @return how many entries the leader wrote
+  /// Lets the store sit idle for `nanos` and returns how many entries the leader wrote.
   private int idle(long nanos) throws Exception {
     now = state.nowNanos() + nanos;
     return lead(nanos);

@@ -74,7 +74,7 @@ class KvCompanionTest {
     assertEquals(0, leases.keepAlive(now, 8));
   }
 
-  /// Its owner must not believe in a lease whose end is on its way.
+  /// The holder must not be led to rely on a lease whose expiry is about to be committed.
   @Test
   void anExpiringLeaseCannotBeRenewed() throws Exception {
     leases.lead(now, state.reader());
@@ -83,7 +83,7 @@ class KvCompanionTest {
     assertEquals(0, leases.keepAlive(now, 7));
     assertEquals(1, due(now).size());
     assertEquals(0, leases.keepAlive(now, 7));
-    // The proposal may have got lost.
+    // The expiry is proposed again later, in case the first proposal was lost.
     assertEquals(List.of(), due(now));
     assertEquals(1, due(now + KvCompanion.EXPIRY_RETRY_NANOS).size());
   }
@@ -103,7 +103,7 @@ class KvCompanionTest {
     assertEquals(List.of(), due(Long.MAX_VALUE));
   }
 
-  /// The end of the old one was proposed before the number was granted again.
+  /// The old lease's expiry was proposed before the id was reused.
   @Test
   void anExpiryDoesNotAffectANewLeaseWithTheSameId() throws Exception {
     leases.lead(now, state.reader());
@@ -127,7 +127,8 @@ class KvCompanionTest {
     assertEquals(4 * SECOND, leases.deadlineNanos() - now);
   }
 
-  /// Its holder may have released the lock after the backup, and would keep it for ever.
+  /// The holder may have released a lock after the backup. Renewing the lease would keep the
+  /// restored lock held forever.
   @Test
   void aLeaseFromBeforeARestoreLastsOneTtlAndCannotBeRenewed() throws Exception {
     apply(new KvMutation.GrantLease(7, 10 * SECOND));
@@ -142,7 +143,7 @@ class KvCompanionTest {
     assertEquals(List.of(new KvMutation.ExpireLease(7, 1)), due(now + 10 * SECOND));
   }
 
-  /// What it heard after the backup is void, however little the positions have jumped.
+  /// The events that the watcher saw after the backup are invalid, however small the position jump.
   @Test
   void aWatcherFromBeforeARestoreMustResync() throws Exception {
     apply(new KvOp.Put(bytes("k"), bytes("v")));

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Random commands against plain maps: every answer, the state at the end of each, every revision
-/// that is kept.
+/// Runs random commands against a map-based model. Compares every answer, the state after each
+/// command, and every retained revision.
 class KvMachineModelTest {
   private static final int RETAINED = 40;
   private static final ReplicatedState.Config CONFIG =

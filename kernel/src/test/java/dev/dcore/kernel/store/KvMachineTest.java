@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/// What is refused before it is in the log, and what fails though it is.
+/// Tests which commands are refused before they reach the log, and which fail when applied.
 class KvMachineTest {
   private static final StoreLimits SMALL = new StoreLimits(4, 10, 1_000, 2, 1_000);
 
@@ -133,7 +133,8 @@ class KvMachineTest {
     assertEquals("", refusal(new KvMutation.RevokeLease(1)));
   }
 
-  /// A lock is a key that was absent, or of an expected version: neither may come twice.
+  /// Locks rely on a key being absent or having an expected version. An overflow must not make
+  /// either condition true a second time.
   @Test
   void versionsSaturateInsteadOfOverflowing() throws Exception {
     MemoryBytes bytes = new MemoryBytes();
@@ -201,7 +202,7 @@ class KvMachineTest {
     return KvMachine.leases(state.reader(), 0, 100).size();
   }
 
-  /// Keys are given a lease so that they go.
+  /// A full store still grants some leases, because attaching keys to a lease makes them expire.
   @Test
   void aFullStoreGrantsALimitedNumberOfLeases() throws Exception {
     StoreLimits limits = new StoreLimits(4, 10, 1_000, 2, 100_000);
@@ -268,7 +269,7 @@ class KvMachineTest {
     assertTrue(page.more());
   }
 
-  /// Large values push the horizon before the number of positions does.
+  /// With large values, the byte limit advances the horizon before the position limit does.
   @Test
   void historyIsBoundedInBytesToo() throws Exception {
     ReplicatedState bounded = store(StoreLimits.DEFAULT, 100_000);
@@ -281,7 +282,7 @@ class KvMachineTest {
     assertTrue(kept >= 80 && kept <= 130, kept + " versions of a kilobyte");
   }
 
-  /// At least as many positions back as is said, and not many more.
+  /// The store retains at least the configured number of positions, and at most 1% more.
   @Test
   void versionsAreForgottenInSteps() throws Exception {
     int retained = 10_000;

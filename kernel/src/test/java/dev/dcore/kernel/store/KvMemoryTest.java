@@ -18,8 +18,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A full store leaves no room for a second copy of its values. So what a command or a question
-/// allocates must not grow with the values that it passes over.
+/// A full store has no room for a second copy of its values, so the memory that a command or query
+/// allocates must not grow with the size of the values that it scans.
 class KvMemoryTest {
   private static final int KEYS = 64;
   private static final int VALUE_BYTES = 512 << 10;
@@ -74,7 +74,7 @@ class KvMemoryTest {
     assertEquals(LongStream.rangeClosed(2, position).boxed().toList(), revisions);
   }
 
-  /// With less room the garbage collector stops a node for as long as an election takes.
+  /// With less headroom, garbage collection pauses last as long as an election.
   @Test
   void aFullStoreAndItsOverheadLeaveRoomInTheHeap() {
     for (int megabytes = 200; megabytes <= 8_000; megabytes += 100) {

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// What the replicated keys and values should do, in the plainest way: maps, copied whole for each
-/// revision and before each command that may fail.
+/// A simple reference model of the replicated key-value store. It uses plain maps, which it copies
+/// for each revision and before each command that may fail.
 final class KvModel {
   TreeMap<String, KvItem> items = new TreeMap<>();
   TreeMap<Long, Lease> leases = new TreeMap<>();
@@ -158,7 +158,7 @@ final class KvModel {
     return gone.size();
   }
 
-  /// What watchers hear of the last command.
+  /// Returns the watch events produced by the last command.
   List<KvEvent> events() {
     return touched.stream()
         .map(
@@ -177,7 +177,7 @@ final class KvModel {
         revision, inOrder.subList(0, Math.min(limit, all.size())), all.size() > limit);
   }
 
-  /// Leases with the number of their keys.
+  /// Returns the leases with their key counts.
   List<Lease> leases() {
     return leases.values().stream()
         .map(

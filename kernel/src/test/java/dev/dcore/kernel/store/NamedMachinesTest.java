@@ -22,7 +22,8 @@ class NamedMachinesTest {
   private final OrderedBytes bytes = new MemoryBytes();
   private long position;
 
-  /// Knows commands up to its version, which they begin with, and answers with that of the state.
+  /// A state machine that accepts commands up to `version`. A command's first byte is its version,
+  /// and its result is the state's version.
   private record Released(int version) implements StateMachine {
     @Override
     public int versionOf(byte[] command) {

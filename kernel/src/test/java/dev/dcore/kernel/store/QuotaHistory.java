@@ -24,8 +24,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-/// A store under seeded writes of every kind, changes of nested quotas, and restarts. After each
-/// command, every usage must equal a recount, and no prefix may have grown beyond its quota.
+/// Drives a store with seeded random writes of every kind, changes to nested quotas, and restarts.
+/// After each command, each quota's usage must match a recount, and no prefix may have grown beyond
+/// its quota.
 public final class QuotaHistory {
   private static final List<String> PREFIXES = List.of("a/", "a/b/", "a", "d", "e/");
   private static final List<String> NAMES = List.of("a/1", "a/b/1", "a/z", "ab", "d1", "e/1", "z");

@@ -97,7 +97,7 @@ class QuotaTest {
     passes(grant(Rights.firstLeaseOf("b")));
     passes(grant(0));
 
-    // The key pays for its lease, and can be deleted although the lease then has no room.
+    // The key pays for its lease. Deleting it succeeds even if the lease allowance then overflows.
     passes(keys(new KvOp.Put(utf8("a/key"), new byte[0], own + 2)));
     passes(grant(own + 3));
     passes(keys(new KvOp.Delete(KvOp.only(utf8("a/key")))));

@@ -7,7 +7,8 @@ import dev.dcore.kernel.persistence.state.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Commands that meet each other: few keys, few leases, and now and then what cannot be.
+/// Generates random commands over few keys and leases, so that they often conflict. Some of the
+/// commands are invalid.
 final class RandomKv {
   private static final int KEYS = 12;
   private static final int LEASES = 5;

@@ -19,9 +19,9 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Replicas that applied the same entries are the same bytes, whichever was restored from a
-/// snapshot at whatever place; and a command in a session has one effect, however often it is in
-/// the log.
+/// Checks that replicas that applied the same entries are byte-identical, even if one was restored
+/// from a snapshot at an arbitrary position. Also checks that a session's command takes effect only
+/// once, however often it appears in the log.
 class ReplicasTest {
   private static final SessionLimits SESSIONS = new SessionLimits(4, 6);
   private static final ReplicatedState.Config CONFIG =
@@ -148,7 +148,7 @@ class ReplicasTest {
 
   private static Replica restore(Replica from) {
     Replica replica = new Replica();
-    // What it had before is not to be seen in what it becomes.
+    // Give the replica some earlier state, which must not survive the restore.
     replica.state.pass(1);
     replica.bytes.clear();
     ByteWrites writes = new ByteWrites();

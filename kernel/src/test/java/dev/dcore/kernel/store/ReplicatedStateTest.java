@@ -53,7 +53,7 @@ class ReplicatedStateTest {
     assertArrayEquals(Counter.bytes(15), state.query(new byte[0]));
   }
 
-  /// What was said to be complete stays so, though an older message says otherwise.
+  /// A sequence number reported as complete stays complete, even if an older message disagrees.
   @Test
   void theFirstIncompleteSequenceDoesNotGoBack() throws Exception {
     SessionId session = open(1);
@@ -86,7 +86,8 @@ class ReplicatedStateTest {
     assertEquals(10, result(apply(add(third, 1, 1, 5))));
   }
 
-  /// A full store would refuse the command now, and the client would take it for not done.
+  /// Otherwise a full store would refuse the retry, and the client would wrongly conclude that the
+  /// command was not applied.
   @Test
   void repeatedCommandIsNotRefused() throws Exception {
     SessionId session = open(1);
@@ -139,13 +140,13 @@ class ReplicatedStateTest {
     assertEquals(0, echo.sessionBytes());
   }
 
-  /// Else the replicas forget different sessions from then on.
+  /// Otherwise a restarted replica would evict different sessions than its peers.
   @Test
   void sessionsTrimmedTogetherKeepTheirEvictionOrderAfterARestart() throws Exception {
     assertEquals(sessionLeft(false), sessionLeft(true));
   }
 
-  /// @return the number of the one of two sessions that another has not displaced
+  /// Returns which of two sessions (0 or 1) survives when a third is opened.
   private static int sessionLeft(boolean restarted) throws UnknownCommand {
     ReplicatedState echo =
         new ReplicatedState(new StateStore(new MemoryBytes()), new Echo(), CONFIG);
@@ -187,7 +188,7 @@ class ReplicatedStateTest {
     }
   }
 
-  /// A command of the old one that is still on its way finds no session.
+  /// An in-flight command from the closed session must not match the new session.
   @Test
   void closedAndForgedSessionIdsAreRejected() throws Exception {
     SessionId old = open(1);

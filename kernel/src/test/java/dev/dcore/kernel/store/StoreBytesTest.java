@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// What is in a log, and in the results that sessions keep, is read for ever.
+/// Pins the encoding, because log entries and cached session results must stay readable forever.
 class StoreBytesTest {
   @Test
   void everyMessageHasASampleWhoseBytesArePinned() throws Exception {
@@ -48,7 +48,7 @@ class StoreBytesTest {
     assertEquals(9, StoreSamples.answers().size());
   }
 
-  /// Else a client of a newer release would ask again until its time is over.
+  /// Otherwise a client from a newer release would retry until it timed out.
   @Test
   void callThatOnlyNewerReleasesKnowCanBeAnswered() throws Exception {
     Operation operation = new Operation.OpenSession(5);

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Single watches and feeds on a store with the default history: resuming, slow watchers, previous
-/// values, and the cost of many watchers.
+/// Tests single watches and feeds on a store with default history retention: resuming, slow
+/// watchers, previous values, and the cost of many watchers.
 class WatchRequestsTest {
   private static final long FEED = 1_000_000;
   private static final KeyRange WATCHED = KeyRange.ofPrefix(bytes("p/"));
@@ -142,7 +142,8 @@ class WatchRequestsTest {
     watch(1, WATCHED, 0);
   }
 
-  /// Limits this small make watchers fall behind all the time, so changes come from both sources.
+  /// With limits this small, watchers often fall behind, so they receive both live changes and
+  /// changes read from the history.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void watchersOfAFeedGetEveryChangeWithItsPreviousValue(long seed) throws Exception {
@@ -172,7 +173,7 @@ class WatchRequestsTest {
     assertTrue(followers.changes > 1_000 && followers.missed > 0, followers.changes + " changes");
   }
 
-  /// Compares what the watchers of the feed get with a model.
+  /// Compares the changes that the feed's watchers receive with a model.
   private final class Followers {
     private final KvModel model = new KvModel();
     private final TreeMap<String, KvItem> keys = new TreeMap<>();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A watcher hears of each change once, in order, or is told to read again.
+/// Checks that a watcher either receives each change exactly once and in order, or gets a resync.
 class WatchesTest {
   private static final WatchLimits LIMITS = new WatchLimits(8, 12, 300, 60);
   private static final ReplicatedState.Config CONFIG =
@@ -37,7 +37,7 @@ class WatchesTest {
   private int resyncs;
   private int events;
 
-  /// @param through it has heard of all up to there
+  /// @param through the revision up to which the watcher has received every change
   private record Heard(KeyRange range, long through) {}
 
   @ParameterizedTest

@@ -185,7 +185,7 @@ class EventsTest {
     events.step(now, input, effects::add);
   }
 
-  /// When the event that was the first, in the second step, is compared with others' first.
+  /// Returns when the first digest comparison is due, if the first event arrived at time 2.
   private static long compared() {
     return 2 + Events.COMPARE_NANOS;
   }

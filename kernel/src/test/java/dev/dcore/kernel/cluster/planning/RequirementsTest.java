@@ -34,7 +34,7 @@ class RequirementsTest {
     assertEquals(plan.timing().periodNanos(), config.probe().periodNanos());
   }
 
-  /// One sentence that repeats the wish, and what it offers can be had.
+  /// The error message quotes the requested time and suggests a feasible one.
   @ParameterizedTest
   @CsvSource({
     "1000, 1, 0.01, 0.2, 1 s",
@@ -76,7 +76,7 @@ class RequirementsTest {
     assertThrows(IllegalArgumentException.class, () -> wish(10, 0, 0.1, 0));
   }
 
-  /// SWIM section 5: a random tenth of the messages lost, one relay, no stream.
+  /// SWIM section 5, with 10% random message loss, one relay and no stream fallback.
   @Test
   void aProbeFailsAsOftenAsItsPathsDo() {
     assertEquals(0.19 * 0.3439, new ProbeOdds(0.1, 1, false).fails(), 1e-12);

@@ -23,7 +23,7 @@ class MembersSnapshotTest {
   private static final NodeId N1 = new NodeId(0x0123456789abcdefL, 0x0011223344556677L);
   private static final NodeId N2 = new NodeId(0xfedcba9876543210L, 0x8899aabbccddeeffL);
 
-  /// As membership bounds them.
+  /// The limit that the membership protocol puts on an encoded profile.
   private static final int PROFILE_BYTES_MAX = 900;
 
   private static final MembersSnapshot SAMPLE =
@@ -85,7 +85,7 @@ class MembersSnapshotTest {
         () -> new MembersSnapshot.Tombstone(N1, Incarnation.ofBoot(1), MemberState.SUSPECT, false));
   }
 
-  /// A file that was damaged and whose checksum holds all the same.
+  /// Simulates corruption that the file's checksum does not detect.
   @Test
   void anyBytesAreReadOrRefused() {
     Choice choice = Choices.seeded(1, "snapshot").choice("mutation");
@@ -97,7 +97,7 @@ class MembersSnapshotTest {
       try {
         MembersSnapshot _ = MembersSnapshot.decode(bytes);
       } catch (MalformedFrame _) {
-        // As it should.
+        // Rejecting the bytes is a valid outcome.
       }
     }
   }

@@ -17,7 +17,7 @@ import java.util.BitSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Of a view of twenty: six doubters remove, three keep waiting.
+/// In this view of twenty, a member is removed if six others doubt it, and unstable if three do.
 final class CutDetectorTest {
   private static final int SIZE = 20;
   private static final long FIRST_LIFE = Incarnation.ofBoot(1);

@@ -12,7 +12,7 @@ final class DoubtsTest {
   private static final long SECOND_LIFE = Incarnation.ofBoot(2);
   private static final int LOW = 2;
 
-  /// So many doubters of one target are remembered.
+  /// The maximum number of doubters tracked per target.
   private static final int DOUBTERS_MAX = 32;
 
   private final Doubts doubts = new Doubts();

@@ -9,7 +9,7 @@ import java.util.BitSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The two rules of Paxos on which everything rests, beside the mutants that break others.
+/// Tests the two safety rules at the core of Paxos. Mutation tests cover other rules.
 final class ProposalTest {
   private static final long LOWER = Ballot.of(1, 2);
   private static final long HIGHER = Ballot.of(2, 1);

@@ -15,7 +15,8 @@ import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// When a proposer's own vote counts. Each node has its own weak view, and no message is lost.
+/// Tests when a proposer's own vote counts. Each node has its own weak view, and no message is
+/// lost.
 final class ProposerTest {
   private record Sent(int from, int to, StableMessage message) {}
 

@@ -10,7 +10,7 @@ import java.util.BitSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Of the five members of a view, three are a majority.
+/// The view has five members, so three form a majority.
 final class QuorumLossTest {
   private static final long FIRST_LIFE = Incarnation.ofBoot(1);
   private static final long SECOND_LIFE = Incarnation.ofBoot(2);
@@ -47,7 +47,7 @@ final class QuorumLossTest {
     assertTrue(isStuck());
   }
 
-  /// An operator forced them to leave, and was wrong.
+  /// An operator mistakenly forced three members to leave.
   @Test
   void aMemberThatRefutesItsDepartureCountsAgain() {
     for (int number = 3; number <= 5; number++) {
@@ -102,7 +102,7 @@ final class QuorumLossTest {
     assertTrue(observer.isDeserted(weak.step(0)), "another life is no member");
   }
 
-  /// Its vote is a part of the majority that others may be without.
+  /// Other members may need its vote to form a majority.
   @Test
   void aMemberIsNeverDeserted() {
     change(2, MemberState.DEAD, FIRST_LIFE);

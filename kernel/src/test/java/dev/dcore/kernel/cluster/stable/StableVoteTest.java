@@ -12,7 +12,7 @@ import java.util.BitSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// How a member of a view of five votes on its successor: node 1, asked by nodes 2 and 3.
+/// Tests how node 1, in a view of five, votes on the next view when nodes 2 and 3 propose.
 final class StableVoteTest {
   private static final StableView VIEW = new StableView(2, 2, WeakView.stable(5).members());
   private static final long LINEAGE = VIEW.lineage();
@@ -30,7 +30,7 @@ final class StableVoteTest {
     weak.set(5, MemberState.DEAD, Incarnation.ofBoot(1));
   }
 
-  /// What it answers.
+  /// Delivers a message to node 1 and returns its replies.
   private List<StableMessage> receive(int sender, StableMessage message) {
     List<StableMessage> answers = new ArrayList<>();
     stable.step(
@@ -67,7 +67,7 @@ final class StableVoteTest {
         receive(3, accept(HIGHER, false, 5)));
   }
 
-  /// Node 1 goes over to a lineage that wins, and is stranded there when node 6 leaves.
+  /// Switches node 1 to a winning lineage, where it has no quorum because node 6 has left.
   private void strandInAnotherLineage() {
     weak.set(6, MemberState.LEFT, Incarnation.ofBoot(1));
     List<StableMember> two = List.of(new StableMember(id(1), 1, 1), new StableMember(id(6), 1, 1));

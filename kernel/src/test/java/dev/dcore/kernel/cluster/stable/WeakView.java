@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A weak view that a test sets, of the nodes 1, 2, 3 and so on in their first lives.
+/// A weak view controlled by the test. Nodes are numbered from 1 and start in their first boot.
 final class WeakView implements Members {
   private final Map<NodeId, Member> known = new LinkedHashMap<>();
 
-  /// @param size all of them alive
+  /// Creates a view of `size` live members.
   WeakView(int size) {
     for (int number = 1; number <= size; number++) {
       set(number, MemberState.ALIVE, Incarnation.ofBoot(1));
@@ -51,7 +51,7 @@ final class WeakView implements Members {
     known.remove(id(number));
   }
 
-  /// A step at this time; what it sends is dropped.
+  /// Returns a step at the given time that discards its effects.
   Step step(long nowNanos) {
     return new Step(nowNanos, this, _ -> {});
   }
@@ -66,7 +66,7 @@ final class WeakView implements Members {
     return known.get(id);
   }
 
-  /// The second view of a lineage, of the first lives of the nodes 1 to `size`.
+  /// Returns the second view of a lineage, which lists nodes 1 to `size` in their first boot.
   static StableView stable(int size) {
     List<StableMember> members = new ArrayList<>();
     for (int number = 1; number <= size; number++) {
@@ -75,19 +75,20 @@ final class WeakView implements Members {
     return new StableView(1, 2, members);
   }
 
-  /// How node 1 stands when it holds [#stable].
+  /// Returns the state of node 1 after it has adopted [#stable].
   static HeldView heldView(int size) {
     return heldView(1, size);
   }
 
-  /// A node that has started and holds no view.
+  /// Returns the state of a node that has started but holds no view.
   static HeldView started(int number) {
     HeldView heldView = new HeldView(ViewFactory.UNSHARED);
     heldView.start(new NodeIdentity(id(number), 1));
     return heldView;
   }
 
-  /// How this node does, which only observes when it is of a higher number.
+  /// Returns the state of the given node after it has adopted `stable(size)`. The node is only an
+  /// observer if `number` exceeds `size`.
   static HeldView heldView(int number, int size) {
     HeldView heldView = started(number);
     heldView.adopt(stable(size), false);

@@ -13,7 +13,7 @@ import dev.dcore.kernel.transport.MalformedFrame;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Claims for tests: small ones, and valid ones of any size.
+/// Builds claims for tests: small fixed claims, and valid claims of any size.
 public final class Claims {
   private static final String NAME_CHARACTERS = "abcxyzABCXYZ0189._-";
 
@@ -47,7 +47,7 @@ public final class Claims {
     return new Claim(id, incarnation, left, SwimMessages.PROFILE.encode(profile));
   }
 
-  /// A table that knows of the members with these numbers, from 1 on.
+  /// Returns a table of live members numbered 1 to `members`.
   static MemberTable table(int members) {
     MemberTable table = new MemberTable("");
     for (int number = 1; number <= members; number++) {
@@ -56,14 +56,14 @@ public final class Claims {
     return table;
   }
 
-  /// A node that has started.
+  /// Returns the state of a started node.
   static Self self(NodeIdentity identity, Profile profile) {
     Self self = new Self(profile);
     self.start(identity, profile.metadata());
     return self;
   }
 
-  /// The view of a node that knows nobody yet.
+  /// Returns the view of a node that knows no other members yet.
   static View view(Self self, Choices choices) {
     SwimConfig config = SwimConfig.DEFAULT;
     LocalHealth health = new LocalHealth(config.health().scoreMax());
@@ -72,7 +72,7 @@ public final class Claims {
     return new View(config, self, choices, DecodedClaim.Decoder.UNSHARED, health, pauses);
   }
 
-  /// The largest that is valid: nobody's claim takes more bytes.
+  /// Returns a valid claim of the maximum encoded size.
   static Claim largest(int number) {
     String name = ("n" + number + "-".repeat(64)).substring(0, 64);
     List<Tag> tags = new ArrayList<>();
@@ -88,7 +88,7 @@ public final class Claims {
         new Profile(name, address, new Metadata(tags)));
   }
 
-  /// Any valid claim.
+  /// Returns a random valid claim.
   public static Claim random(Choice choice) {
     return claim(
         new NodeId(choice.bits(), choice.bits() | 1),
@@ -115,14 +115,14 @@ public final class Claims {
       try {
         metadata = new Metadata(tags);
       } catch (IllegalArgumentException e) {
-        // Over the bound with this one: what is there stays.
+        // This tag exceeds the size limit, so keep only the earlier tags.
         return metadata;
       }
     }
     return metadata;
   }
 
-  /// Of one to four bytes a character.
+  /// Returns random text whose characters take one to four bytes in UTF-8.
   private static String value(Choice choice) {
     StringBuilder text = new StringBuilder();
     int count = choice.below(128);

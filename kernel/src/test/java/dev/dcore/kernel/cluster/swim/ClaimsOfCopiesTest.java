@@ -17,7 +17,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A member is shown the claim that is held for it if a copy of its directory may have made it.
+/// Checks that a node echoes a member's stored claim back to that member if the claim may have come
+/// from a copy of the member's data directory.
 class ClaimsOfCopiesTest {
   private static final Address KNOWN = new Address("host", 2);
   private static final Address OTHER = new Address("host", 3);

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// Whom is probed when, while views differ and stay different: by the schedule alone, and by the
-/// random order that takes its place.
+/// Tests probe coverage while views stay divergent, both under the schedule and under the random
+/// order that is its fallback.
 class DivergingViewsTest {
   private static final int MEMBERS = 200;
   private static final int PASSES = 2 * MEMBERS - 1;
@@ -39,7 +39,7 @@ class DivergingViewsTest {
           Choices.seeded(1, "n1"),
           DecodedClaim.Decoder.UNSHARED);
 
-  /// It knows the nodes 2 to 200, which all answer.
+  /// Starts the node and introduces nodes 2 to 200, all of which answer probes.
   private void start() {
     step(new SwimInput.Start(new NodeIdentity(Claims.id(SELF), 1), MembersSnapshot.EMPTY, false));
     for (int number = 2; number <= MEMBERS; number++) {
@@ -58,7 +58,7 @@ class DivergingViewsTest {
     swim.step(nowNanos, input, effects::add);
   }
 
-  /// Whom it probes in so many periods, when those that answer say that they hold this view.
+  /// Returns the addresses probed over `periods` periods, with every ack reporting view `digest`.
   private Set<Address> probed(int periods, long digest) {
     Set<Address> probed = new TreeSet<>((a, b) -> Integer.compare(a.port(), b.port()));
     for (int i = 0; i < periods; i++) {
@@ -80,7 +80,7 @@ class DivergingViewsTest {
     return probed;
   }
 
-  /// The schedule's shifts are short: others probe those further on.
+  /// The schedule uses only short shifts and leaves more distant members to other nodes.
   @Test
   void whileNobodyDisagreesOnlyTheNextFewAreProbed() {
     start();
@@ -88,7 +88,7 @@ class DivergingViewsTest {
     assertTrue(probed(4 * MEMBERS, 0).size() <= 64);
   }
 
-  /// Those others may not know of them.
+  /// When views differ, the nodes that should probe the distant members may not know them.
   @Test
   void whenMostDisagreeEveryoneThatIsKnownIsProbedWithinTwoPasses() {
     start();
@@ -97,9 +97,9 @@ class DivergingViewsTest {
     assertEquals(MEMBERS - 1, probed(PASSES, ANOTHER_VIEW).size());
   }
 
-  /// What both give: the share of members that somebody probes in a period, and the longest that
-  /// one goes without, when each view lacks a share of all; and when a member is known to one other
-  /// only, after half of the ring.
+  /// Compares the two orders. When each view lacks a fraction of the members, it measures the
+  /// fraction probed per period and the longest gap between probes of a member. It also measures
+  /// the time to the first probe of a member known only to a node halfway around the ring.
   @Test
   void theScheduleProbesMoreAndTheRandomOrderForgetsNobody() {
     StringBuilder table = new StringBuilder();

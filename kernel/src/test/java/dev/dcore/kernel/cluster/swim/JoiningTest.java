@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Progress of a node that no seed lets in, as people read it.
+/// Tests the progress messages of a node that no seed admits.
 class JoiningTest {
   private static final Address OWN = new Address("::1", 7000);
   private static final Address SEED = new Address("127.0.0.1", 7001);

@@ -30,7 +30,8 @@ class MemberIndexTest {
     }
   }
 
-  /// Many ids come and go, so that rows move up into holes, also around the end.
+  /// Adds and removes many ids, so that rows shift into freed positions, including across the
+  /// wraparound at the end of the table.
   @Test
   void itAnswersAsAMapDoes() {
     Map<NodeId, Integer> slots = new LinkedHashMap<>();
@@ -65,7 +66,8 @@ class MemberIndexTest {
     }
   }
 
-  /// [NodeId#hashCode] is half of what the index compares; here all of it is the same.
+  /// [NodeId#hashCode] is only half of the hash that the index compares. These ids collide on the
+  /// full hash.
   @Test
   void twoIdsOfOneHashAreTwoMembers() {
     NodeId first = new NodeId(5, 6);
@@ -81,7 +83,7 @@ class MemberIndexTest {
     assertEquals(1, index.slot(second));
   }
 
-  /// Another id of the same hash, which mixes the sum of one half and the mixed other half.
+  /// Returns a different id with the same hash, which is `mix(high + mix(low))`.
   private static NodeId twin(NodeId id, long low) {
     return new NodeId(id.high() + Mix.finish(id.low()) - Mix.finish(low), low);
   }

@@ -24,14 +24,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// The rules of SWIM section 4.2, over every small set of things that can be said of one member in
-/// three incarnations, the last of which says that it left.
+/// Checks the rules of SWIM section 4.2 against every short sequence of rumors about one member.
+/// The member has three incarnations and leaves in the last.
 class MemberTableTest {
   private static final NodeId ACCUSER = new NodeId(9, 9);
 
-  /// One thing that is said.
+  /// A rumor about the member.
   ///
-  /// @param claimed whether the owner's claim comes with it; else it is an accusation
+  /// @param claimed true if it carries the member's own claim, false if it is an accusation
   private record Said(
       String what, boolean claimed, long incarnation, MemberState state, Saying say) {
     @Override
@@ -73,8 +73,8 @@ class MemberTableTest {
         });
   }
 
-  /// Views meet whatever the order of messages: what was said is said again until it changes
-  /// nothing, and the suspicions time out.
+  /// Views converge regardless of message order, once the rumors have been reapplied until nothing
+  /// changes and suspicions have timed out.
   @Test
   void everyOrderOfTheSameRumorsEndsInTheSameView() {
     forEverySequence(
@@ -197,7 +197,8 @@ class MemberTableTest {
     assertEquals(MemberState.DEAD, table.state(table.slot(Claims.id(1))));
   }
 
-  /// Members with few names among them come, change, take another's name and are forgotten.
+  /// Members that share a few names join, change, take each other's names and are removed at
+  /// random.
   @Test
   void theCountersMatchTheRows() {
     Choice choice = Choices.seeded(1, "table").choice("operations");
@@ -261,8 +262,8 @@ class MemberTableTest {
         0, claim, claim.claim().left() ? MemberState.LEFT : MemberState.ALIVE, NodeId.NONE);
   }
 
-  /// The highest incarnation that its owner claimed, and the worst that is said of it; who is
-  /// suspected is dead in the end.
+  /// Returns the highest incarnation that the member claimed, with the worst state reported for
+  /// that incarnation. A suspect counts as dead, because the suspicion eventually expires.
   private static String expected(List<Said> sequence) {
     long incarnation = 0;
     for (Said said : sequence) {
@@ -312,7 +313,7 @@ class MemberTableTest {
         what, false, incarnation, verdict.state(), table -> table.accuse(0, accusation));
   }
 
-  /// Runs every sequence up to this length, so every set in every order, with repetitions.
+  /// Checks every sequence of up to `lengthMax` rumors, including repeats.
   private static void forEverySequence(int lengthMax, Check check) {
     List<List<Said>> sequences = List.of(List.of());
     for (int length = 0; length < lengthMax; length++) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class ProbeOrderTest {
   private static final int MEMBERS = 20;
 
-  /// The table holds n1 to n21, and this node is none of them.
+  /// This node is not in the table, which holds n1 to n21.
   private static final int SELF = 77;
 
   private final MemberTable table = Claims.table(MEMBERS + 1);
@@ -79,7 +79,7 @@ class ProbeOrderTest {
     }
   }
 
-  /// Every node that knows the same members probes another one, whatever way they came to know.
+  /// Nodes that know the same members pick distinct targets, whatever order they learned them in.
   @Test
   void nodesThatAgreeProbeEachMemberOnceAnEpoch() {
     List<ProbeOrder> orders = new ArrayList<>();

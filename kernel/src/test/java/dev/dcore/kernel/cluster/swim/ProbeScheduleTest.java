@@ -73,8 +73,8 @@ class ProbeScheduleTest {
     assertEquals(1_000_001 + ProbeSchedule.LEAP_MAX, schedule.epoch());
   }
 
-  /// What it gives under diverging views: a share of all members, chosen by each node for itself,
-  /// is unknown to it. Random probing hits 63.2 % at least once, and 36.8 % exactly once.
+  /// Measures coverage when each node independently lacks a random fraction of the members. Random
+  /// probing hits 63.2% of the members at least once, and 36.8% exactly once.
   @Test
   void underDivergingViewsItIsNeverWorseThanRandomProbing() {
     double[] missing = {0, 0.001, 0.01, 0.05, 0.1, 0.3, 0.5};
@@ -95,7 +95,7 @@ class ProbeScheduleTest {
     assertEquals(1.0, probed(MEMBERS, 0, EPOCHS)[0]);
   }
 
-  /// The share of members probed exactly once, and at least once, per epoch.
+  /// Returns the fractions of members probed exactly once and at least once per epoch.
   private static double[] probed(int members, double missing, int epochs) {
     Choice choice = Choices.seeded(5, "world").choice("missing");
     long exactly = 0;

@@ -21,14 +21,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Two nodes that speak only by reconciliation.
+/// Tests two nodes that communicate only through reconciliation.
 class ReconcilerTest {
-  /// More messages than any reconciliation of two tables takes.
+  /// An upper bound on the messages needed to reconcile two tables.
   private static final int MESSAGES_MAX = 40;
 
   private final Choice choice = Choices.seeded(1, "reconciler").choice("operations");
 
-  /// One side, and what it sent.
+  /// One of the two nodes, with a count of the bytes it has sent.
   private static final class Side {
     final Self self;
     final View view;
@@ -84,7 +84,7 @@ class ReconcilerTest {
       second.know(entry);
     }
     for (int number = 0; number < apart; number++) {
-      // Of some both know something, and not the same.
+      // Some members end up with different entries on the two sides.
       first.know(random(choice.below(shared + apart + 1)));
       second.know(random(choice.below(shared + apart + 1)));
     }
@@ -113,7 +113,7 @@ class ReconcilerTest {
     reconcile(first, second);
     assertEquals(first.view.digest(), second.view.digest());
     long bytes = first.bytes + second.bytes;
-    // Sixteen digests a level and at most four levels, rows of one range, the entry itself.
+    // Per difference: up to four levels of 16 digests, the rows of one range, and the entry.
     assertTrue(bytes <= 800 + apart * 1_300L, () -> bytes + " bytes");
   }
 
@@ -150,7 +150,7 @@ class ReconcilerTest {
     first.know(alive(1, 1));
     first.view.onAccusation(
         step(), new Accusation(claim(1, 1, false).id(), 1, Verdict.DEAD, NodeId.NONE));
-    // What others declare waits for the own suspicion's time.
+    // A death declared by a peer takes effect only after the local suspicion timeout.
     first.view.onSuspicionRound(new Step(Duration.ofMinutes(1).toNanos(), _ -> {}));
     second.know(alive(1, 1));
     exchange(second, first);
@@ -232,7 +232,8 @@ class ReconcilerTest {
         claim(number, incarnation, false), MemberState.ALIVE, NodeId.NONE);
   }
 
-  /// What the two rules of a doubted death leave apart until a suspicion ends is left out.
+  /// Returns a random entry, but never a dead one: a peer treats a reported death as a suspicion,
+  /// so the views would differ until that suspicion expires.
   private SwimMessage.StateEntry random(int number) {
     long incarnation = Incarnation.ofBoot(1 + choice.below(3));
     return switch (choice.below(4)) {

@@ -64,7 +64,7 @@ class RumorQueueTest {
     assertTrue(queue.isEmpty());
   }
 
-  /// Neither a mass start nor a storm of suspicions takes all of a message for long.
+  /// Neither a mass start nor a storm of suspicions may starve the other kind of rumor.
   @Test
   void urgentAndPlainRumorsShareEachMessageByBytes() {
     int urgentBytes = 0;
@@ -138,7 +138,8 @@ class RumorQueueTest {
     assertTrue(queue.take(claim(1, 1).bytesMax() - 1, MEMBERS, null).isEmpty());
   }
 
-  /// The sizes that the budget is counted in bound the encoded ones, tags in any script included.
+  /// The size charged to the message budget must be an upper bound on the encoded size, even with
+  /// non-ASCII tags.
   @Test
   void noRumorTakesMoreBytesThanItSays() {
     Choice choice = Choices.seeded(1, "claims").choice("any");
@@ -163,7 +164,7 @@ class RumorQueueTest {
     assertTrue(Claims.largest(1).bytesMax() <= Frame.DATAGRAM_BODY_BYTES_MAX - 340);
   }
 
-  /// A node with nobody to tell, whose tags change every second.
+  /// Models a node that has no peers to gossip to and changes its tags every second.
   @Test
   void replacedRumorsDoNotAccumulate() {
     for (int incarnation = 1; incarnation <= 10_000; incarnation++) {
@@ -178,7 +179,7 @@ class RumorQueueTest {
     return Claims.of(number, incarnation, false);
   }
 
-  /// A gossip message has no other fields.
+  /// Measures the rumors by encoding a gossip message, which has no other fields.
   private static int encodedBytes(Rumors rumors) {
     return SwimMessages.TABLE.encode(new SwimMessage.Gossip(rumors)).length;
   }

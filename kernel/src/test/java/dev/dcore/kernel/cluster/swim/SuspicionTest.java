@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SuspicionTest {
   private static final long PERIOD = 1_000;
 
-  /// The multiplier times log10(n) periods, and never less than the multiplier.
+  /// The timeout is `multiplier * max(1, log10(n))` periods.
   @ParameterizedTest
   @CsvSource({
     "4, 0, 4000",
@@ -34,7 +34,8 @@ class SuspicionTest {
         millis, Suspicion.timeoutNanos(SuspicionConfig.fixed(multiplier), members, PERIOD, 0));
   }
 
-  /// Of 2 to 10 periods, with 3 confirmations expected: 10 - 8 log(c + 1) / log 4.
+  /// With a range of 2 to 10 periods and 3 expected confirmations, the timeout after c
+  /// confirmations is 10 - 8 log(c + 1) / log 4 periods.
   @ParameterizedTest
   @CsvSource({"0, 10000", "1, 6000", "2, 3660", "3, 2000", "9, 2000"})
   void eachConfirmationShortensTheTimeout(int confirmations, long millis) {
@@ -68,7 +69,8 @@ class SuspicionTest {
     assertEquals(8_500, suspicion.dueNanos(config, 10, PERIOD, 1_800));
   }
 
-  /// Of a shortest time of 1,000: from the half on, and then each time after 1.3 times as long.
+  /// The first ping is due at half the minimum timeout of 1,000. Each later ping is due when the
+  /// elapsed time has grown by a factor of 1.3.
   @Test
   void pingsToTheSuspectBackOff() {
     Suspicion suspicion = new Suspicion(7, 0, 0);

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What hostile or mistaken peers say.
+/// Tests how a view handles messages from hostile or mistaken peers.
 class ViewTest {
   private static final long FIRST = Incarnation.ofBoot(1);
 
@@ -72,7 +72,8 @@ class ViewTest {
     assertEquals(2, doubts());
   }
 
-  /// Who still says it may have missed the refutation, and would believe it in the end.
+  /// A peer that repeats the accusation may have missed the refutation, and would eventually
+  /// declare this node dead.
   @Test
   void anAccusationThatIsRefutedIsAnsweredAgain() {
     NodeId self = view.self().id();
@@ -105,7 +106,7 @@ class ViewTest {
         List.of(view.self().claim()), view.rumors().take(1_000, view.size(), null).claims());
   }
 
-  /// Its owner would not refute it.
+  /// The member itself would not refute such a claim.
   @Test
   void aBootNumberThatLeapsTooFarIsNotBelieved() {
     long forged = Incarnation.ofBoot(2 + (1 << 16));
@@ -119,7 +120,7 @@ class ViewTest {
     assertTrue(view.table().incarnation(view.table().slot(Claims.id(1))) > FIRST);
   }
 
-  /// A name that is fixed, and a new id at each start.
+  /// Models a node that keeps its name but gets a new id on every restart.
   @Test
   void onlyAFewDeadMembersAreKeptPerName() {
     for (int number = 1; number <= 2_000; number++) {

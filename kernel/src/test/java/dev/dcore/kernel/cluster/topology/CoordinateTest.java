@@ -10,7 +10,7 @@ import dev.dcore.kernel.base.Choices;
 import org.junit.jupiter.api.Test;
 
 class CoordinateTest {
-  /// A binary16 keeps 11 bits.
+  /// A binary16 float has 11 bits of precision.
   private static final double PRECISION = 1.0 / 2_048;
 
   @Test

@@ -60,7 +60,7 @@ class VivaldiTest {
     }
   }
 
-  /// In four zones, as data centres are.
+  /// Places the nodes in four zones that model data centres.
   private void spread() {
     for (int i = 0; i < NODES; i++) {
       double zone = i % 4;
@@ -69,7 +69,9 @@ class VivaldiTest {
     }
   }
 
-  /// @param honest those from this index on say any place that suits them
+  /// Feeds every node round-trip samples from random peers.
+  ///
+  /// @param honest the number of honest nodes; the rest report arbitrary coordinates
   private void learn(int honest) {
     for (int sample = 0; sample < SAMPLES; sample++) {
       for (int i = 0; i < NODES; i++) {

@@ -72,8 +72,8 @@ class BroadcastBufferTest {
     assertEquals(new Reading.Gap<>(future, buffer.oldest()), buffer.read(future, 10));
   }
 
-  /// Each subscriber follows a sum, from messages where it can and from a snapshot where it is told
-  /// a gap. A message skipped in silence, or seen twice, makes its sum wrong for good.
+  /// Each subscriber keeps a running sum of the messages, and reloads it from a snapshot after a
+  /// gap. A silently skipped or duplicated message makes the sum wrong.
   @Test
   void noSubscriberSilentlyMissesAMessage() {
     for (long seed = 1; seed <= 200; seed++) {

@@ -17,7 +17,7 @@ final class CheckpointsTest {
       new Checkpoints(new MemoryBytes(), ByteBuffer::allocate, CheckpointConfig.DEFAULT, 1L << 56);
   private final List<CheckpointEffect> effects = new ArrayList<>();
 
-  /// Else a new checkpoint would be taken for older than those that are there.
+  /// Otherwise a new checkpoint would appear older than the existing checkpoints.
   @Test
   void directoryThatCannotBeListedIsNotTakenForAnEmptyOne() {
     step(new CheckpointInput.Open(1, 2));

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class LeveledPlannerTest {
   private static final LeveledPlanner PLANNER = new LeveledPlanner(1, 1_000, 10, 1_500);
 
-  /// It holds no key of theirs, so it stays, and no output may span it.
+  /// That segment overlaps neither input, so it stays in place and no output may span it.
   @Test
   void anOutputEndsBeforeASegmentThatLiesBetweenTheInputs() {
     List<SegmentStats> segments =
@@ -23,7 +23,7 @@ class LeveledPlannerTest {
         new CompactionPlan(List.of(2L, 3L), List.of(), 1, List.of(ModelLog.key("m"))), plan);
   }
 
-  /// A segment that overlaps with too much of the next level would make a later plan large.
+  /// An output that overlaps too much of the next level would make a later compaction large.
   @Test
   void anOutputIsCutWhereItOverlapsTooMuchOfTheNextLevel() {
     List<SegmentStats> segments =

@@ -17,14 +17,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A keyed log in memory: carries out plans by the letter, and says what readers see.
+/// An in-memory model of a keyed log. It executes compaction plans exactly as given and reports
+/// what readers would see.
 final class ModelLog {
   private static final int RECORD_BYTES = 32;
 
-  /// Some of those who may come; all would be as many as there are records.
+  /// Reader positions are only sampled, because there is one for every record.
   private static final int READERS_MAX = 4;
 
-  /// Patches are appended to what was there.
+  /// Applies patches by appending them to the base value.
   static final Patching CONCATENATION =
       (base, patches) -> {
         StringBuilder all = new StringBuilder(base == null ? "" : text(base));
@@ -104,7 +105,7 @@ final class ModelLog {
         .toList();
   }
 
-  /// All records whose reader may still come, by sequence.
+  /// Returns the records above the low-water mark, in sequence order.
   List<KeyedRecord> unread() {
     return segments.stream()
         .flatMap(segment -> segment.records.stream())
@@ -113,8 +114,8 @@ final class ModelLog {
         .toList();
   }
 
-  /// What readers that may still come see of each key, found as a reader finds it: the newest
-  /// segment first, down to a whole value.
+  /// Returns each key's value at a sample of the positions that can still be read. Like a real
+  /// reader, it searches from the newest segment back to a full value or a tombstone.
   List<String> states() {
     List<KeyedRecord> unread = unread();
     Set<Long> readers = new TreeSet<>();
@@ -163,7 +164,7 @@ final class ModelLog {
     return text(CONCATENATION.apply(base, newestFirst.reversed()));
   }
 
-  /// Carries out a plan, as the real thing does.
+  /// Executes a plan in the same way as the real compactor.
   void carryOut(CompactionPlan plan) {
     List<Segment> inputs = byIds(plan.inputs());
     List<Segment> witnesses = byIds(plan.witnesses());

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// What holds of every planner, seen on logs with real records: a plan that merges the wrong
-/// segments, or too few, shows in what a reader finds.
+/// Checks properties that every planner must have, on logs with real records. A plan that merges
+/// the wrong segments, or too few, changes what a reader sees.
 @Tag("slow")
 class PlannersTest {
   private static final int SEEDS = 20;
@@ -23,12 +23,12 @@ class PlannersTest {
   private static final long SEGMENT_BYTES = 300;
   private static final long WORK_BYTES_MAX = 4_000;
 
-  /// So many that most of what is written lives on.
+  /// Enough keys that most of the written data stays live.
   private static final int MANY_KEYS = 600;
 
   private static final int FEW_KEYS = 40;
 
-  /// More plans in a row than this, with nothing written in between, are no progress.
+  /// A planner that produces this many plans with no write in between is not making progress.
   private static final int PLANS_MAX = 200;
 
   static Stream<CompactionPlanner> planners() {
@@ -48,7 +48,7 @@ class PlannersTest {
     }
   }
 
-  /// All planners on one log in turns: one leaves a shape that the next did not make.
+  /// Runs all planners on one log in random order, so that each sees layouts left by the others.
   @ParameterizedTest
   @MethodSource("planners")
   void plannersCanBeMixedInAnyOrder(CompactionPlanner last) {
@@ -150,7 +150,7 @@ class PlannersTest {
       }
     }
 
-    /// Often one near the last, so that segments have ranges that do not overlap.
+    /// Picks a key, often near the previous key so that some segments have disjoint key ranges.
     private int key() {
       if (!local) {
         return key.below(keys);
@@ -195,8 +195,8 @@ class PlannersTest {
       return true;
     }
 
-    /// Segments that another planner made may alone be larger than a plan of levels; then it takes
-    /// one of them.
+    /// Checks the limit on the bytes that a plan reads. A single segment left by another planner
+    /// may exceed the limit, so a leveled plan with only one source segment is exempt.
     private void checkWork(CompactionPlanner by, CompactionPlan plan, List<SegmentStats> stats) {
       long bytes =
           stats.stream()
@@ -215,7 +215,7 @@ class PlannersTest {
           by + " reads " + bytes + " bytes");
     }
 
-    /// What is merged at level 0 follows each other in time, with none left out between.
+    /// Checks that segments merged at level 0 are consecutive in time.
     private static void checkNeighbours(CompactionPlan plan, List<SegmentStats> stats) {
       if (plan.outputLevel() > 0) {
         return;

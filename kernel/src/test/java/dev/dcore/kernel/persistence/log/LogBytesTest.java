@@ -14,8 +14,8 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/// The bytes of a log's files are those of every version before, and a flip of any bit of them is
-/// noticed.
+/// Checks that the log's file format stays compatible with all earlier versions, and that every
+/// single-bit flip is detected.
 final class LogBytesTest {
   private static final LogIdentity IDENTITY =
       new LogIdentity(0x0102030405060708L, 0x1112131415161718L, "blue");
@@ -130,7 +130,7 @@ final class LogBytesTest {
     }
   }
 
-  /// Of records that are zeros, at any place in a sector.
+  /// Uses records with all-zero payloads, at every aligned offset in a sector.
   @Test
   void tornWriteIsDistinguishedFromCorruption() {
     for (int offset = 512; offset < 1_024; offset += 8) {

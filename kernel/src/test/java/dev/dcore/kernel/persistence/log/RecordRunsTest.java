@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What was read of a batch is what was put into it.
+/// Checks that the runs read from a batch match the records written to it.
 final class RecordRunsTest {
   private static final byte[] PAYLOAD = new byte[40];
 

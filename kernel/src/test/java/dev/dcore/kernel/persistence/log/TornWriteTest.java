@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/// A write that the disk got only in part is told from damage, at any position in a sector.
+/// Checks that a torn write is distinguished from corruption at every position in a sector.
 final class TornWriteTest {
   private static final int SECTOR = 512;
   private static final int BATCH_BYTES_MAX = 1 << 20;
@@ -35,14 +35,14 @@ final class TornWriteTest {
 
   TornWriteTest() {
     for (int offset = SECTOR; offset < 2 * SECTOR; offset += 8) {
-      // Fields that are zero, as in a log's first batch and in one of several streams.
+      // Some header fields are zero in a log's first batch and in a batch of several streams.
       writes.add(batch(expected(1, offset, 1, 0), 0, 0));
       writes.add(batch(expected(3, offset, 836, 0xcb7aaf99), 835, 3));
       writes.add(markBeforeBatch(expected(3, offset, 836, 0xcb7aaf99)));
     }
   }
 
-  /// The exception is a write that lacks a single bit, which may as well have flipped.
+  /// The exception is a write that lacks only one bit, which looks the same as a bit flip.
   @Test
   void writeThatStopsAtAnyByteIsTorn() {
     for (Write write : writes) {
@@ -97,7 +97,7 @@ final class TornWriteTest {
     }
   }
 
-  /// A mark has zeros where a torn header has them, and an acknowledged batch may follow it.
+  /// A mark has zeros in the same places as a torn header, but an acknowledged batch may follow it.
   @Test
   void markThatSeemsToHaveRecordsIsDamage() {
     for (Write write : writes) {
@@ -153,7 +153,7 @@ final class TornWriteTest {
     return torn;
   }
 
-  /// Its records are zeros, which look most like something that was never written.
+  /// Builds a batch with all-zero payloads, which are the hardest to tell from unwritten space.
   private Write batch(BatchHeader.Expected at, long durableThrough, int run) {
     byte[] bytes = new byte[BatchHeader.BYTES + 2 * (16 + 280)];
     ByteBuffer batch = ByteBuffer.wrap(bytes).position(BatchHeader.BYTES);
@@ -163,7 +163,7 @@ final class TornWriteTest {
     return new Write(at, bytes, bytes.length);
   }
 
-  /// A mark is not synced before the next batch, which may survive it.
+  /// A mark is not synced before the next batch, so the batch may survive while the mark is lost.
   private Write markBeforeBatch(BatchHeader.Expected at) {
     ByteBuffer mark = ByteBuffer.allocate(BatchHeader.BYTES);
     long synced = at.firstSequence() - 1;

@@ -2,7 +2,7 @@ package dev.dcore.kernel.persistence.state;
 
 import dev.dcore.kernel.contracts.OrderedBytesContract;
 
-/// Over a state of which nothing may show any more.
+/// Runs the contract on a cleared fork of a non-empty base, whose entries must all stay hidden.
 class ForkedBytesTest extends OrderedBytesContract {
   private static final int COVERED = 1_000;
 

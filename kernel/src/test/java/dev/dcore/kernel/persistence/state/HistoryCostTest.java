@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What reading the history costs, in searches and steps of the backend.
+/// Checks the cost of reading history, measured in backend searches and cursor steps.
 class HistoryCostTest {
   private static final int KEYS = 20_000;
   private static final int MISSED = 100;

@@ -24,7 +24,7 @@ class LateStateTest extends StateStoreContract {
     return StateStore.late(empty, 'b');
   }
 
-  /// Whenever each of them was asked for a snapshot: replicas take theirs at different times.
+  /// This must hold whenever snapshots are taken, because replicas take them at different times.
   @Test
   void deferringWritesDoesNotChangeASnapshot() {
     Choice draw = Choices.seeded(1, "late").choice("batch");

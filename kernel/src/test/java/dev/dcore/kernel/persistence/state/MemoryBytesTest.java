@@ -23,7 +23,7 @@ class MemoryBytesTest extends StateStoreContract {
     return new MemoryBytes();
   }
 
-  /// Four levels deep, up and down again, in random order: every node stays within its bounds.
+  /// Grows the tree to four levels with random keys, and then shrinks it again.
   @Test
   void nodesStayWithinTheirBounds() {
     CopyOnWriteTree tree = new CopyOnWriteTree(false);
@@ -49,7 +49,7 @@ class MemoryBytesTest extends StateStoreContract {
     assertEquals(1, depthOf(tree.root()));
   }
 
-  /// Writes at the ends take a short cut, which must notice splits, merges and snapshots.
+  /// Writes at either end take a fast path, which must handle splits, merges and snapshots.
   @Test
   void aTreeThatIsUsedAsAQueueKeepsItsShapeAndItsSnapshots() {
     CopyOnWriteTree tree = new CopyOnWriteTree(false);
@@ -114,7 +114,8 @@ class MemoryBytesTest extends StateStoreContract {
     }
   }
 
-  /// Keys that end within the seven bytes that a node has of each, or that differ only by zeros.
+  /// Uses keys that end within the seven bytes that a node caches per key, or that differ only by
+  /// zero bytes.
   @Test
   void keysThatAreMuchAlikeKeepTheirOrder() {
     Choice choice = Choices.seeded(1, "test").choice("keys");
@@ -181,7 +182,7 @@ class MemoryBytesTest extends StateStoreContract {
     return node instanceof TreeNode.Inner inner ? 1 + depthOf(inner.children[0]) : 1;
   }
 
-  /// @return how many keys there are
+  /// Checks the subtree's invariants and returns its number of keys.
   private static int sizeOf(TreeNode node, byte[] low, byte[] high, int depth, boolean root) {
     assertTrue(node.size <= TreeNode.SIZE_MAX && (root || node.size >= TreeNode.SIZE_MIN));
     if (node instanceof TreeNode.Leaf leaf) {

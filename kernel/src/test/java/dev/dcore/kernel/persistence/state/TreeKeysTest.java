@@ -14,8 +14,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// A node looks at eight bytes of a key before it looks at the key: keys that are alike in these,
-/// end in them, or have zeros where others end, are where a sorted map has them.
+/// A tree node compares a key's seven-byte head before the full key. Checks the order of keys that
+/// have equal heads, end within the head, or have zeros where other keys end.
 class TreeKeysTest {
   private static final byte[][] BEGINNINGS = {
     {}, {0}, {0, 0, 0, 0, 0, 0, 0, 0}, {1, 'k', 'd', 'k', 'e', 'y', '-', '0', '0', '0'}, {-1, -1}
