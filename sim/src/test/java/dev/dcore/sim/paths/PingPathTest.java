@@ -31,7 +31,7 @@ final class PingPathTest {
               # On the way, to read along:
               #   the alarm             NodeRuntime.onWoken, TimerQueue.poll
               #   a period begins       Swim.onTimer, Prober.onPeriod, ProbeOrder.scheduled
-              #   a message goes out    Membership.carryOut, FrameRouter.datagram, Frame.toDatagram
+              #   a message goes out    Membership.execute, FrameRouter.datagram, Frame.toDatagram
               #   a message comes in    NodeRuntime.onNetwork, FrameRouter.receiveDatagram, Frame.ofDatagram
               #   the peer answers      Swim.onReceived, View.onRumors, PingResponder.onPing
               #   the answer is taken   Swim.onReceived, View.onRumors, Prober.onAck
