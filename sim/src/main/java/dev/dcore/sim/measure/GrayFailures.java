@@ -181,7 +181,7 @@ public final class GrayFailures {
     public void changed(SimProcess observer, int subject, MemberEvent event) {}
 
     @Override
-    public void stableViewChanged(SimProcess observer, StableView view) {
+    public void viewed(SimProcess observer, StableView view) {
       views.put(observer, view);
       if (began && !faulty.get(observer.index()) && view.digest() != seenDigest) {
         seenDigest = view.digest();

@@ -25,7 +25,7 @@ final class ViewWatch implements Observer {
 
     /// Called when a node installs a new *stable view*, the member list that nodes agree on by
     /// vote.
-    default void stableViewChanged(SimProcess observer, StableView view) {}
+    default void viewed(SimProcess observer, StableView view) {}
 
     /// Called when a process has stopped.
     default void stopped(SimProcess process) {}
@@ -120,7 +120,7 @@ final class ViewWatch implements Observer {
   @Override
   public void delivered(SimProcess process, Delivery delivery) {
     if (delivery instanceof Delivery.StableViewChanged(StableView view, boolean _)) {
-      listeners.forEach(listener -> listener.stableViewChanged(process, view));
+      listeners.forEach(listener -> listener.viewed(process, view));
       return;
     }
     if (!(delivery instanceof Delivery.MemberChanged(MemberEvent event))
