@@ -65,6 +65,10 @@ final class AntiEntropy {
   /// died last. With fewer, the random choice soon covers them all.
   private static final int FEW_LOST = 2;
 
+  /// How long an operator's join still accepts a welcome after its last retry. Without a limit, one
+  /// mistyped address would leave this node open to other clusters' welcomes forever.
+  private static final long LATE_WELCOME_NANOS = Duration.ofMinutes(5).toNanos();
+
   private final SwimConfig config;
   private final Self self;
   private final View view;
@@ -215,9 +219,13 @@ final class AntiEntropy {
 
   /// Resends each of the operator's join requests, until it is answered or its retries end.
   void retryRequests(Step step) {
-    List<Address> due = requested.keySet().stream().filter(each -> isRetried(step, each)).toList();
-    if (!due.isEmpty()) {
-      due.forEach(member -> join(step, member));
+    if (requested.values().removeIf(end -> step.nowNanos() - end >= LATE_WELCOME_NANOS)) {
+      merging &= !requested.isEmpty();
+    }
+    requested.keySet().stream()
+        .filter(each -> isRetried(step, each))
+        .forEach(each -> join(step, each));
+    if (!requested.isEmpty()) {
       step.timerIn(new SwimTimer.JoinRetry(), config.lifecycle().joinRetryNanos());
     }
   }

@@ -386,6 +386,8 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
       enter(step, Phase.UP);
       step.cancel(new SwimTimer.JoinRetry());
       step.cancel(new SwimTimer.JoinAlone());
+      // An operator's unanswered joins share the cancelled retry timer.
+      antiEntropy.retryRequests(step);
     } else if (!merging) {
       return;
     }

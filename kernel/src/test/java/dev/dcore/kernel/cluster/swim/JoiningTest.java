@@ -1,6 +1,7 @@
 package dev.dcore.kernel.cluster.swim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Choices;
@@ -54,7 +55,7 @@ class JoiningTest {
     step(1, new SwimInput.Start(new NodeIdentity(Claims.id(1), 1), MembersSnapshot.EMPTY, false));
     List<Long> sent = new ArrayList<>();
     SwimInput input = new SwimInput.Join(SEED);
-    for (long second = 2; input != null && second < 60; ) {
+    for (long second = 2; input != null && second < 600; ) {
       effects.clear();
       step(second, input);
       step(second, reply);
@@ -79,6 +80,13 @@ class JoiningTest {
     List<Long> sent = requestSeconds(new SwimInput.StreamClosed(SEED, "the handshake timed out"));
 
     assertTrue(sent.getLast() >= 10 && sent.getLast() < 12, sent::toString);
+  }
+
+  @Test
+  void anUnansweredJoinEventuallyAcceptsNoWelcome() {
+    var _ = requestSeconds(new SwimInput.StreamClosed(SEED, "connection refused"));
+
+    assertFalse(swim.followsWelcome());
   }
 
   @Test
