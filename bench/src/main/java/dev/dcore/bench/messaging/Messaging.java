@@ -48,7 +48,7 @@ public final class Messaging {
       - *Encrypted* nodes have certificates, and use TLS.
       - *gRPC* uses its defaults, but also answers on virtual threads.
       - *JGroups* uses its stock TCP stack, with the bundler `transfer-queue`, and without `FD_SOCK2` and diagnostics. *Pekko Artery* uses its defaults over TCP, except for a longer outbound queue.
-      - The systems take turns, in a varying order. A value is the median of its turns; a ratio is the median of the per-round ratios.
+      - The systems take turns, in a varying order. In a round, each has one turn. A result is the median over the rounds, and so is a ratio.
       """;
 
   private static final Table TABLE =

@@ -88,7 +88,7 @@ public final class Sessions {
     if (!isShared()) {
       throw new IllegalStateException(
           name
-              + " shares no store with consensus, which is required for "
+              + " shares no store that uses consensus, which is required for "
               + feature
               + ": use the coordinator raft, etcd or zookeeper");
     }
