@@ -139,7 +139,7 @@ class ClusterIT {
       String said = finding.get("level") + ": " + finding.get("sentence");
       if (!said.startsWith("ok: ")
           && !MACHINE_CHECKS.contains(String.valueOf(finding.get("check")))
-          && !said.matches("note: .*the disk of .*")) {
+          && !said.matches("note: .*(a disk sync on|of its disk free).*")) {
         complaints.add(said);
       }
     }

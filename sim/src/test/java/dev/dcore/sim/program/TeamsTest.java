@@ -441,7 +441,7 @@ final class TeamsTest {
 
     assertTrue(passes().ofToken(ofRelease04).isEmpty());
     assertTrue(answer.contains("any access that alice granted to others remains valid"), answer);
-    assertFalse(owner.delete("/v1/access", "name", "shop").toString().contains("stays"));
+    assertFalse(owner.delete("/v1/access", "name", "shop").toString().contains("remains valid"));
   }
 
   @Test
