@@ -1,6 +1,7 @@
 package dev.dcore.node;
 
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -12,11 +13,14 @@ public final class Awaited {
 
   private Awaited() {}
 
-  /// @return the first value that matches, or on timeout the last value, for an assertion to report
+  /// Returns the first value that matches. On timeout, fails the test and reports the last value.
   public static <T> T value(Callable<T> look, Predicate<T> wanted) throws Exception {
     long end = System.nanoTime() + PATIENCE.toNanos();
     T value = look.call();
-    while (!wanted.test(value) && System.nanoTime() < end) {
+    while (!wanted.test(value)) {
+      if (System.nanoTime() - end >= 0) {
+        fail("timed out; the last value was " + value);
+      }
       Thread.sleep(PAUSE);
       value = look.call();
     }

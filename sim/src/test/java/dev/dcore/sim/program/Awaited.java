@@ -1,5 +1,7 @@
 package dev.dcore.sim.program;
 
+import static org.junit.jupiter.api.Assertions.fail;
+
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
@@ -11,13 +13,16 @@ final class Awaited {
 
   private Awaited() {}
 
-  /// @return the first matching value or, on timeout, the last value, so an assertion can show it
+  /// Returns the first value that matches. On timeout, fails the test and reports the last value.
   static <T> T value(Callable<T> look, Predicate<T> wanted) throws Exception {
     T value = look.call();
-    for (long end = Simulated.nanos() + DEADLINE.toNanos();
-        !wanted.test(value) && Simulated.nanos() < end;
-        value = look.call()) {
+    long end = Simulated.nanos() + DEADLINE.toNanos();
+    while (!wanted.test(value)) {
+      if (Simulated.nanos() >= end) {
+        fail("timed out; the last value was " + value);
+      }
       Thread.sleep(PAUSE);
+      value = look.call();
     }
     return value;
   }
