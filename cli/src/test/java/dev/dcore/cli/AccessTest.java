@@ -236,12 +236,13 @@ class AccessTest {
     Dcore.await("n2 refuses it", PATIENCE, () -> status(revoked) == 401);
 
     String token = grant("--expires", "1ms", "guest", "read");
+    AdminClient expired = atSecond(token);
     Dcore.await(
         "n2 knows that it has ended",
         PATIENCE,
         () -> {
           try {
-            new AdminClient("n1", Address.parse(first.facts().admin()), token).get("/v1/status");
+            expired.get("/v1/status");
             return false;
           } catch (AdminClient.Refused e) {
             return e.status() == 401 && String.valueOf(e.getMessage()).contains("guest expired at");
@@ -402,11 +403,13 @@ class AccessTest {
 
   /// Grants a token on n1, waits until n2 accepts it, and returns a client of n2.
   private static AdminClient granted(String name, String role) throws Exception {
-    String token = grant(name, role);
-    AdminClient client =
-        new AdminClient("n2", Address.parse(second.facts().admin()), token, Trust.in(authority));
+    AdminClient client = atSecond(grant(name, role));
     Dcore.await("n2 knows the token of " + name, PATIENCE, () -> status(client) == 200);
     return client;
+  }
+
+  private static AdminClient atSecond(String token) throws Exception {
+    return new AdminClient("n2", Address.parse(second.facts().admin()), token, Trust.in(authority));
   }
 
   private static String grant(String... arguments) {

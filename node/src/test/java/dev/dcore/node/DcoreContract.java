@@ -447,7 +447,7 @@ abstract class DcoreContract {
 
   @Test
   void deadJobsAreListedRetriedAndDeleted() throws Exception {
-    JobQueue<String> queue = at(1).queue(own("failing"), String.class);
+    JobQueue<String> queue = at(1).queue(own("dead"), String.class);
     for (String each : List.of("a", "b")) {
       var _ = queue.put(each, JobOptions.DEFAULT.withAttempts(1)).get();
     }

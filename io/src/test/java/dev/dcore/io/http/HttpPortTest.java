@@ -352,7 +352,7 @@ class HttpPortTest {
     }
   }
 
-  /// The total budget for incomplete request heads is ten times the maximum size of one.
+  /// The total budget for incomplete request heads is 4 MiB, which holds 11 of these 14.
   @Test
   void onlyTheOldestIncompleteRequestsAreEvicted() throws Exception {
     String beginning = "GET /" + "x".repeat(380_000);
@@ -361,7 +361,10 @@ class HttpPortTest {
       slow.add(ask(beginning));
       answers();
     }
-    for (RawClient each : slow.subList(6, slow.size())) {
+    for (RawClient each : slow.subList(0, 3)) {
+      assertEquals("", each.rest(), "closed without a response");
+    }
+    for (RawClient each : slow.subList(3, slow.size())) {
       String status = each.send(HEAD + LAST).until("\r\n");
       assertTrue(status.contains("200"), status);
     }

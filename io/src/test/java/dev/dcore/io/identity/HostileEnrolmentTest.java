@@ -137,6 +137,8 @@ class HostileEnrolmentTest {
       String typed = new String(letters, 0, letters.length - random.nextInt(2));
       if (typed.matches("(?i)join-[0-9a-f]{8}-[0-9a-f]{32}-[0-9a-f]{64}")) {
         assertEquals(typed.toLowerCase(Locale.ROOT), JoinToken.parse(typed).toString());
+      } else {
+        assertThrows(IllegalArgumentException.class, () -> JoinToken.parse(typed), typed);
       }
     }
     for (String typed : List.of("", "join-", good + "0", good.substring(1), "-".repeat(100_000))) {

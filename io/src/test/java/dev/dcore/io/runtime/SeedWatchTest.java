@@ -138,6 +138,16 @@ final class SeedWatchTest {
   /// The seed file lists no other node, so this node bootstraps the cluster.
   @Test
   void aNodeThatIsItsOnlySeedBeginsACluster() throws Exception {
+    Path file = directory.resolve("seeds");
+    try (TestNode first = TestNode.start("n1", directory, inFile(file))) {
+      assertTrue(RealTime.await(() -> first.phase() == Phase.JOINING));
+      write(first.address() + "\n");
+      assertTrue(RealTime.await(() -> first.phase() == Phase.UP));
+    }
+  }
+
+  @Test
+  void aNodeWithAnEmptySeedFileBeginsACluster() throws Exception {
     Path file = write("");
     try (TestNode first = TestNode.start("n1", directory, inFile(file))) {
       assertTrue(RealTime.await(() -> first.phase() == Phase.UP));

@@ -195,12 +195,13 @@ class ReplicatedStateTest {
     apply(add(old, 1, 1, 5));
     assertInstanceOf(Applied.Closed.class, apply(new Operation.CloseSession(old)));
     long keys = state.latest().keys();
-    open(1);
+    SessionId live = open(1);
     assertEquals(keys + 1, state.latest().keys());
 
     rejected(Applied.Rejection.UNKNOWN_SESSION, apply(add(old, 1, 1, 5)));
-    SessionId forged = new SessionId(position, 2);
+    SessionId forged = new SessionId(live.opened(), live.nonce() + 1);
     rejected(Applied.Rejection.UNKNOWN_SESSION, apply(add(forged, 1, 1, 5)));
+    assertEquals(10, result(apply(add(live, 1, 1, 5))));
   }
 
   @Test

@@ -115,6 +115,7 @@ class FrameTest {
 
   private static void assertSameFrame(Frame expected, Frame actual) {
     assertEquals(expected.type(), actual.type());
+    assertEquals(expected.label(), actual.label());
     assertEquals(expected.cluster(), actual.cluster());
     assertEquals(expected.sender(), actual.sender());
     assertEquals(expected.boot(), actual.boot());

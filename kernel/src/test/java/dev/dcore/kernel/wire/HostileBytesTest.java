@@ -199,7 +199,7 @@ class HostileBytesTest {
       case 2 -> changed[at] = (byte) 0xFF;
       case 3 -> changed = Arrays.copyOf(bytes, at);
       case 4 -> changed = spliced(bytes, at, choice.below(bytes.length));
-      default -> changed = spliced(bytes, at, at);
+      default -> changed = spliced(bytes, at, at + 1);
     }
     return changed;
   }

@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.node.Awaited;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -87,9 +90,14 @@ class LoopFutureTest {
     CompletionException failed = assertThrows(CompletionException.class, broken::join);
     assertInstanceOf(IllegalStateException.class, failed.getCause());
     LoopFuture<String> interrupted = asked();
-    Thread thread =
-        Thread.ofVirtual().start(() -> assertThrows(InterruptedException.class, interrupted::get));
+    FutureTask<String> waiter = new FutureTask<>(interrupted::get);
+    Thread thread = Thread.startVirtualThread(waiter);
+    var _ =
+        Awaited.value(
+            thread::getState,
+            state -> state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING);
     thread.interrupt();
-    thread.join();
+    assertInstanceOf(
+        InterruptedException.class, assertThrows(ExecutionException.class, waiter::get).getCause());
   }
 }

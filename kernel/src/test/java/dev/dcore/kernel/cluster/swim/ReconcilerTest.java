@@ -1,6 +1,8 @@
 package dev.dcore.kernel.cluster.swim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -126,9 +128,10 @@ class ReconcilerTest {
       first.know(alive(number, 1));
       second.know(alive(number, 1));
     }
-    first.bytes = 0;
-    second.hear(first.sent(first.reconciler.opening(false)));
+    SwimMessage answer = second.hear(first.sent(first.reconciler.opening(false)));
+    assertNull(first.hear(assertInstanceOf(SwimMessage.Reconcile.class, answer)));
     assertTrue(first.bytes < 120, () -> first.bytes + " bytes");
+    assertTrue(second.bytes < 120, () -> second.bytes + " bytes");
   }
 
   @Test
