@@ -114,7 +114,6 @@ class PlannerTest {
         Planner.options(hosts, resources, Strategy.LEAST, "r0000"));
   }
 
-
   private static ResourceSpec spread() {
     return new ResourceSpec("room", 1, "zone", Metadata.EMPTY, Metadata.EMPTY, "", "", "");
   }

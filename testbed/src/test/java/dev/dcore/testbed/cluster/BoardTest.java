@@ -82,6 +82,6 @@ class BoardTest {
         assertThrows(
             TestbedFailed.class, () -> board.await("it rains", Duration.ZERO, () -> false));
 
-    assertTrue(failed.sentence().contains("see n2 SUSPECT=1"), failed::sentence);
+    assertTrue(failed.sentence().contains("n2 is SUSPECT=1"), failed::sentence);
   }
 }
