@@ -77,6 +77,33 @@ final class LifecyclePropertyTest {
     World world = new World(seed);
     SimProcess joiner = cluster(world, "test", "j", 1).getFirst();
     List<SimProcess> members = cluster(world, "test", "n", 1 + world.choice("size").below(4));
+    joinWithoutWelcome(world, joiner, members);
+    world.pass(20 + world.choice("outage").below(60));
+    assertEquals(List.of("j1"), world.listedAt(joiner));
+
+    world.simulation.network().healAll();
+    world.pass(30);
+
+    assertEquals(members.size() + 1, world.aliveAt(joiner).size());
+    world.assertHealthy();
+  }
+
+  @Seeds(3)
+  void anAbandonedJoinIsNotRevivedByAJoinElsewhere(long seed) {
+    World world = new World(seed);
+    SimProcess joiner = cluster(world, "test", "j", 1).getFirst();
+    joinWithoutWelcome(world, joiner, cluster(world, "test", "n", 2));
+    world.pass(400);
+    world.simulation.network().healAll();
+
+    joiner.command(new Command.Join(new Address("10.9.9.9", 7000)));
+    world.pass(120);
+
+    assertEquals(List.of("j1"), world.listedAt(joiner));
+  }
+
+  /// Cuts the links to the joiner as soon as the first member has admitted it.
+  private static void joinWithoutWelcome(World world, SimProcess joiner, List<SimProcess> members) {
     SimProcess first = members.getFirst();
     world.startAll(1);
     world.pass(10);
@@ -86,14 +113,6 @@ final class LifecyclePropertyTest {
       world.simulation.runFor(10_000);
     }
     members.forEach(member -> world.simulation.network().cut(member.index(), joiner.index()));
-    world.pass(20 + world.choice("outage").below(60));
-    assertEquals(List.of("j1"), world.listedAt(joiner));
-
-    world.simulation.network().healAll();
-    world.pass(30);
-
-    assertEquals(members.size() + 1, world.aliveAt(joiner).size());
-    world.assertHealthy();
   }
 
   private static void forgetSeeds(SimProcess process) {

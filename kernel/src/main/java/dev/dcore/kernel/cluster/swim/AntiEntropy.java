@@ -635,7 +635,10 @@ final class AntiEntropy {
     // Reset the silence timeout of all pending addresses, because the refusing seed may have been
     // contacted under a different address than it advertises.
     awaitingReply.replaceAll((_, _) -> step.nowNanos());
-    requested.remove(seed);
+    if (requested.remove(seed) != null) {
+      offeredToSwitch.remove(seed);
+      merging &= !requested.isEmpty();
+    }
     traceOutcome(step, seed, "refused: " + refused.reason());
     String why = seed + " refuses: " + refused.reason();
     step.effects()
@@ -648,13 +651,15 @@ final class AntiEntropy {
   /// Repeats the welcome of a node that says it belongs to another cluster, although this cluster
   /// lists its id. Such a node was admitted, but its welcome was lost.
   ///
-  /// @return whether the node is listed and has not left
+  /// @return false if the node is not listed, has left, or no longer waits for the welcome
   private boolean welcomeAgain(Step step, NodeId node) {
     MemberTable table = view.table();
     int slot = table.slot(node);
     if (slot == MemberTable.NONE
         || node.equals(self.id())
-        || table.state(slot) == MemberState.LEFT) {
+        || table.state(slot) == MemberState.LEFT
+        || (table.state(slot) == MemberState.DEAD
+            && step.nowNanos() - table.sinceNanos(slot) >= LATE_WELCOME_NANOS)) {
       return false;
     }
     welcome(step, node, table.address(slot), List.of());

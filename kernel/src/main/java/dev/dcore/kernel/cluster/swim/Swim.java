@@ -298,8 +298,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
       return;
     }
     if (seeds.isEmpty()) {
-      enter(step, Phase.UP);
-      step.cancel(new SwimTimer.JoinRetry());
+      finishJoining(step);
       return;
     }
     if (seeds.onlyRemembered()) {
@@ -383,11 +382,8 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     }
     boolean merging = antiEntropy.takeMerging();
     if (self.phase() == Phase.JOINING) {
-      enter(step, Phase.UP);
-      step.cancel(new SwimTimer.JoinRetry());
+      finishJoining(step);
       step.cancel(new SwimTimer.JoinAlone());
-      // An operator's unanswered joins share the cancelled retry timer.
-      antiEntropy.retryRequests(step);
     } else if (!merging) {
       return;
     }
@@ -450,9 +446,15 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   /// can be empty here, because members that have already made contact are removed from it.
   private void onJoinAlone(Step step) {
     if (self.phase() == Phase.JOINING && (seeds.onlyRemembered() || seeds.isEmpty())) {
-      enter(step, Phase.UP);
-      step.cancel(new SwimTimer.JoinRetry());
+      finishJoining(step);
     }
+  }
+
+  private void finishJoining(Step step) {
+    enter(step, Phase.UP);
+    step.cancel(new SwimTimer.JoinRetry());
+    // An operator's unanswered joins share that timer, and set it again.
+    antiEntropy.retryRequests(step);
   }
 
   private void onJoinRetry(Step step) {

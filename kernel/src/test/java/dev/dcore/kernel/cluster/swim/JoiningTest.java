@@ -90,6 +90,15 @@ class JoiningTest {
   }
 
   @Test
+  void aRefusedJoinAcceptsNoWelcome() {
+    SwimMessage refusal = new SwimMessage.JoinRefused(SEED, "no room");
+
+    var _ = requestSeconds(new SwimInput.Received(Claims.id(2), 1, SEED, refusal));
+
+    assertFalse(swim.followsWelcome());
+  }
+
+  @Test
   void anOperatorsJoinIsNotRetriedAfterARefusal() {
     SwimMessage refusal = new SwimMessage.JoinRefused(Optional.of(SEED), "no room", false);
 
