@@ -266,7 +266,7 @@ class StoreCommandsTest {
       waiting.node().awaitUp(Duration.ofSeconds(60));
       for (String command : List.of("status", "doctor")) {
         String said = CommandLineTest.run(command, "--data-dir", there).out();
-        assertTrue(said.contains("waits for west: run the same `dcore restore` on each"), said);
+        assertTrue(said.contains("waiting for west: run the same `dcore restore` on each"), said);
         assertTrue(said.contains("in the same letter case"), said);
       }
     }

@@ -86,7 +86,7 @@ class TeamTokenTest {
           .isThrownBy(() -> join(client, "default"))
           .withMessageContainingAll("\"default\"", "dcore.vertx.cluster", "--write 'default/'");
       Throwable refused = assertThatException().isThrownBy(() -> join(client, "shop/a")).actual();
-      needed = refused.getMessage().split("'", -1)[1];
+      needed = refused.getMessage().replaceFirst(".*--write '([^']*)'.*", "$1");
     }
     try (DcoreClient client = agent.grant("shop", "write", needed)) {
       var counter = join(client, "shop/a").sharedData().getCounter("c").await();

@@ -111,6 +111,6 @@ final class WebSocketPeersTest {
       }
     }
     String reason = node.events(StreamClosed.class).getFirst().reason();
-    assertTrue(reason.endsWith("answers 502 Bad Gateway"), reason);
+    assertTrue(reason.endsWith("responded with 502 Bad Gateway"), reason);
   }
 }
