@@ -1,7 +1,11 @@
 // release: org.apache.lucene:lucene-core:10.6.1
-//
-// passes:  3
 // options: --faults crash,power-loss,disk-failures,disk-full
+//
+// finding: lucene-1
+// seed:    10800416
+// fails:   CorruptIndexException: codec header mismatch: actual header=0
+// real:    RealFailedSync.java
+// prints:  after commit, the index is corrupt.*after rollback, the index opens
 
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.program.SimulatedMachine;
