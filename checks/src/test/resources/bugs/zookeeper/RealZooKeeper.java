@@ -48,16 +48,15 @@ class RealZooKeeper {
       case "snapshot" -> loseSnapshot();
       case "log" -> loseRecord(leader);
       case "uncommitted" -> keepUncommitted(leader);
-      default -> throw new IllegalArgumentException("expected snapshot, log or uncommitted");
+      case "epoch" -> missEpoch();
+      default -> throw new IllegalArgumentException("expected snapshot, log, uncommitted or epoch");
     }
   }
 
   private void loseSnapshot() throws Exception {
     kill(1);
     Files.write(root.resolve("zk1/version-2/snapshot.0"), new byte[0]);
-    start(1);
-    IO.println("server 1 exits with " + servers[1].waitFor());
-    IO.println(Files.readString(root.resolve("zk1/output")));
+    printFailedStart(1);
   }
 
   private void loseRecord(ZooKeeper leader) throws Exception {
@@ -109,6 +108,29 @@ class RealZooKeeper {
     start(3); // After a write in the new epoch, it would get the leader's snapshot instead.
     await(() -> hasRole(3, "follower"));
     printCopies("uncommitted");
+  }
+
+  private void missEpoch() throws Exception {
+    kill(3);
+    start(2);
+    await(() -> hasRole(1, "leader"));
+    create(connect(1), "/after"); // In a new epoch.
+
+    // The leader waits until server 3 has its breakpoint.
+    VirtualMachine leader = breakAt(1, QUORUM + "LearnerHandler", "syncFollower");
+    start(3);
+    awaitBreakpoint(leader);
+    VirtualMachine follower = breakAt(3, QUORUM + "QuorumPeer", "setCurrentEpoch");
+    leader.dispose();
+    awaitBreakpoint(follower);
+    kill(3);
+    printFailedStart(3);
+  }
+
+  private void printFailedStart(int id) throws Exception {
+    start(id);
+    IO.println("server " + id + " exits with " + servers[id].waitFor());
+    IO.println(Files.readString(root.resolve("zk" + id + "/output")));
   }
 
   private void printCopies(String node) throws Exception {

@@ -6,6 +6,13 @@
 // fails:   a server lacks a node that the others have
 // real:    RealZooKeeper.java log
 // prints:  0 of 3 servers have the acknowledged node
+//
+// finding: zookeeper-4
+// options: --faults partition,crash
+// seed:    11100114
+// fails:   is older than the last zxid
+// real:    RealZooKeeper.java epoch
+// prints:  is older than the last zxid
 
 import dev.dcore.sim.program.Simulated;
 
