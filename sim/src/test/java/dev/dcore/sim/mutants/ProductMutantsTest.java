@@ -52,7 +52,7 @@ class ProductMutantsTest extends ScenarioMutantsTest {
               "if (!awaitWhileHeld(scheduler, handle, this, shutdown.timeoutNanos(),"
                   + " requests::isEmpty)) {",
               "if (!awaitWhileHeld(scheduler, handle, this, shutdown.timeoutNanos() / 2,"
-                  + " requests::isEmpty) && !ran) {",
+                  + " requests::isEmpty) && !wasRunning) {",
               34),
           new Mutant(
               "reports-a-failed-request-as-not-handled",
@@ -98,13 +98,13 @@ class ProductMutantsTest extends ScenarioMutantsTest {
               KERNEL + "replica/GroupCallers.java",
               "Operation operation = translated == null ? each.operation : translated;",
               "Operation operation = each.operation;",
-              20_270_122),
+              93),
           new Mutant(
               "disarms-the-interrupt-before-an-acknowledgement-succeeds",
               NODE + "queue/Attempts.java",
               "open.computeIfPresent(receipt, (_, calls) -> calls + 1);",
               "open.remove(receipt);",
-              552),
+              89),
           new Mutant(
               "takes-a-refused-renewal-for-a-timeout",
               NODE + "store/RenewedLeases.java",

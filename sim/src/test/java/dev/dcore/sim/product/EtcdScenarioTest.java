@@ -31,12 +31,13 @@ class EtcdScenarioTest {
     assertFalse(work.containsValue(0), work.toString());
   }
 
-  /// The test above is the short version of this one.
+  /// The test above is the short version of this one. Only about one swarm in twenty fills a disk,
+  /// so it needs many seeds to see every fault.
   @Test
   @Tag("soak-only")
   void swarmsOfProceduresAndFaultsPass() {
     new Campaign()
-        .scenario(10, "./dcore sim etcd --swarm --seed ", seed -> run(Settings.swarm(seed, 3)))
+        .scenario(30, "./dcore sim etcd --swarm --seed ", seed -> run(Settings.swarm(seed, 3)))
         .assertEveryFaultHappened();
   }
 }
