@@ -318,7 +318,7 @@ public final class ProgramFaults implements Observer {
     }
   }
 
-  boolean areActive() {
+  public boolean areActive() {
     return current != null;
   }
 

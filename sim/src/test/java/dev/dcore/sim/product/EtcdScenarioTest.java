@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("soak")
 class EtcdScenarioTest {
-  private static ScenarioResult run(Settings settings) {
-    return ProductScenario.ofEtcd(settings, RunChoices.plain()).withPreemption().run();
+  private static ProductScenario scenario(Settings settings) {
+    return ProductScenario.ofEtcd(settings, RunChoices.plain()).withPreemption();
   }
 
   @Test
   void withAllFaultsEachActivitySucceedsAndWatchesGetEvents() {
-    ScenarioResult result = run(Settings.of(1, 3));
+    ScenarioResult result = scenario(Settings.of(1, 3)).run();
 
     assertEquals(List.of(), result.violations());
     Map<?, ?> work = assertInstanceOf(Map.class, result.figures().get("work"));
@@ -31,13 +31,17 @@ class EtcdScenarioTest {
     assertFalse(work.containsValue(0), work.toString());
   }
 
-  /// The test above is the short version of this one. Only about one swarm in twenty fills a disk,
-  /// so it needs many seeds to see every fault.
+  /// The test above is the short version of this one.
   @Test
   @Tag("soak-only")
   void swarmsOfProceduresAndFaultsPass() {
     new Campaign()
-        .scenario(30, "./dcore sim etcd --swarm --seed ", seed -> run(Settings.swarm(seed, 3)))
+        .scenario(
+            10, "./dcore sim etcd --swarm --seed ", seed -> scenario(Settings.swarm(seed, 3)).run())
+        .run(
+            2,
+            Campaign.replayOf(getClass()),
+            seed -> FullDisks.run(scenario(Settings.swarm(seed, 3))))
         .assertEveryFaultHappened();
   }
 }

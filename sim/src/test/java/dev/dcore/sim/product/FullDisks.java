@@ -3,6 +3,8 @@ package dev.dcore.sim.product;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.machines.ProgramFaults;
+import dev.dcore.sim.machines.World;
 import dev.dcore.sim.persistence.DiskFault;
 import dev.dcore.sim.persistence.SimDisk;
 import dev.dcore.sim.runtime.Fault;
@@ -20,10 +22,12 @@ import java.util.stream.Stream;
 /// disk-full fault rarely makes a write fail on a complete node, because its logs are preallocated
 /// and its other files are small.
 final class FullDisks implements Observer {
+  private static final long POLL_NANOS = 50_000_000;
   private static final List<String> RANDOM =
       Stream.of(FaultKind.values()).map(Faults::label).toList();
 
   private final Simulation simulation;
+  private ProgramFaults faults;
   private int lasting;
 
   private FullDisks(Simulation simulation) {
@@ -44,17 +48,28 @@ final class FullDisks implements Observer {
     return Map.of(Faults.label(FaultKind.DISK_FULL), Math.toIntExact(refused));
   }
 
+  /// Only a simulated thread can find its world, and one of them starts the first node.
+  @Override
+  public void started(SimProcess process) {
+    if (faults == null) {
+      faults = World.current().programFaults();
+    }
+  }
+
   @Override
   public void struck(Fault fault) {
     if (RANDOM.contains(fault.kind().replace(' ', '_'))) {
       disks(simulation).forEach(disk -> disk.leave(0));
       lasting++;
-      simulation.queue().in(fault.nanos(), this::onFaultEnded);
+      awaitEnd(fault.nanos());
     }
   }
 
-  private void onFaultEnded() {
-    if (--lasting == 0) {
+  /// A fault ends early if the scenario ends all faults.
+  private void awaitEnd(long remainingNanos) {
+    if (remainingNanos > 0 && faults.areActive()) {
+      simulation.queue().in(POLL_NANOS, () -> awaitEnd(remainingNanos - POLL_NANOS));
+    } else if (--lasting == 0) {
       disks(simulation).forEach(disk -> disk.capacity(Long.MAX_VALUE));
     }
   }
