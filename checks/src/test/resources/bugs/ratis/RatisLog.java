@@ -1,6 +1,4 @@
-// release: org.apache.ratis:ratis-server:3.3.0 org.apache.ratis:ratis-grpc:3.3.0
-// org.apache.ratis:ratis-metrics-default:3.3.0 org.slf4j:slf4j-api:2.0.17
-// org.slf4j:slf4j-simple:2.0.17
+// release: org.apache.ratis:ratis-server:3.3.0 org.apache.ratis:ratis-grpc:3.3.0 org.apache.ratis:ratis-metrics-default:3.3.0 org.slf4j:slf4j-api:2.0.17 org.slf4j:slf4j-simple:2.0.17
 //
 // finding: ratis-3
 // options: --faults power-loss,partition,disk-stalls,connection-reset,disk-failures

@@ -1,8 +1,6 @@
 // issue:   ZOOKEEPER-2332
-// release: org.apache.zookeeper:zookeeper:3.9.2 io.dropwizard.metrics:metrics-core:4.1.12.1
-// org.xerial.snappy:snappy-java:1.1.10.5 org.slf4j:slf4j-api:2.0.17 org.slf4j:slf4j-simple:2.0.17
-// fixed:   org.apache.zookeeper:zookeeper:3.9.3 io.dropwizard.metrics:metrics-core:4.1.12.1
-// org.xerial.snappy:snappy-java:1.1.10.5 org.slf4j:slf4j-api:2.0.17 org.slf4j:slf4j-simple:2.0.17
+// release: org.apache.zookeeper:zookeeper:3.9.2 io.dropwizard.metrics:metrics-core:4.1.12.1 org.xerial.snappy:snappy-java:1.1.10.5 org.slf4j:slf4j-api:2.0.17 org.slf4j:slf4j-simple:2.0.17
+// fixed:   org.apache.zookeeper:zookeeper:3.9.3 io.dropwizard.metrics:metrics-core:4.1.12.1 org.xerial.snappy:snappy-java:1.1.10.5 org.slf4j:slf4j-api:2.0.17 org.slf4j:slf4j-simple:2.0.17
 // options: --faults crash
 // seed:    1
 // fails:   zk fails repeatedly.*EOFException
