@@ -9,7 +9,7 @@ source "$root/scripts/summary.sh"
 phases='quick static computing real-time'
 
 # Every file of this commit has passed the formatter and the linter.
-last_release=c7e1ce69
+last_release=85863692
 
 parts_table=$root/scripts/soak-parts.txt
 

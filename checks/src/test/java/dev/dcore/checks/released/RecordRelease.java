@@ -2,6 +2,7 @@ package dev.dcore.checks.released;
 
 import static dev.dcore.checks.released.Calls.MONTH_MILLIS;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -36,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// selected explicitly:
 ///
 /// ```sh
-/// ./dcore test -pl checks -Dtest=RecordRelease -Ddcore.release=0.4 -Ddcore.commit=c7e1ce69
+/// ./dcore test -pl checks -Dtest=RecordRelease -Ddcore.release=0.5 -Ddcore.commit=85863692
 /// ```
 ///
 /// A recording consists of `NAME.zip`, the data directory, and `NAME.json`, the agents' responses
@@ -172,6 +173,9 @@ class RecordRelease {
     messages(age);
     questions.addAll(new RecordedCrdts(calls, age).record(List.of("n1", "n2", "n3")));
     calls.shop("n2", "journal " + age);
+    assertEquals("after", calls.shop("n2", "swap swapped-" + age));
+    questions.add("/v1/kv/list?prefix=swapped-" + age);
+    calls.shop("n2", "work worked-" + age);
     calls.post("/v1/services/" + age, "port", 8080, "tag", List.of("v1", age));
     calls.agent("n2").post("/v1/services/" + age, "port", 8081);
     questions.add("/v1/services/" + age);

@@ -23,7 +23,8 @@ import java.util.TreeMap;
 public record Release(Path root) {
   /// The commit of each release that can run in one cluster with this build, oldest first.
   private static final SortedMap<String, String> COMMITS =
-      new TreeMap<>(Map.of("0.2", "140ee2b6", "0.3", "56d26a76", "0.4", "c7e1ce69"));
+      new TreeMap<>(
+          Map.of("0.2", "140ee2b6", "0.3", "56d26a76", "0.4", "c7e1ce69", "0.5", "85863692"));
 
   /// The versions that tests build: all in `soak`, and otherwise only the latest.
   public static List<String> versions() {

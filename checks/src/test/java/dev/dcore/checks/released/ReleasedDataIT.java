@@ -49,7 +49,8 @@ class ReleasedDataIT {
   @CsvSource({
     "0.2, memory-stopped memory-killed rocksdb-stopped",
     "0.3, memory-stopped memory-killed rocksdb-stopped rocksdb-killed",
-    "0.4, memory-stopped memory-killed rocksdb-stopped rocksdb-killed"
+    "0.4, memory-stopped memory-killed rocksdb-stopped rocksdb-killed",
+    "0.5, memory-stopped memory-killed rocksdb-stopped rocksdb-killed"
   })
   void aClusterKeepsEverything(String version, String clusters) throws Exception {
     Map<String, Recording> opened = new LinkedHashMap<>();
@@ -122,7 +123,7 @@ class ReleasedDataIT {
   @Test
   void aBackupRestoresEverythingIntoTheOtherKindOfState() throws Exception {
     Map<String, RecordedContents> restored = new LinkedHashMap<>();
-    for (String version : List.of("0.2", "0.3", "0.4")) {
+    for (String version : List.of("0.2", "0.3", "0.4", "0.5")) {
       for (String state : List.of("rocksdb", "memory")) {
         String name = version + (state.equals("memory") ? "/rocksdb-stopped" : "/memory-stopped");
         assertAll(name, () -> restored.put(name, assertRestored(name, state)));
@@ -159,7 +160,7 @@ class ReleasedDataIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = "0.4/shared")
+  @ValueSource(strings = {"0.4/shared", "0.5/shared"})
   void agentsThatShareKeysByGossipKeepEverything(String name) throws Exception {
     try (Recording recording = new Recording(directory)) {
       assertShared(RecordedContents.of(recording.unpack(name).start(), name), "n2");
@@ -170,7 +171,7 @@ class ReleasedDataIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = "0.4/shared")
+  @ValueSource(strings = {"0.4/shared", "0.5/shared"})
   void aBackupRestoresWhatAgentsSharedByGossip(String name) throws Exception {
     try (Recording recording = new Recording(directory)) {
       NodeBuilder agent = recording.withAuthorityOf(name);
@@ -191,7 +192,7 @@ class ReleasedDataIT {
 
   /// Restoring the backup undoes the changes made by the first round of checks.
   @ParameterizedTest
-  @ValueSource(strings = {"0.2/own", "0.3/own", "0.4/own"})
+  @ValueSource(strings = {"0.2/own", "0.3/own", "0.4/own", "0.5/own"})
   void anAgentsOwnStoreAndItsBackupKeepEverything(String name) throws Exception {
     try (Recording recording = new Recording(directory)) {
       RecordedContents contents = RecordedContents.of(recording, name);
@@ -204,6 +205,18 @@ class ReleasedDataIT {
       contents.sameAnswers(/* fromBackup= */ true);
       contents.storeWorks(/* fromBackup= */ true);
     }
+  }
+
+  /// The files are the output of `sim run --runs 6 --shard I/2 --json`, for a test that passes.
+  @Test
+  void theShardsOfACampaignAreMerged() throws Exception {
+    String first = Recording.file("0.5/shard-1.json").toString();
+    String second = Recording.file("0.5/shard-2.json").toString();
+
+    String merged =
+        new Dcore(directory).run("sim", "merge", first, second, "--json").succeeded().out();
+
+    assertEquals(6, JsonObject.parse(merged).number("runs"));
   }
 
   /// The recording has three agents with leases, stopped by `down` after two checkpoints. The test

@@ -10,6 +10,7 @@ import dev.dcore.kernel.store.StateWriter;
 import dev.dcore.node.Application;
 import dev.dcore.node.ApplicationContext;
 import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.JobQueue;
 import dev.dcore.node.Node;
 import dev.dcore.node.NotReady;
 import dev.dcore.node.OwnedResource;
@@ -95,6 +96,16 @@ public final class Shop implements Application {
         }
         yield true;
       }
+      case "swap" -> {
+        node.keyValues().put(words[1], "before");
+        var _ = node.keyValues().compareAndSet(words[1], "before", "after");
+        var _ = node.keyValues().compareAndSet(words[1], "before", "mismatch");
+        yield node.keyValues().get(words[1]).orElseThrow();
+      }
+      case "work" -> {
+        work(node.queue(words[1], Integer.class));
+        yield true;
+      }
       case "token" -> node.security().createToken(Duration.parse(words[1]));
       case "open" -> {
         open = true;
@@ -107,6 +118,17 @@ public final class Shop implements Application {
       }
       default -> throw new IllegalArgumentException("the shop does not know " + words[0]);
     };
+  }
+
+  /// A worker acknowledges a job and takes the next one in a single command.
+  private static void work(JobQueue<Integer> queue) throws InterruptedException {
+    CountDownLatch handled = new CountDownLatch(3);
+    for (int job = 0; job < handled.getCount(); job++) {
+      queue.put(job).join();
+    }
+    try (Subscription _ = queue.work((_, _) -> handled.countDown())) {
+      handled.await();
+    }
   }
 
   /// Counts the sales of each item. A sale of `held` blocks until the `resume` request.
