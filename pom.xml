@@ -23,9 +23,11 @@
     <module>node</module>
     <module>client</module>
     <module>sim</module>
+    <module>sim-core</module>
     <module>adapters</module>
     <module>etcd-server</module>
     <module>integrations/postgres</module>
+    <module>integrations/postgres-core</module>
     <module>cli</module>
     <module>testbed</module>
     <module>integrations/jackson</module>
@@ -44,6 +46,8 @@
     <!-- The profile `lint` shows them. -->
     <maven.compiler.showWarnings>false</maven.compiler.showWarnings>
     <maven.javadoc.skip>false</maven.javadoc.skip>
+    <!-- With `package`, a module also publishes the copy of its jar that sim-core/pom.xml names. -->
+    <dcore.forSim.phase>none</dcore.forSim.phase>
     <!-- Whatever skips the unit tests also skips the integration tests. -->
     <skipITs>${skipTests}</skipITs>
     <skipTests>${maven.test.skip}</skipTests>
@@ -157,6 +161,11 @@
       </dependency>
       <dependency>
         <groupId>dev.dcore</groupId>
+        <artifactId>dcore-sim-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dcore</groupId>
         <artifactId>dcore-adapters</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -178,6 +187,11 @@
       <dependency>
         <groupId>dev.dcore</groupId>
         <artifactId>dcore-postgres</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dcore</groupId>
+        <artifactId>dcore-postgres-core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -343,6 +357,18 @@
               </manifest>
             </archive>
           </configuration>
+          <executions>
+            <execution>
+              <id>for-sim</id>
+              <phase>${dcore.forSim.phase}</phase>
+              <goals>
+                <goal>jar</goal>
+              </goals>
+              <configuration>
+                <classifier>for-sim</classifier>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
 
         <plugin>

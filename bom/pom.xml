@@ -34,6 +34,11 @@
       </dependency>
       <dependency>
         <groupId>dev.dcore</groupId>
+        <artifactId>dcore-sim-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dcore</groupId>
         <artifactId>dcore-adapters</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -55,6 +60,11 @@
       <dependency>
         <groupId>dev.dcore</groupId>
         <artifactId>dcore-postgres</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dcore</groupId>
+        <artifactId>dcore-postgres-core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

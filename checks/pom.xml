@@ -41,6 +41,18 @@
       <artifactId>dcore-client</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Only so that it and dcore-sim-core are packaged first. -->
+    <dependency>
+      <groupId>dev.dcore</groupId>
+      <artifactId>dcore-postgres-core</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>dev.dcore</groupId>
       <artifactId>dcore-testbed</artifactId>

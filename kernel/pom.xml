@@ -15,6 +15,7 @@
   <description>Protocols, runtime and ports; deterministic.</description>
 
   <properties>
+    <dcore.forSim.phase>package</dcore.forSim.phase>
     <!-- Each of them is a function of its own input. -->
     <dcore.test.parallel>true</dcore.test.parallel>
   </properties>

@@ -43,7 +43,8 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <!-- What a member needs, even if Maven takes dcore-node from dcore-client (client/pom.xml). Naming
-         dcore-io or dcore-kernel here would give their libraries the client's scope instead of `test`. -->
+         dcore-io or dcore-kernel here would give their libraries the client's scope instead of `test`.
+         Naming the libraries also chooses their versions for production, which dcore-sim-core avoids. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>

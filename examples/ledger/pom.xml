@@ -58,7 +58,7 @@
     </dependency>
     <dependency>
       <groupId>dev.dcore</groupId>
-      <artifactId>dcore-postgres</artifactId>
+      <artifactId>dcore-postgres-core</artifactId>
       <version>${dcore.version}</version>
       <scope>test</scope>
     </dependency>

@@ -50,7 +50,7 @@
     </dependency>
     <dependency>
       <groupId>dev.dcore</groupId>
-      <artifactId>dcore-sim</artifactId>
+      <artifactId>dcore-sim-core</artifactId>
       <version>${dcore.version}</version>
       <scope>test</scope>
     </dependency>

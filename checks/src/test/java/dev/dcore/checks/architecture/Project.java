@@ -110,8 +110,8 @@ final class Project {
         .matcher(text(ROOT.resolve("pom.xml")))
         .results()
         .map((MatchResult module) -> Path.of(module.group(1)))
-        // The BOM has no code, and the examples are not part of the product.
-        .filter(module -> Files.exists(ROOT.resolve(module).resolve("src")))
+        // Some artifacts have no code, and the examples are not part of the product.
+        .filter(module -> !files(ROOT.resolve(module).resolve("src"), ".java").isEmpty())
         .toList();
   }
 }

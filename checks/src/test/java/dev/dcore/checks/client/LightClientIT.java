@@ -1,8 +1,11 @@
 package dev.dcore.checks.client;
 
+import static dev.dcore.checks.builds.Projects.forTests;
+import static dev.dcore.checks.builds.Projects.ours;
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.checks.builds.Projects;
 import dev.dcore.checks.client.EveryHandle.Mail;
 import dev.dcore.io.identity.Credentials;
 import dev.dcore.kernel.store.StateHistory;
@@ -10,14 +13,10 @@ import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StateReader;
 import dev.dcore.kernel.store.StateWriter;
 import dev.dcore.node.Node;
-import dev.dcore.testbed.maven.ManualSection;
-import dev.dcore.testbed.maven.OutsideProject;
 import dev.dcore.testbed.process.Child;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,9 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("real-time")
 class LightClientIT {
-  private static final String CLASS_PATH =
-      "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath";
-
   private static final Set<String> LIGHT =
       Set.of(
           "dcore-client",
@@ -46,12 +42,12 @@ class LightClientIT {
 
   @Test
   void everyHandleWorksOnTheJarsThatMavenResolves() throws Exception {
-    OutsideProject project = OutsideProject.in(scratch);
-    project.write("pom.xml", pom("client", client()));
-    project.maven(CLASS_PATH, "-Dmdep.outputFile=runtime");
-    assertEquals(LIGHT, artifacts(project, "runtime"));
+    Projects projects = new Projects(scratch);
+    projects.add("client", ours("client"));
+    projects.resolve("runtime");
+    assertEquals(LIGHT, artifacts(projects.jars("client", "runtime")));
 
-    String said = runEveryHandle(Files.readString(project.directory().resolve("runtime")));
+    String said = runEveryHandle(projects.classPath("client", "runtime"));
 
     assertEquals(
         """
@@ -70,7 +66,7 @@ class LightClientIT {
         state machine: e
         stranger: UNAUTHENTICATED
         """
-            + ("member: a member needs Netty 4.2, which dcore-client leaves out:"
+            + ("member: a member needs Netty 4.2, which dcore-client and dcore-sim-core leave out:"
                     + " depend on dev.dcore:dcore-node\n")
                 .repeat(2),
         said.lines().map(line -> line + "\n").collect(Collectors.joining()));
@@ -124,76 +120,45 @@ class LightClientIT {
             "vertx",
             "jackson",
             "postgres");
-    OutsideProject project = OutsideProject.in(scratch);
-    List<String> names = new ArrayList<>();
+    Projects projects = new Projects(scratch);
     for (String module : modules) {
-      String scope = module.matches("sim|postgres") ? "<scope>test</scope>" : "";
-      String other = client().replace("client</artifactId>", module + "</artifactId>" + scope);
-      names.add(lay(project, module + "-alone", other));
-      names.add(lay(project, module + "-first", other + client()));
-      names.add(lay(project, module + "-last", client() + other));
+      String other = module.matches("sim|postgres") ? forTests(ours(module)) : ours(module);
+      projects.add(module + "-alone", other);
+      projects.add(module + "-first", other + ours("client"));
+      projects.add(module + "-last", ours("client") + other);
     }
-    String reactor =
-        "<packaging>pom</packaging><modules><module>%s</module></modules></project>"
-            .formatted(String.join("</module><module>", names));
-    project.write("pom.xml", pom("all", "").replace("</project>", reactor));
 
-    project.maven(CLASS_PATH, "-Dmdep.outputFile=test");
-    project.maven(CLASS_PATH, "-Dmdep.outputFile=runtime", "-DincludeScope=runtime");
+    projects.resolve("test");
+    projects.resolve("runtime");
 
     for (String module : modules) {
-      assertEquals(Set.of(), lost(project, module, "first"), module);
+      assertEquals(Set.of(), lost(projects, module, "first"), module);
       if (!module.equals("jackson")) {
-        assertEquals(Set.of(), lost(project, module, "last"), module);
+        assertEquals(Set.of(), lost(projects, module, "last"), module);
       }
     }
-    assertEquals(LIGHT, artifacts(project, "sim-last/runtime"));
-    Set<String> jackson = artifacts(project, "jackson-last/runtime");
+    assertEquals(LIGHT, artifacts(projects.jars("sim-last", "runtime")));
+    Set<String> jackson = artifacts(projects.jars("jackson-last", "runtime"));
     jackson.removeAll(LIGHT);
     assertEquals(Set.of("dcore-jackson", "jackson-annotations", "jackson-databind"), jackson);
   }
 
-  private static String lay(OutsideProject project, String name, String dependencies)
+  private static Set<String> lost(Projects projects, String module, String order)
       throws IOException {
-    project.write(name + "/pom.xml", pom(name, dependencies));
-    return name;
-  }
-
-  private static Set<String> lost(OutsideProject project, String module, String order)
-      throws IOException {
-    Set<String> lost = artifacts(project, module + "-alone/test");
-    lost.removeAll(artifacts(project, module + "-" + order + "/test"));
+    Set<String> lost = artifacts(projects.jars(module + "-alone", "test"));
+    lost.removeAll(artifacts(projects.jars(module + "-" + order, "test")));
     lost.remove("protobuf-java"); // Modules that use it declare it.
     return lost;
   }
 
   /// The names of a class path's jars, with their classifiers and without their versions.
-  private static Set<String> artifacts(OutsideProject project, String file) throws IOException {
+  private static Set<String> artifacts(List<Path> jars) {
     Set<String> names = new TreeSet<>();
-    String path = Files.readString(project.directory().resolve(file));
-    for (String each : path.split(File.pathSeparator, -1)) {
-      Path jar = Path.of(each);
+    for (Path jar : jars) {
       String version = "-" + jar.getParent().getFileName();
       names.add(jar.getFileName().toString().replace(version, "").replace(".jar", ""));
     }
     return names;
-  }
-
-  private static String client() throws IOException {
-    return ManualSection.of("embedding", "Dependency").blocks("xml").getLast();
-  }
-
-  private static String pom(String name, String dependencies) {
-    return """
-    <project>
-      <modelVersion>4.0.0</modelVersion>
-      <groupId>com.example</groupId>
-      <artifactId>%s</artifactId>
-      <version>1</version>
-      <dependencies>%s</dependencies>
-    </project>
-    """
-        .formatted(name, dependencies);
   }
 
   private static final class Echo implements StateMachine {

@@ -174,7 +174,10 @@ class OutsideIT {
       String client = ManualSection.of("embedding", "Dependency").blocks("xml").getLast();
       Path pom = directory.resolve("pom.xml");
       Files.writeString(
-          pom, Files.readString(pom).replace("<dependencies>", "<dependencies>" + client));
+          pom,
+          Files.readString(pom)
+              .replace("dcore-sim-core", "dcore-sim")
+              .replace("<dependencies>", "<dependencies>" + client));
       Files.writeString(
           Files.createDirectories(directory.resolve("src/main/java")).resolve("Program.java"),
           ManualSection.of("messaging", "Publish and subscribe").blocks("java").getLast());

@@ -1,5 +1,7 @@
 package dev.dcore.checks.manual;
 
+import static dev.dcore.checks.builds.Projects.forTests;
+import static dev.dcore.checks.builds.Projects.library;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -81,8 +83,7 @@ class ServiceBuildsIT {
             .block("xml")
             .replace("<plugins>", "<plugins>" + SHADE)
             .replace(
-                "<dependencies>",
-                "<dependencies>" + dependency(CLIENT, "compile") + dependency(server, "test")));
+                "<dependencies>", "<dependencies>" + library(CLIENT) + forTests(library(server))));
 
     assertReplays(project.shell("mvn -B " + JACOCO + "prepare-agent verify", 1), "mvn verify");
     project.maven(JACOCO + "report");
@@ -122,13 +123,6 @@ class ServiceBuildsIT {
   private void assertCovered(String report) throws IOException {
     String csv = Files.readString(project.directory().resolve(report));
     assertEquals("2", find(",Orders,(?:\\d+,){4}(\\d+)", csv), csv);
-  }
-
-  private static String dependency(String coordinates, String scope) {
-    return coordinates.replaceFirst(
-        "(.*):(.*):(.*)",
-        "<dependency><groupId>$1</groupId><artifactId>$2</artifactId><version>$3</version>"
-            + ("<scope>" + scope + "</scope></dependency>"));
   }
 
   private static String find(String regex, String text) {

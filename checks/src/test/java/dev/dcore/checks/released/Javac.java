@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /// Runs the Java compiler. A compilation error fails the test with the compiler's messages.
-final class Javac {
+public final class Javac {
   private Javac() {}
 
   /// Compiles the sources in a directory against the test class path.
@@ -21,12 +21,13 @@ final class Javac {
     compile(List.of(sources), classes, List.of());
   }
 
-  static void compile(List<Path> directories, Path classes, List<String> options)
+  /// @param paths source files, or directories of them
+  public static void compile(List<Path> paths, Path classes, List<String> options)
       throws IOException {
     List<String> arguments = new ArrayList<>(List.of("-proc:none", "-d", classes.toString()));
     arguments.addAll(options);
-    for (Path sources : directories) {
-      try (Stream<Path> files = Files.list(sources)) {
+    for (Path sources : paths) {
+      try (Stream<Path> files = Files.walk(sources, 1)) {
         files
             .map(Path::toString)
             .filter(file -> file.endsWith(".java"))

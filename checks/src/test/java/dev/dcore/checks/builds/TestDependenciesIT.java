@@ -1,0 +1,95 @@
+package dev.dcore.checks.builds;
+
+import static dev.dcore.checks.builds.Projects.forTests;
+import static dev.dcore.checks.builds.Projects.library;
+import static dev.dcore.checks.builds.Projects.ours;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// `dcore-sim-core` and `dcore-postgres-core` add the simulator to a build, and nothing else.
+@Tag("slow")
+class TestDependenciesIT {
+  private static Projects projects;
+
+  @BeforeAll
+  static void resolve(@TempDir Path scratch) throws Exception {
+    projects = new Projects(scratch);
+    addInEachOrder("plain", "", "");
+    addInEachOrder("vertx", "", library("io.vertx:vertx-web:4.5.14"));
+    addInEachOrder("grpc", "", library("io.grpc:grpc-netty:1.70.0"));
+    addInEachOrder("curator", "", library("org.apache.curator:curator-recipes:5.9.0"));
+    addInEachOrder("s3", "", Projects.S3);
+    addInEachOrder("boot", Projects.BOOT_PARENT, Projects.WEBFLUX);
+    addInEachOrder("node", "", ours("node"));
+    addInEachOrder("client", "", ours("client"));
+    // A node that comes through a company's own libraries is farther away than the simulator.
+    String distant = ours("node");
+    for (String layer : List.of("base", "common", "platform", "service")) {
+      projects.add(layer, "<packaging>pom</packaging>", distant);
+      distant = library("com.example:" + layer + ":1").replace("<ver", "<type>pom</type><ver");
+    }
+    addInEachOrder("distant", "", distant);
+    projects.resolve("runtime");
+    projects.resolve("test");
+  }
+
+  private static void addInEachOrder(String name, String parent, String own) throws IOException {
+    String simulator = forTests(ours("sim-core") + ours("postgres-core"));
+    projects.add(name, parent, own);
+    projects.add(name + "-first", parent, simulator + own);
+    projects.add(name + "-last", parent, own + simulator);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"vertx", "grpc", "curator", "s3", "boot", "node", "client", "distant"})
+  void theProductionClassPathStaysTheSame(String name) throws IOException {
+    List<Path> without = projects.jars(name, "runtime");
+
+    assertTrue(without.size() > 5, without::toString);
+    assertEquals(without, projects.jars(name + "-first", "runtime"));
+    assertEquals(without, projects.jars(name + "-last", "runtime"));
+  }
+
+  @Test
+  void testsGetOnlyOurOwnJars() throws IOException {
+    List<Path> jars = projects.jars("plain-last", "test");
+
+    assertTrue(
+        jars.stream().allMatch(jar -> jar.getFileName().toString().startsWith("dcore-")),
+        jars::toString);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"plain", "vertx", "grpc", "curator", "s3", "boot"})
+  void aSimulationFindsALostWrite(String name) throws Exception {
+    String said = projects.run(name + "-last", "LostWrite");
+
+    assertTrue(said.contains("an acknowledged write is lost"), said);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"node-first", "node-last"})
+  void aLocalClusterIsSimulatedBesideTheNode(String name) throws Exception {
+    String said = projects.run(name, "Cluster");
+
+    assertTrue(said.contains("read hello"), said);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"plain-last", "s3-last"})
+  void withoutTheNodeALocalClusterNamesTheDependency(String name) throws Exception {
+    String said = projects.run(name, "Cluster");
+
+    assertTrue(said.contains("depend on dev.dcore:dcore-node"), said);
+  }
+}
