@@ -401,18 +401,25 @@ public final class MemberBuilder extends NodeBuilder {
     Platform platform = Platform.current();
     Path directory =
         platform.directory(dataDirectory == null ? Path.of(".dcore", member) : dataDirectory);
-    MemberNode node =
-        platform.launch(
-            member,
-            directory,
-            () ->
-                admin == null
-                    ? startNode(member, directory)
-                    : startWithAdmin(member, directory, admin));
+    if (platform == Platform.REAL) {
+      OldNetty.warnIfPresent();
+    }
+    MemberNode node = platform.launch(member, directory, () -> launch(member, directory));
     if (closeOnShutdown) {
       closeOnShutdown(node);
     }
     return node;
+  }
+
+  private MemberNode launch(String member, Path directory) throws NodeFailed, InterruptedException {
+    try {
+      return admin == null
+          ? startNode(member, directory)
+          : startWithAdmin(member, directory, admin);
+    } catch (LinkageError e) {
+      MemberLibrary.JACKSON.require();
+      throw OldNetty.explain(e);
+    }
   }
 
   private MemberNode startWithAdmin(String member, Path directory, String address)
@@ -435,7 +442,7 @@ public final class MemberBuilder extends NodeBuilder {
       var _ = listener.serve(node, List.of());
       node.lifecycle.closeWhenDown(listener::close);
       return node;
-    } catch (NodeFailed | InterruptedException | RuntimeException e) {
+    } catch (NodeFailed | InterruptedException | RuntimeException | LinkageError e) {
       listener.close();
       if (node != null) {
         node.halt();

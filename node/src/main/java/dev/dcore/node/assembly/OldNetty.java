@@ -1,0 +1,69 @@
+package dev.dcore.node.assembly;
+
+import dev.dcore.node.NodeFailed;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.LoggerFactory;
+
+/// Explains a class path on which another dependency has chosen Netty 4.1.
+///
+/// A member runs with some mixtures of 4.1 and 4.2, so the version alone causes only a warning. The
+/// start fails when Netty's classes do not link.
+final class OldNetty {
+  private static final String REMEDY =
+      "import version 4.2 of io.netty:netty-bom before other BOMs, or under Spring Boot's parent set"
+          + " the property netty.version";
+
+  /// One class of each jar that a member and other libraries commonly share.
+  private static final List<String> PROBES =
+      List.of(
+          "io.netty.channel.Channel",
+          "io.netty.util.ReferenceCounted",
+          "io.netty.buffer.ByteBuf",
+          "io.netty.channel.epoll.Epoll",
+          "io.netty.handler.ssl.ClientAuth",
+          "io.netty.handler.codec.CodecException",
+          "io.netty.handler.codec.dns.DnsRecord",
+          "io.netty.handler.codec.http.HttpMethod",
+          "io.netty.handler.codec.http2.Http2Frame");
+
+  private OldNetty() {}
+
+  static void warnIfPresent() {
+    version().ifPresent(old -> LoggerFactory.getLogger(OldNetty.class).warn(sentence(old)));
+  }
+
+  /// Returns the failure to report for an error during a member's start.
+  ///
+  /// @throws LinkageError the same error, if it does not concern Netty
+  static NodeFailed explain(LinkageError error) {
+    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+      if (String.valueOf(cause.getMessage()).replace('/', '.').contains("io.netty.")) {
+        return new NodeFailed(sentence(version().orElse("another or an incomplete one")), error);
+      }
+    }
+    throw error;
+  }
+
+  private static String sentence(String found) {
+    return "a member needs Netty 4.2, but the class path has " + found + ": " + REMEDY;
+  }
+
+  /// Empty also for merged jars and modules, whose packages carry no version of Netty.
+  private static Optional<String> version() {
+    return PROBES.stream()
+        .flatMap(name -> packageOf(name).stream())
+        .filter(each -> String.valueOf(each.getImplementationTitle()).startsWith("Netty"))
+        .map(each -> String.valueOf(each.getImplementationVersion()))
+        .filter(version -> version.startsWith("4.1."))
+        .findFirst();
+  }
+
+  private static Optional<Package> packageOf(String name) {
+    try {
+      return Optional.of(Class.forName(name, false, OldNetty.class.getClassLoader()).getPackage());
+    } catch (ClassNotFoundException | LinkageError _) {
+      return Optional.empty();
+    }
+  }
+}
