@@ -401,7 +401,7 @@ public final class MemberBuilder extends NodeBuilder {
     Platform platform = Platform.current();
     Path directory =
         platform.directory(dataDirectory == null ? Path.of(".dcore", member) : dataDirectory);
-    if (platform == Platform.REAL) {
+    if (platform.equals(Platform.REAL)) {
       OldNetty.warnIfPresent();
     }
     MemberNode node = platform.launch(member, directory, () -> launch(member, directory));
