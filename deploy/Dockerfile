@@ -1,7 +1,7 @@
 # Build it in the unpacked archive of `./dcore dist`:
 #   docker build -f deploy/Dockerfile -t dcore:0.6.0 .
-# Applications that are given as Java sources need 25-jdk.
-FROM eclipse-temurin:25-jre
+# Applications that are given as Java sources need 25.0.3_9-jdk.
+FROM eclipse-temurin:25.0.3_9-jre
 RUN groupadd --gid 10001 dcore \
  && useradd --uid 10001 --gid 10001 --home-dir /data --no-create-home dcore \
  && install -d -o 10001 -g 10001 /data

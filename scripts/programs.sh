@@ -3,9 +3,10 @@
 programs_table=$root/kernel/src/test/resources/dev/dcore/kernel/testing/programs.txt
 
 conda_prefix=$logs/conda-forge
+pinned=$logs/conda-forge-pinned
 
 # Debian puts nft in sbin, which is only on root's PATH.
-export PATH=$PATH:/usr/sbin:/sbin:$conda_prefix/bin
+export PATH=$PATH:/usr/sbin:/sbin:$conda_prefix/bin:$pinned/bin
 
 # find_missing_programs COMMAND: sets missing_programs, and for them missing_packages (Debian's) and
 # missing_conda_packages, each to words with a space before them.
@@ -65,14 +66,32 @@ install_packages() {
     || fail "could not install $*: $(tail -n 1 "$logs/apt.log"); see ${logs#"$PWD"/}/apt.log"
 }
 
+# A package with a version gets its own prefix, and its commands get the version as a suffix. So
+# openjdk=25.0.1 provides java-25.0.1, and never becomes the default java.
 install_conda_packages() {
+  local package file shared=()
   printf 'installing %s from conda-forge\n' "$*"
-  mkdir -p "$logs"
+  mkdir -p "$pinned/bin"
+  for package in "$@"; do
+    if [[ $package == *=* ]]; then
+      install_into "$pinned/${package/=/-}" "$package"
+      for file in "$pinned/${package/=/-}"/bin/*; do
+        ln -sf "$file" "$pinned/bin/${file##*/}-${package#*=}"
+      done
+    else
+      shared+=("$package")
+    fi
+  done
+  ((${#shared[@]} == 0)) || install_into "$conda_prefix" "${shared[@]}"
+}
+
+# install_into PREFIX PACKAGE…
+install_into() {
   # `create` would remove what an earlier command has installed.
   local verb=create
-  [[ ! -d $conda_prefix/conda-meta ]] || verb=install
-  micromamba "$verb" -y -p "$conda_prefix" --override-channels -c conda-forge "$@" >>"$logs/micromamba.log" 2>&1 </dev/null \
-    || fail "could not install $*; see ${logs#"$PWD"/}/micromamba.log"
+  [[ ! -d $1/conda-meta ]] || verb=install
+  micromamba "$verb" -y -p "$1" --override-channels -c conda-forge "${@:2}" >>"$logs/micromamba.log" 2>&1 </dev/null \
+    || fail "could not install ${*:2}; see ${logs#"$PWD"/}/micromamba.log"
 }
 
 # install_programs COMMAND

@@ -22,7 +22,10 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 25
+          java-version: 25.0.3
+      # For the other builds of the JDK.
+      - uses: mamba-org/setup-micromamba@v2
+      - run: sudo ln -s "$MAMBA_EXE" /usr/local/bin/micromamba
       - run: sudo --preserve-env=JAVA_HOME .ci/run
 
   maven:
@@ -41,7 +44,7 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 25
+          java-version: 25.0.3
           cache: maven
       # As on a laptop, where a test is skipped if its program is missing. Real sockets and files are
       # what differs between systems, so their tests run too.
@@ -92,5 +95,33 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 25
+          java-version: 25.0.3
+      # For the other builds of the JDK.
+      - uses: mamba-org/setup-micromamba@v2
+      - run: sudo ln -s "$MAMBA_EXE" /usr/local/bin/micromamba
       - run: sudo --preserve-env=JAVA_HOME ./dcore ${{ matrix.command }} --install
+
+  # Tries the engine on the newest update of JDK 25 and on the newest feature release, which may fail:
+  # see docs/internals/porting.md.
+  newest-jdk:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    strategy:
+      fail-fast: false
+      matrix:
+        release: ['25', latest]
+    continue-on-error: ${{ matrix.release == 'latest' }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - id: newest
+        uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.release == 'latest' && '>=26' || matrix.release }}
+          check-latest: true
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25.0.3
+      - run: ./dcore test -pl sim -Dtest=OtherJdksTest -Ddcore.jdk='${{ steps.newest.outputs.path }}'

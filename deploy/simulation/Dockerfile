@@ -1,6 +1,6 @@
 # The image of job.yaml. Build it in your project, with the archive of `./dcore dist` unpacked to
 # `dcore`, after `mvn package dependency:copy-dependencies`.
-FROM eclipse-temurin:25-jdk
+FROM eclipse-temurin:25.0.3_9-jdk
 COPY dcore /opt/dcore
 ENV PATH=/opt/dcore/bin:$PATH
 # The same relative paths as in the project, so that replay commands work there.

@@ -25,7 +25,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
-        with: {distribution: temurin, java-version: 25, cache: maven}
+        with: {distribution: temurin, java-version: 25.0.3, cache: maven}
       - run: mkdir dcore && curl -fsSL "$ARCHIVE" | tar -xz -C dcore --strip-components 1
       - run: mvn -B package dependency:copy-dependencies -DskipTests
       # Each night starts at a new seed. With exec, the command receives the cancellation signal.
@@ -47,7 +47,7 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/setup-java@v4
-        with: {distribution: temurin, java-version: 25}
+        with: {distribution: temurin, java-version: 25.0.3}
       - run: mkdir dcore && curl -fsSL "$ARCHIVE" | tar -xz -C dcore --strip-components 1
       - uses: actions/download-artifact@v4
         with: {pattern: shard-*, merge-multiple: true}

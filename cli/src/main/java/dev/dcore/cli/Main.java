@@ -12,6 +12,7 @@ import dev.dcore.cli.logging.Logging;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.base.TypedText;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.sim.campaign.UnsupportedJvm;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -193,6 +194,10 @@ public final class Main extends HelpOption implements Runnable {
       }
       printJsonError(command, commandFailure.code(), message);
       return onFailure(commandFailure, message);
+    }
+    Throwable cause = failure.getCause() instanceof UnsupportedJvm wrapped ? wrapped : failure;
+    if (cause instanceof UnsupportedJvm) {
+      return onFailure(new CommandFailed(String.valueOf(cause.getMessage())), command, settings);
     }
     Logging.printTrace(
         "dcore: "

@@ -383,6 +383,16 @@ class GateTest {
   }
 
   @Test
+  void aPinnedPackageIsOnThePathOnlyWithItsVersion() throws Exception {
+    write(
+        PROGRAMS,
+        "pinned absent-1.2 conda-forge::its=1.2 soak\nplain absent conda-forge::its=1.2 soak\n");
+    write("bin/micromamba", "#!/bin/sh\nmkdir -p $4/bin; cp $0 $4/bin/absent\n");
+
+    dcore(Map.of(), "soak", "--install", "mutants").is(0, "left out: plain\n");
+  }
+
+  @Test
   void aClassBelongsToTheFirstPartThatNamesIt() throws Exception {
     write("scripts/soak-parts.txt", "# a/ comment\none a/b/ a/OneIT\nrest /\n");
 

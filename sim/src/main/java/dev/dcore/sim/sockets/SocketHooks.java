@@ -45,6 +45,7 @@ public final class SocketHooks {
   private static final String NET = "sun/nio/ch/Net.";
   private static final String UNIX = "sun/nio/ch/UnixDomainSockets.";
   private static final String FD = "Ljava/io/FileDescriptor;";
+  private static final String PRE_CLOSE = "sun/nio/ch/NativeDispatcher.preClose(" + FD;
   private static final String FAMILY = "Ljava/net/ProtocolFamily;";
   private static final String SOCKET = "sun/nio/ch/NioSocketImpl";
   private static final String STREAM = "sun/nio/ch/SocketChannelImpl";
@@ -177,7 +178,7 @@ public final class SocketHooks {
   }
 
   /// Wakes the threads that wait for a socket that is about to be closed.
-  @Patch("sun/nio/ch/NativeDispatcher.preClose(" + FD + "JJ)")
+  @Patch(PRE_CLOSE + "JJ)" + Patch.OR + PRE_CLOSE + "Ljava/lang/Thread;Ljava/lang/Thread;)")
   public static @Nullable Object preClose(Carrier carrier, Object dispatcher, FileDescriptor fd) {
     SimSocket socket = find(carrier, fd);
     if (socket != null) {

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// method run. See [Patch].
 @SuppressWarnings("UnusedVariable") // A hook must declare leading parameters that it ignores.
 final class DefinitionHooks {
+  private static final String FOR_NAME =
+      "java/lang/Class.forName0(Ljava/lang/String;ZLjava/lang/ClassLoader;";
   private static final String LOADER = "java/lang/ClassLoader";
   private static final String ACCESS = "java/lang/System$1";
   private static final String RANGE_AND_DOMAIN = "IILjava/security/ProtectionDomain;";
@@ -151,8 +153,7 @@ final class DefinitionHooks {
   /// class only once, so this hook triggers the current run's initialization of the class. It also
   /// hides classes that were generated only by earlier runs, which the JVM would still find.
   @Patch(
-      value =
-          "java/lang/Class.forName0(Ljava/lang/String;ZLjava/lang/ClassLoader;Ljava/lang/Class;)",
+      value = FOR_NAME + "Ljava/lang/Class;)" + Patch.OR + FOR_NAME + ")",
       callsIn = "java/lang/Class")
   static @Nullable Class<?> classForName(
       Thread carrier, String name, boolean initializes, ClassLoader loader)

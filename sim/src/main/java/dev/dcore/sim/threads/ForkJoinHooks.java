@@ -1,6 +1,7 @@
 package dev.dcore.sim.threads;
 
 import dev.dcore.sim.threads.agent.Privates;
+import dev.dcore.sim.threads.patching.JdkMethods;
 import dev.dcore.sim.threads.patching.Patch;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -56,7 +57,11 @@ final class ForkJoinHooks {
   private static final Method SCHEDULE = Privates.method(TYPE, "scheduleDelayedTask", 1);
   private static final Method TERMINATE = Privates.method(TYPE, "tryTerminate", 2);
   private static final Method POLL = Privates.method(TYPE, "pollScan", 1);
-  private static final Method SIGNAL = Privates.method(TYPE, "signalWork", 0);
+
+  /// Null on a JDK whose method has parameters. All workers are then regular ones.
+  private static final @Nullable Method SIGNAL =
+      JdkMethods.exists(POOL + ".signalWork()") ? Privates.method(TYPE, "signalWork", 0) : null;
+
   private static final Method DEREGISTER = Privates.method(TYPE, "deregisterWorker", 2);
   private static final Method EXECUTE = Privates.method(ForkJoinTask.class.getName(), "doExec", 0);
   private static final Field POOL_OF_DELAYED = Privates.field(DELAYED, "pool");
@@ -86,7 +91,8 @@ final class ForkJoinHooks {
   /// when it finds no task.
   @Patch(POOL + ".createWorker()")
   static @Nullable Boolean startExtraWorker(Carrier carrier, ForkJoinPool pool) {
-    if (pool.getPoolSize() <= QUEUES_MAX
+    if (SIGNAL == null
+        || pool.getPoolSize() <= QUEUES_MAX
         || !isTestPool(pool)
         || !SharedState.isSimulated(carrier)) {
       return null;
@@ -101,7 +107,8 @@ final class ForkJoinHooks {
   private static void drain(ForkJoinPool pool) {
     Object task = Privates.call(POLL, pool, false);
     if (task != null) {
-      var _ = Privates.call(SIGNAL, pool); // Wake another worker, in case this task blocks.
+      // Wake another worker, in case this task blocks.
+      var _ = Privates.call(Objects.requireNonNull(SIGNAL), pool);
     }
     for (; task != null; task = Privates.call(POLL, pool, false)) {
       var _ = Privates.call(EXECUTE, task);

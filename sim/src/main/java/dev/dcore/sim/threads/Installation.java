@@ -1,5 +1,6 @@
 package dev.dcore.sim.threads;
 
+import dev.dcore.sim.campaign.UnsupportedJvm;
 import dev.dcore.sim.threads.agent.Agent;
 import dev.dcore.sim.threads.agent.ClassFiles;
 import dev.dcore.sim.threads.agent.Descriptors;
@@ -13,6 +14,7 @@ import dev.dcore.sim.threads.patching.Patch;
 import dev.dcore.sim.threads.patching.Prefixes;
 import dev.dcore.sim.threads.patching.Redirected;
 import dev.dcore.sim.threads.patching.Redirects;
+import dev.dcore.sim.threads.patching.TestedJdks;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -91,14 +93,14 @@ public final class Installation implements ClassFileTransformer {
   /// @param extraHooks additional hook classes from other packages. Every call must pass classes
   ///   with the same names
   /// @return the object that forwards calls to those additional hooks
-  /// @throws IllegalStateException if this JVM cannot be patched
+  /// @throws UnsupportedJvm if this JVM cannot be patched
   static synchronized Object require(List<Class<?>> extraHooks) {
     if (!attempted) {
       failure = tryInstall(extraHooks);
       attempted = true;
     }
     if (failure != null) {
-      throw new IllegalStateException(failure.getMessage(), failure.getCause());
+      throw new UnsupportedJvm(failure.getMessage(), failure.getCause());
     }
     System.setOut(patched(System.out));
     System.setErr(patched(System.err));
@@ -148,14 +150,17 @@ public final class Installation implements ClassFileTransformer {
       agent = jvm;
       ProbeRemoval.install(jvm);
       new Installation(extraHooks).install(jvm);
+      TestedJdks.warning().ifPresent(System.err::println);
       return null;
-    } catch (ReflectiveOperationException | UnmodifiableClassException | LinkageError e) {
+    } catch (ReflectiveOperationException
+        | UnmodifiableClassException
+        | LinkageError
+        | InternalError e) {
+      // `Unsafe` reports a missing field with an `InternalError`.
+      String cause = String.valueOf(e.getCause() == null ? e : e.getCause());
       return new IllegalStateException(
-          "the simulator relies on internals of JDK 25, and those of Java "
-              + Runtime.version()
-              + " differ ("
-              + (e.getCause() == null ? e : e.getCause())
-              + "): run it on JDK 25",
+          "the simulator cannot run "
+              + TestedJdks.mismatch(cause.lines().findFirst().orElse(cause)),
           e);
     }
   }
@@ -190,9 +195,7 @@ public final class Installation implements ClassFileTransformer {
       Class.forName(name);
     }
     BridgeTargets.install(hooks);
-    for (String name : patches.classes()) {
-      Class.forName(name.replace('/', '.'), false, ClassLoader.getPlatformClassLoader());
-    }
+    patches.loadClasses();
     // These calls preload the classes that the transformer and the identity hashes need.
     boolean _ = needsRedirects(Timer.class) && needsRedirects(Objects.class);
     int _ = IdentityHashes.hashCode(Internals.carrier(), Thread.State.NEW);
@@ -200,8 +203,8 @@ public final class Installation implements ClassFileTransformer {
     JdkProperties.prepare(jvm.getAllLoadedClasses());
     jvm.addTransformer(this, true);
     retransform(jvm, type -> patches.concerns(nameOf(type)) || needsRedirects(type));
-    if (!patches.missing().isEmpty()) {
-      throw new NoSuchMethodException(String.join(", ", patches.missing()));
+    if (patches.refuseIncompleteFacilities()) {
+      retransform(jvm, type -> patches.concerns(nameOf(type)));
     }
   }
 

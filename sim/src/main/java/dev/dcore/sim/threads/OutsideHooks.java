@@ -1,6 +1,7 @@
 package dev.dcore.sim.threads;
 
 import dev.dcore.sim.threads.patching.Patch;
+import dev.dcore.sim.threads.patching.TestedJdks;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,15 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings({"UnusedVariable", "DoNotCallSuggester"})
 final class OutsideHooks {
   private OutsideHooks() {}
+
+  /// Runs at the entrances of a [dev.dcore.sim.threads.patching.Facility] that this JDK cannot
+  /// simulate.
+  static void refuseFacility(Carrier carrier, String facility, String member) {
+    if (SharedState.isSimulated(carrier)) {
+      throw carrier.refuse(
+          "uses " + facility + ", which cannot be simulated " + TestedJdks.mismatch(member));
+    }
+  }
 
   /// Refuses to start a subprocess. The static initializer of a class that outlives the run is
   /// exempt, because a failure would make the class unusable in all later tests.

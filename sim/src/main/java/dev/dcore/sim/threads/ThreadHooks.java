@@ -102,7 +102,7 @@ final class ThreadHooks {
     return Patch.DONE;
   }
 
-  @Patch("java/lang/VirtualThread.unpark(Z)")
+  @Patch("java/lang/VirtualThread.unpark(Z)" + Patch.OR + "java/lang/VirtualThread.unpark()")
   static void unparkPinned(Carrier carrier, Thread thread) {
     SimThread simulated = Internals.simulated(thread);
     if (simulated != null && simulated.carrier == carrier) {

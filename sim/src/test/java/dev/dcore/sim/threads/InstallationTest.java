@@ -1,6 +1,5 @@
 package dev.dcore.sim.threads;
 
-import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,7 +18,6 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,11 +42,12 @@ final class InstallationTest {
     Path temporary = Files.createDirectory(directory.resolve("with space"));
 
     String said =
-        runInNewJvm(
-            directory,
-            "--limit-modules=java.se,jdk.management.jfr",
-            "-Djava.io.tmpdir=" + temporary,
-            Attaching.class.getName());
+        NewJvm.ofThisJdk()
+            .run(
+                directory,
+                "--limit-modules=java.se,jdk.management.jfr",
+                "-Djava.io.tmpdir=" + temporary,
+                Attaching.class.getName());
 
     assertTrue(said.contains("retransforms: true"), said);
   }
@@ -57,26 +56,9 @@ final class InstallationTest {
   @Test
   @Tag("slow")
   void classThatTheInstallationLoadsGetsVirtualTime(@TempDir Path directory) throws Exception {
-    String said = runInNewJvm(directory, Connecting.class.getName());
+    String said = NewJvm.ofThisJdk().run(directory, Connecting.class.getName());
 
     assertTrue(said.contains("the timeout has expired"), said);
-  }
-
-  private static String runInNewJvm(Path directory, String... arguments) throws Exception {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(
-        List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of(arguments));
-    Path said = directory.resolve("said");
-    Process jvm =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(said.toFile()).start();
-    try {
-      assertTrue(jvm.waitFor(PATIENCE));
-    } finally {
-      jvm.destroyForcibly();
-    }
-    return Files.readString(said);
   }
 
   /// Uses up the timeout of a connection, in virtual time, while it selects a proxy.

@@ -7,12 +7,13 @@ import java.lang.classfile.MethodTransform;
 import java.lang.reflect.Method;
 import java.nio.channels.spi.SelectorProvider;
 import java.nio.file.FileSystems;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import org.jspecify.annotations.Nullable;
 
 /// Patches JDK classes so that they call the simulator's *hooks*. A hook is a static method whose
 /// [Patch] annotation names the JDK methods that it intercepts.
@@ -48,8 +49,15 @@ public final class JdkPatches {
   private final Map<String, Map<String, Method>> calls = new TreeMap<>();
 
   private final List<PatchedField> statics;
-  private final Set<String> classes = new TreeSet<>(RANDOM_ORDER_CLASSES);
+  private final Set<String> classes = new ConcurrentSkipListSet<>(RANDOM_ORDER_CLASSES);
+
+  /// The methods and fields that have not been patched yet.
   private final Set<String> missing = new ConcurrentSkipListSet<>();
+
+  private volatile List<Refusal> refusals = List.of();
+
+  /// A facility that cannot be simulated, because this JDK lacks one of its members.
+  record Refusal(Facility facility, String member) {}
 
   public JdkPatches(List<Method> hooks, List<PatchedField> statics) {
     this.statics = statics;
@@ -66,7 +74,8 @@ public final class JdkPatches {
       Patch patch = hook.getAnnotation(Patch.class);
       for (String target : patch == null ? new String[0] : patch.value()) {
         if (isInThisJdk(target)) {
-          String method = target.replace(SELECTOR_PROVIDER + '.', provider + '.');
+          String method =
+              JdkMethods.choose(target).replace(SELECTOR_PROVIDER + '.', provider + '.');
           add(method.replace(FILE_SYSTEM + '.', fileSystem + '.'), hook, patch.callsIn());
         }
       }
@@ -100,7 +109,7 @@ public final class JdkPatches {
     missing.add(method);
     if (callers.length == 0) {
       entryHooks.merge(method, hook, JdkPatches::rejectDuplicate);
-      classes.add(method.substring(0, method.indexOf('.')));
+      classes.add(JdkMethods.classOf(method));
     }
     for (String caller : callers) {
       calls
@@ -117,24 +126,50 @@ public final class JdkPatches {
     return first;
   }
 
-  public Set<String> classes() {
-    return classes;
+  /// Loads the classes to patch. If the JDK lacks one, its members stay missing.
+  public void loadClasses() {
+    for (String name : classes) {
+      if (JdkMethods.load(name).isEmpty() && isRandomized(name)) {
+        missing.add(name);
+      }
+    }
+  }
+
+  private static boolean isRandomized(String name) {
+    return RANDOM_ORDER_CLASSES.contains(name) || COUNTER_SEEDED_CLASSES.contains(name);
   }
 
   public boolean concerns(String name) {
     return classes.contains(name) || PatchedField.isNativeTransport(name);
   }
 
-  /// Returns the methods and fields that should be patched but have not been yet. Any that remain
-  /// after the patches are installed do not exist in this JDK.
-  public Set<String> missing() {
-    return missing;
+  /// Refuses each [Facility] with a member that this JDK lacks. Call it after all classes have been
+  /// patched.
+  ///
+  /// @return whether a facility is refused, in which case the classes must be patched again
+  /// @throws NoSuchMethodException if the JDK lacks members that any run may need
+  public boolean refuseIncompleteFacilities() throws NoSuchMethodException {
+    List<Refusal> found = new ArrayList<>();
+    List<String> essential = new ArrayList<>();
+    for (String member : missing) {
+      Facility facility = Facility.of(member).orElse(null);
+      if (facility != null && facility.entrances().stream().allMatch(JdkMethods::exists)) {
+        found.add(new Refusal(facility, member));
+        facility.entrances().forEach(each -> classes.add(JdkMethods.classOf(each)));
+      } else {
+        essential.add(member);
+      }
+    }
+    if (!essential.isEmpty()) {
+      throw new NoSuchMethodException(String.join(", ", essential));
+    }
+    refusals = List.copyOf(found);
+    return !found.isEmpty();
   }
 
   public byte[] apply(String name, byte[] original) {
     ClassFile file = ClassFile.of();
-    boolean randomized =
-        RANDOM_ORDER_CLASSES.contains(name) || COUNTER_SEEDED_CLASSES.contains(name);
+    boolean randomized = isRandomized(name);
     Map<String, Method> callHooks = calls.getOrDefault(name, new TreeMap<>());
     List<PatchedField> fields = usedBy(name);
     return file.transformClass(
@@ -142,10 +177,12 @@ public final class JdkPatches {
         (type, element) -> {
           if (element instanceof MethodModel method) {
             String key = PatchedMethod.key(name, method.methodName(), method.methodType());
+            Refusal refusal = refusalOf(key);
             var patched =
-                new PatchedMethod(method, entryHooks.get(key), callHooks, fields, randomized);
+                new PatchedMethod(
+                    method, entryHooks.get(key), callHooks, fields, randomized, refusal);
             List<String> found = patched.patchedMembers();
-            if (randomized || entryHooks.containsKey(key) || !found.isEmpty()) {
+            if (randomized || refusal != null || entryHooks.containsKey(key) || !found.isEmpty()) {
               type.transformMethod(method, MethodTransform.transformingCode(patched));
               found.forEach(missing::remove);
               if (entryHooks.containsKey(key) && method.code().isPresent()) {
@@ -156,6 +193,15 @@ public final class JdkPatches {
           }
           type.with(element);
         });
+  }
+
+  private @Nullable Refusal refusalOf(String method) {
+    for (Refusal each : refusals) {
+      if (Prefixes.match(each.facility.entrances(), method)) {
+        return each;
+      }
+    }
+    return null;
   }
 
   private List<PatchedField> usedBy(String type) {

@@ -20,8 +20,15 @@ public @interface Patch {
   /// Returned by a hook to make the patched method return null, or to end a void method.
   public Object DONE = new Object();
 
+  /// Separates alternative methods in [#value].
+  public String OR = " or ";
+
   /// The methods to patch, each as a class, a name and a parameter descriptor:
   /// `java/lang/Thread.join(J)`.
+  ///
+  /// Where builds of the JDK differ, join the alternatives with [#OR]. Only the first one that
+  /// exists is patched. If none exists, the simulator refuses the method's [Facility], or does not
+  /// start.
   ///
   /// Each method must exist on every operating system, with these exceptions: `sun/nio/fs/Unix…` is
   /// skipped on Windows, `sun/nio/fs/Windows…` is skipped on Unix, and `sun/misc/…` is skipped if

@@ -5,6 +5,7 @@ import static java.lang.constant.ConstantDescs.CD_Object;
 import static java.lang.constant.ConstantDescs.CD_String;
 import static java.lang.constant.ConstantDescs.CD_boolean;
 import static java.lang.constant.ConstantDescs.CD_long;
+import static java.lang.constant.ConstantDescs.CD_void;
 import static java.lang.constant.ConstantDescs.CLASS_INIT_NAME;
 
 import dev.dcore.sim.threads.agent.ClassFiles;
@@ -37,12 +38,14 @@ import org.jspecify.annotations.Nullable;
 /// @param fields the static fields that have a separate value in each simulated process
 /// @param randomized whether the method uses a salt or seed that differs between JVMs, and that
 ///   must therefore be replaced
+/// @param refusal why a run must not call the method, or null
 record PatchedMethod(
     MethodModel method,
     @Nullable Method entry,
     Map<String, Method> calls,
     List<PatchedField> fields,
-    boolean randomized)
+    boolean randomized,
+    JdkPatches.@Nullable Refusal refusal)
     implements CodeTransform {
 
   /// Returns a method's identifier in the format that [Patch] uses, such as
@@ -87,6 +90,11 @@ record PatchedMethod(
 
   @Override
   public void atStart(CodeBuilder code) {
+    if (refusal != null) {
+      code.ldc(refusal.facility().name()).ldc(refusal.member());
+      code.invokestatic(
+          Bridge.TYPE, "refuseFacility", MethodTypeDesc.of(CD_void, CD_String, CD_String));
+    }
     if (entry == null) {
       return;
     }

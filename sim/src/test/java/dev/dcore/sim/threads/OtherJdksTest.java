@@ -1,0 +1,63 @@
+package dev.dcore.sim.threads;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.kernel.testing.Programs;
+import dev.dcore.kernel.testing.Soak;
+import dev.dcore.sim.threads.patching.TestedJdks;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Runs the engine's contracts on other builds of the JDK. The project's own tests run on the
+/// newest tested build; `check` adds the oldest, and `soak` all. `-Ddcore.jdk=HOME` tries any
+/// other.
+@Tag("slow")
+@Tag("soak")
+final class OtherJdksTest {
+  private static final String HOME = System.getProperty("dcore.jdk");
+
+  private static final List<String> CONTRACTS =
+      List.of(
+          "threads.patching.FacilityTest",
+          "threads.NativeThreadTest",
+          "processes.ContractsTest",
+          "processes.PoolsTest",
+          "program.BlockingJavaTest",
+          "program.DeadlocksTest");
+
+  private static final List<String> LONGER =
+      List.of(
+          "program.ThreadLifeTest",
+          "processes.EscapesTest",
+          "processes.IsolationTest",
+          "processes.MonitorsTest",
+          "processes.OwnLoadersTest",
+          "processes.PreemptionTest",
+          "processes.ProcessesTest",
+          "processes.ReusedClassesTest");
+
+  static List<String> builds() {
+    return HOME != null
+        ? List.of(HOME)
+        : TestedJdks.BUILDS.subList(0, Soak.ON ? TestedJdks.BUILDS.size() - 1 : 1);
+  }
+
+  @ParameterizedTest
+  @MethodSource("builds")
+  void contractsHold(String build, @TempDir Path directory) throws Exception {
+    Path java = HOME != null ? Path.of(HOME, "bin", "java") : Programs.path("java-" + build);
+    List<String> tests = new ArrayList<>(CONTRACTS);
+    if (Soak.ON || HOME != null) {
+      tests.addAll(LONGER);
+    }
+
+    String said = new NewJvm(java).test(directory, tests);
+
+    assertTrue(said.contains(NewJvm.PASSED), said);
+  }
+}
