@@ -105,7 +105,7 @@ public final class FileHooks {
   /// @param changes whether the caller is about to modify the file
   /// @return null if the name refers to a real file
   static @Nullable SimFiles filesOf(Carrier carrier, String name, boolean changes) {
-    if (!carrier.hasHome()) {
+    if (!carrier.where().isInProcess()) {
       return null;
     }
     SimFiles files = ((DiskUser) carrier.home()).files();
@@ -166,7 +166,7 @@ public final class FileHooks {
   private static void onRealChange(Carrier carrier, String name) {
     if (Jvm.current(carrier) != null) {
       throw carrier.refuse("changes the real file " + name + " in a way that cannot be simulated");
-    } else if (carrier.hasHome() && ((DiskUser) carrier.home()).diskFaultsApply()) {
+    } else if (carrier.where().isInProcess() && ((DiskUser) carrier.home()).diskFaultsApply()) {
       carrier
           .home()
           .warn(
@@ -180,7 +180,7 @@ public final class FileHooks {
 
   @Patch("java/nio/file/Files.provider(Ljava/nio/file/Path;)")
   public static @Nullable FileSystemProvider provider(Carrier carrier, Path path) {
-    return carrier.hasHome() && path.getFileSystem().equals(FileSystems.getDefault())
+    return carrier.where().isInProcess() && path.getFileSystem().equals(FileSystems.getDefault())
         ? filesForReading(carrier, path.toString())
         : null;
   }
@@ -294,7 +294,7 @@ public final class FileHooks {
   /// Unmaps a simulated mapping. Libraries call `invokeCleaner` to unmap a buffer early.
   @Patch("sun/misc/Unsafe.invokeCleaner(Ljava/nio/ByteBuffer;)")
   public static @Nullable Object unmap(Carrier carrier, Object unsafe, ByteBuffer buffer) {
-    return carrier.hasHome()
+    return carrier.where().isInProcess()
             && buffer.isDirect()
             && ((DiskUser) carrier.home()).files().maps.unmap(buffer)
         ? Patch.DONE

@@ -79,7 +79,7 @@ public final class StreamHooks {
   }
 
   private static @Nullable SimChannel channelOf(Carrier carrier, Object stream) {
-    return carrier.hasHome()
+    return carrier.where().isInProcess()
         ? ((DiskUser) carrier.home()).files().streams.get(descriptor(stream))
         : null;
   }
@@ -306,7 +306,7 @@ public final class StreamHooks {
       Carrier carrier, FileDescriptor map, long address, boolean isSync, long index, long length) {
     try {
       boolean live =
-          carrier.hasHome()
+          carrier.where().isInProcess()
               && ((DiskUser) carrier.home()).files().maps.force(map, address + index, length);
       // Simulated buffers are flagged as non-volatile memory (`isSync`). The JDK must not flush
       // them, even after they are unmapped, because that crashes a JVM that runs without its

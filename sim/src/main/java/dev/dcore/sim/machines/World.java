@@ -157,7 +157,7 @@ public final class World {
   /// The process of the calling thread, or null outside a run.
   static @Nullable Incarnation caller() {
     Carrier carrier = Carrier.current();
-    return carrier != null && carrier.hasHome() ? (Incarnation) carrier.home() : null;
+    return carrier != null && carrier.where().isInProcess() ? (Incarnation) carrier.home() : null;
   }
 
   public Simulation simulation() {

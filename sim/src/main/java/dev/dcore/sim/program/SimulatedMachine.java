@@ -217,7 +217,7 @@ public final class SimulatedMachine {
   /// release that object's locks.
   private static void stopIfKilled(Class<?> caller) {
     Carrier carrier = Carrier.current();
-    Jvm jvm = carrier != null && carrier.hasHome() ? carrier.home().jvm() : null;
+    Jvm jvm = carrier != null && carrier.where().isInProcess() ? carrier.home().jvm() : null;
     if (carrier != null && jvm != null && jvm.defines(caller)) {
       carrier.parkIfFrozen();
     }

@@ -2,6 +2,7 @@ package dev.dcore.sim.sockets;
 
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.SharedState;
+import dev.dcore.sim.threads.Where;
 import dev.dcore.sim.threads.agent.Privates;
 import dev.dcore.sim.threads.patching.Patch;
 import java.net.InetAddress;
@@ -49,7 +50,7 @@ public final class AddressHooks {
     }
     InetAddress found = stack.network().names().addressOf(name);
     if (found != null) {
-      if (!stack.host().isShared() && !carrier.isVisiting()) {
+      if (!stack.host().isShared() && carrier.where() != Where.VISIT) {
         // Apply simulated DNS faults, which may block the lookup or make it fail.
         stack.network().names().await(stack, name, found);
       }

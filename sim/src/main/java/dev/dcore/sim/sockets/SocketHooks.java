@@ -5,6 +5,7 @@ import static dev.dcore.sim.sockets.SimSocket.UNAVAILABLE;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.SharedState;
 import dev.dcore.sim.threads.SimThread;
+import dev.dcore.sim.threads.Where;
 import dev.dcore.sim.threads.agent.Descriptors;
 import dev.dcore.sim.threads.agent.Memory;
 import dev.dcore.sim.threads.agent.Privates;
@@ -72,7 +73,7 @@ public final class SocketHooks {
   }
 
   private static @Nullable SimSocket find(Carrier carrier, int number) {
-    return Descriptors.isSimulated(number) && carrier.hasHome()
+    return Descriptors.isSimulated(number) && carrier.where().isInProcess()
         ? SimTcp.of(carrier).network().descriptors.get(number)
         : null;
   }
@@ -128,7 +129,7 @@ public final class SocketHooks {
     return register(
         stream
             ? new TcpSocket(
-                owner, new SocketOptions(), carrier.isVisiting() ? null : carrier.home())
+                owner, new SocketOptions(), carrier.where() == Where.VISIT ? null : carrier.home())
             : new UdpSocket(owner, carrier.home()),
         new FileDescriptor());
   }
@@ -476,7 +477,7 @@ public final class SocketHooks {
   /// itself.
   @Patch("sun/nio/ch/FileChannelImpl.transferToSocketChannel(JILsun/nio/ch/SocketChannelImpl;)")
   public static @Nullable Long sendFile(Carrier carrier) {
-    return carrier.hasHome() ? Long.valueOf(UNSUPPORTED_CASE) : null;
+    return carrier.where().isInProcess() ? Long.valueOf(UNSUPPORTED_CASE) : null;
   }
 
   // ------------------------------------------------------------------------------------- datagrams

@@ -58,7 +58,7 @@ final class AssertionHooks {
   /// error is only being constructed. In that case `ErrorFlow` predicts whether it will be thrown.
   private static void failRunIfNeeded(Carrier carrier, Throwable error, boolean raised) {
     // `really` runs the check outside the simulation, because it reads real class files.
-    if (carrier.hasHome()
+    if (carrier.where().isInProcess()
         && !carrier.allowsCaughtAssertions
         && !carrier.isOver()
         && carrier.failure() == null

@@ -352,7 +352,7 @@ public final class Carrier extends Thread {
   @SuppressWarnings("ThreadPriorityCheck")
   public boolean delay(long nanos, boolean exclusive) {
     SimThread thread = running;
-    if (thread == null || isVisiting() || !hasHome()) {
+    if (thread == null || (where() != Where.THREAD && where() != Where.UNWINDING)) {
       return false;
     }
     thread.delay = nanos == 0 ? null : new SimThread.Delay(nanos, exclusive);
@@ -406,37 +406,22 @@ public final class Carrier extends Thread {
     return visited != null ? visited : Objects.requireNonNull(running, "no thread runs").home;
   }
 
-  /// Whether the caller runs in a simulated process: it is a simulated thread or is inside `visit`.
-  /// This is false inside `really`.
-  public boolean hasHome() {
-    return !real && isInside();
+  /// The process of the run's first thread.
+  public Home mainHome() {
+    return Objects.requireNonNull(main);
   }
 
-  /// Returns whether the caller is a simulated thread that is not visiting another process, and the
-  /// run has not ended.
-  boolean isOnThread() {
-    return hasHome() && !isVisiting() && !over;
-  }
-
-  /// Whether the calling thread belongs to the process of the run's first thread.
-  boolean isInMain() {
-    return home().equals(main);
-  }
-
-  /// Whether any thread belongs to a `LocalCluster` node. Unlike other processes, such a node
-  /// shares its classes with the test.
-  boolean hasNodes() {
-    return threads.stream().anyMatch(each -> each.home.jvm() == null && !each.home.equals(main));
-  }
-
-  /// Whether the current step is inside [#really], where the run must not switch threads.
-  boolean isReal() {
-    return real && !over;
-  }
-
-  /// Like [#hasHome], but also true inside [#really].
-  boolean isInside() {
-    return visited != null || (running != null && Thread.currentThread().isVirtual());
+  public Where where() {
+    if (visited == null && running == null) {
+      return Where.EVENT_LOOP;
+    } else if (real) {
+      return Where.REAL_JVM;
+    } else if (visited != null) {
+      return Where.VISIT;
+    } else if (!Thread.currentThread().isVirtual()) {
+      return Where.EVENT_LOOP; // The step has begun, but its thread is not mounted.
+    }
+    return over ? Where.UNWINDING : Where.THREAD;
   }
 
   /// Fails the run, unless it has already ended or failed.
@@ -485,10 +470,6 @@ public final class Carrier extends Thread {
 
   // ----------------------------------------------------------------------- called by the JDK hooks
 
-  public boolean isVisiting() {
-    return visited != null;
-  }
-
   public @Nullable SimThread running() {
     return running;
   }
@@ -517,7 +498,7 @@ public final class Carrier extends Thread {
   /// to `main`. Threads that a static initializer creates also belong to `main`, unless the calling
   /// process has its own [Jvm].
   Home owner(@Nullable Object pool) {
-    Home shared = Objects.requireNonNull(main);
+    Home shared = mainHome();
     if (pool != null) {
       return pools.getOrDefault(pool, shared);
     }
@@ -545,7 +526,7 @@ public final class Carrier extends Thread {
   /// result, which unwinds the thread.
   public RunOver refuse(String what) {
     String why = Stacks.line(Thread.currentThread().getStackTrace()) + " " + what;
-    Jvm jvm = isInside() ? home().jvm() : null;
+    Jvm jvm = where() == Where.EVENT_LOOP ? null : home().jvm();
     if (jvm != null) {
       // The source line may be in a library, so include the stack trace.
       why = jvm.name() + ": " + why;

@@ -80,7 +80,7 @@ final class ForkJoinHooks {
     Object pool = Privates.create(COMMON, (byte) 0);
     Carrier carrier = Objects.requireNonNull(Carrier.current());
     carrier.pools.put(containerOf(pool), home);
-    if (carrier.isInMain()) {
+    if (carrier.home().equals(carrier.mainHome())) {
       Privates.set(PARALLELISM, pool, UNLIMITED);
     }
     return pool;

@@ -74,7 +74,7 @@ public interface Home {
   /// Calls [#emitted] on the process of the calling thread, if it has one.
   static void onEmitted(String verb, byte[] bytes, int offset, int length) {
     Carrier carrier = Carrier.current();
-    if (carrier != null && carrier.hasHome() && !carrier.isOver()) {
+    if (carrier != null && carrier.where().isInProcess() && !carrier.isOver()) {
       carrier.home().emitted(verb, bytes, offset, length);
     }
   }

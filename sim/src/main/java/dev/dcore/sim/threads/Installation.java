@@ -184,7 +184,7 @@ public final class Installation implements ClassFileTransformer {
     needed.addAll(List.of(PreemptedThreads.class, Prefixes.class, CopiedClasses.class));
     needed.addAll(List.of(Mirrors.class, Initialization.class, RewritingLoader.class));
     needed.addAll(List.of(PlatformThreads.class, Privates.class, ClassFiles.class));
-    needed.addAll(List.of(Loads.class, Loads.Load.class, Loads.Wait.class));
+    needed.addAll(List.of(Loads.class, Loads.Load.class, Loads.Wait.class, Where.class));
     for (Class<?> type : needed) {
       MethodHandles.lookup().ensureInitialized(type);
     }

@@ -52,7 +52,7 @@ final class JdkMonitors {
     // `carrier.loads` tracks the threads that are inside a class loader.
     boolean inClassLoader = carrier.loads.includes(carrier.running());
     if (!(inClassLoader || (!carrier.preempted.isEmpty() && NativeThread.mayBeInInitializer()))
-        || !carrier.isOnThread()) {
+        || carrier.where() != Where.THREAD) {
       return;
     }
     Object backing = read(BACKING, receiver);

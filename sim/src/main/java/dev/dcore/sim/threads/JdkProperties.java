@@ -225,7 +225,7 @@ final class JdkProperties {
 
   @SuppressWarnings("ReferenceEquality")
   private static boolean isSystemProperties(Carrier carrier, Properties table) {
-    return carrier.hasHome()
+    return carrier.where().isInProcess()
         && carrier.home().statics().values.get("java/lang/System.props") == table;
   }
 

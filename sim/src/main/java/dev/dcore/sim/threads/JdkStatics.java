@@ -228,7 +228,7 @@ public final class JdkStatics {
   @SuppressWarnings("ReferenceEquality") // A record's equals would link a call site in a hook.
   private static @Nullable Home ownerOf(Thread carrier, String key) {
     Carrier run = Carrier.of(carrier);
-    if (run == null || !run.hasHome()) {
+    if (run == null || !run.where().isInProcess()) {
       return null;
     }
     Field field = BY_KEY.get(key);

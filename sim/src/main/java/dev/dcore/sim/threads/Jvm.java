@@ -90,7 +90,7 @@ public final class Jvm {
   /// runs.
   public static @Nullable Jvm current(Thread carrier) {
     Carrier run = Carrier.of(carrier);
-    Jvm jvm = run != null && run.hasHome() ? run.home().jvm() : null;
+    Jvm jvm = run != null && run.where().isInProcess() ? run.home().jvm() : null;
     return run != null && jvm != null && SharedState.isSimulated(run) ? jvm : null;
   }
 

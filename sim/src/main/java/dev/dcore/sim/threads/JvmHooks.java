@@ -56,7 +56,7 @@ final class JvmHooks {
     if (status != 0) {
       throw carrier.refuse("exits with status " + status);
     }
-    if (carrier.hasHome() && !carrier.isInMain()) {
+    if (carrier.where().isInProcess() && !carrier.home().equals(carrier.mainHome())) {
       carrier
           .home()
           .warn(
@@ -218,7 +218,7 @@ final class JvmHooks {
 
   @Patch("java/lang/Thread.genThreadName()")
   static @Nullable String threadName(Carrier carrier) {
-    return carrier.hasHome() && SharedState.isSimulated(carrier)
+    return carrier.where().isInProcess() && SharedState.isSimulated(carrier)
         ? carrier.home().statics().nextThreadName()
         : null;
   }
@@ -335,7 +335,9 @@ final class JvmHooks {
     "java/lang/Runtime.loadLibrary0(Ljava/lang/Class;Ljava/lang/String;)"
   })
   static void loadLibrary(Carrier carrier, Object runtime, @Nullable Class<?> caller, String name) {
-    if (caller == null || !OwnLoader.covers(caller.getClassLoader()) || !carrier.hasHome()) {
+    if (caller == null
+        || !OwnLoader.covers(caller.getClassLoader())
+        || !carrier.where().isInProcess()) {
       return;
     }
     ClassLoader loader = caller.getClassLoader();

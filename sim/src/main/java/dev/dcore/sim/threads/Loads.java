@@ -134,7 +134,7 @@ final class Loads {
   /// wait would block the real thread, so no other thread could run and notify it.
   void beforeEndlessWait(SimThread thread, Object monitor) {
     if (includes(thread)
-        && carrier.isOnThread()
+        && carrier.where() == Where.THREAD
         && Thread.holdsLock(monitor)
         && !thread.virtual.isInterrupted()
         && !carrier.delay(1, false)) {
@@ -175,7 +175,7 @@ final class Loads {
   ///
   /// @param always whether to park even if the thread is not pinned
   private void await(SimThread thread, Object monitor, boolean always) {
-    if (!carrier.isOnThread()
+    if (carrier.where() != Where.THREAD
         || ownerOf(monitor, thread) == null
         || (!always && carrier.delay(1, false))) {
       return;

@@ -74,7 +74,7 @@ final class Monitors {
 
   /// Whether the other threads of the run may continue while this one is blocked.
   private boolean mayWait(SimThread thread, Locking blocked) {
-    if (thread.carrier.isReal()) {
+    if (thread.carrier.where() == Where.REAL_JVM && !thread.carrier.isOver()) {
       return false;
     }
     Object monitor = blocked.wanted();

@@ -56,7 +56,8 @@ final class OutsideHooks {
 
   @Patch("java/io/PrintStream.write(Ljava/lang/String;)")
   static @Nullable Object print(Carrier carrier, PrintStream stream, String text) {
-    if ((!stream.equals(System.out) && !stream.equals(System.err)) || !carrier.hasHome()) {
+    if ((!stream.equals(System.out) && !stream.equals(System.err))
+        || !carrier.where().isInProcess()) {
       return null;
     }
     if (!carrier.isOver()) {

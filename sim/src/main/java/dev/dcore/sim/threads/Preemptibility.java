@@ -124,7 +124,7 @@ final class Preemptibility {
     // Never preempt a static initializer if the JVM itself runs it, or if several nodes share its
     // class. A crash would leave the class half initialized for all nodes.
     if (SharedState.initializesClass()
-        || (thread.initializing != null && thread.home.jvm() == null && carrier.hasNodes())) {
+        || (thread.initializing != null && thread.home.jvm() == null && hasNodes(carrier))) {
       return ""; // Empty means that the thread must not be preempted here.
     }
     Walk walk = new Walk(shared, carrier.home().jvm());
@@ -205,6 +205,13 @@ final class Preemptibility {
     }
     thread.mayHoldJvmWideMonitor = false;
     return false;
+  }
+
+  /// Whether any thread belongs to a `LocalCluster` node. Unlike other processes, such a node
+  /// shares its classes with the test.
+  private static boolean hasNodes(Carrier carrier) {
+    return carrier.threads().stream()
+        .anyMatch(each -> each.home.jvm() == null && !each.home.equals(carrier.mainHome()));
   }
 
   /// Returns whether a user's class was loaded by the test rather than by the simulated process. An

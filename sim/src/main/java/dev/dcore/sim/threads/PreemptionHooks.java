@@ -147,7 +147,7 @@ public final class PreemptionHooks {
     if (monitor != null
         && !carrier.preempted.isEmpty()
         && NativeThread.mayBeInInitializer()
-        && carrier.isOnThread()) {
+        && carrier.where() == Where.THREAD) {
       carrier.preempted.freeForInitializer(held -> held == monitor);
     }
     beforeMonitor(carrier, monitor);
@@ -163,7 +163,7 @@ public final class PreemptionHooks {
   /// initialized.
   static void released(Carrier carrier) {
     SimThread thread = carrier.running();
-    if (thread != null && thread.boosted && carrier.isOnThread()) {
+    if (thread != null && thread.boosted && carrier.where() == Where.THREAD) {
       carrier.preempted.preempt(thread, 1);
     }
   }
@@ -175,7 +175,7 @@ public final class PreemptionHooks {
     if (thread == null
         || thread.boosted
         || (shared && !carrier.preemptsSharedClasses)
-        || !carrier.isOnThread()
+        || carrier.where() != Where.THREAD
         || carrier.loads.handlePreemptionPoint(thread)
         || (thread.mayBeInitializing && SharedState.initializesSharedClass())) {
       return;

@@ -31,7 +31,7 @@ public final class SharedState {
   /// Returns whether the calling thread's current work is simulated. It is if the thread belongs to
   /// a simulated process and is not initializing a shared class.
   public static boolean isSimulated(Carrier carrier) {
-    if (!carrier.hasHome()) {
+    if (!carrier.where().isInProcess()) {
       return false;
     }
     return !Thread.currentThread().isVirtual() || !initializesSharedClass();

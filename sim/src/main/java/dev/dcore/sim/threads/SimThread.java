@@ -116,7 +116,8 @@ public final class SimThread implements Executor {
     this.carrier = carrier;
     this.ofProduct =
         !(platform instanceof ForkJoinWorkerThread)
-            && (carrier.isVisiting() || (carrier.home().jvm() == null && !Stacks.isCalledByUser()));
+            && (carrier.where() == Where.VISIT
+                || (carrier.home().jvm() == null && !Stacks.isCalledByUser()));
     this.home = ofProduct ? carrier.home() : carrier.owner(pool);
     this.plainName = name;
     this.virtual = Internals.newThread(this, nameForDebugger(), characteristics, () -> run(task));

@@ -46,7 +46,7 @@ final class SourceHooks {
   /// Replaces calls of `System.nanoTime`.
   static long nanoTime(Thread carrier) {
     Carrier run = Carrier.of(carrier);
-    return run != null && run.hasHome() ? clockOf(run).nanoTime() : System.nanoTime();
+    return run != null && run.where().isInProcess() ? clockOf(run).nanoTime() : System.nanoTime();
   }
 
   /// Replaces `nanoTime` in Netty classes that outlive the run. Netty records the real time when it
@@ -61,21 +61,21 @@ final class SourceHooks {
   /// Replaces calls of `System.currentTimeMillis`.
   static long currentTimeMillis(Thread carrier) {
     Carrier run = Carrier.of(carrier);
-    return run != null && run.hasHome()
+    return run != null && run.where().isInProcess()
         ? clockOf(run).now().toEpochMilli()
         : System.currentTimeMillis();
   }
 
   @Patch("java/time/Clock.currentInstant()")
   static @Nullable Instant now(Carrier carrier) {
-    return carrier.hasHome() ? clockOf(carrier).now() : null;
+    return carrier.where().isInProcess() ? clockOf(carrier).now() : null;
   }
 
   /// Computes a deadline on the clock of the process that owns the pool, whichever process submits
   /// the task.
   @Patch("java/util/concurrent/ScheduledThreadPoolExecutor.triggerTime(J)")
   static @Nullable Long deadline(Carrier carrier, ScheduledThreadPoolExecutor pool, long delay) {
-    if (!carrier.hasHome()) {
+    if (!carrier.where().isInProcess()) {
       return null;
     }
     Home owner = carrier.owner(Internals.workers(pool));

@@ -112,7 +112,7 @@ final class StandInHooks {
 
   @Patch("java/lang/Thread.getPriority()")
   static @Nullable Integer priorityOfStandIn(Carrier carrier, Thread thread) {
-    SimThread simulated = carrier.isVisiting() ? null : Internals.simulated(thread);
+    SimThread simulated = carrier.where() == Where.VISIT ? null : Internals.simulated(thread);
     return simulated != null && simulated.isStandIn() ? simulated.known.getPriority() : null;
   }
 
@@ -122,7 +122,7 @@ final class StandInHooks {
   static @Nullable ThreadGroup groupInProcess(Carrier carrier, Thread thread) {
     if (!SharedState.isSimulated(carrier)) {
       return null;
-    } else if (carrier.isVisiting() && thread == Thread.currentThread()) {
+    } else if (carrier.where() == Where.VISIT && thread == Thread.currentThread()) {
       return PlatformThreads.of(carrier).main;
     }
     SimThread simulated = Internals.simulated(thread);

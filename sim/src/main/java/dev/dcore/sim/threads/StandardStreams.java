@@ -79,7 +79,8 @@ public final class StandardStreams {
   }
 
   private static boolean isCaptured(Carrier carrier, PrintStream stream) {
-    return (stream.equals(System.out) || stream.equals(System.err)) && carrier.hasHome();
+    return (stream.equals(System.out) || stream.equals(System.err))
+        && carrier.where().isInProcess();
   }
 
   private static @Nullable Object get(Thread carrier, String name, Object fallback) {

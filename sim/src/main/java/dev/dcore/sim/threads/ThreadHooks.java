@@ -135,7 +135,9 @@ final class ThreadHooks {
   /// logger's lock, for example. See [Monitors#step].
   @Patch("java/util/concurrent/locks/ReentrantLock.lock()")
   static @Nullable Object lock(Carrier carrier, ReentrantLock lock) {
-    if (lock.getClass() != ReentrantLock.class || lock.isFair() || !carrier.isInside()) {
+    if (lock.getClass() != ReentrantLock.class
+        || lock.isFair()
+        || carrier.where() == Where.EVENT_LOOP) {
       return null;
     }
     for (int tries = 0; !lock.tryLock(); tries++) {
@@ -337,7 +339,7 @@ final class ThreadHooks {
       throws InterruptedException {
     SimThread standIn = carrier.standIn(thread);
     if (standIn == null) {
-      if (!belongsToRun(carrier, thread) && thread.isAlive() && carrier.hasHome()) {
+      if (!belongsToRun(carrier, thread) && thread.isAlive() && carrier.where().isInProcess()) {
         throw carrier.refuse(
             "joins the thread \"" + thread.getName() + "\", which is outside the run");
       }

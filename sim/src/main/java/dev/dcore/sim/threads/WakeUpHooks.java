@@ -21,7 +21,7 @@ final class WakeUpHooks {
   /// Called by rewritten code before each `wait`, `await` or `park`.
   static void beforeWait(Carrier carrier, int site) {
     SimThread thread = carrier.running();
-    if (thread != null && carrier.isOnThread()) {
+    if (thread != null && carrier.where() == Where.THREAD) {
       thread.home.beforeWait(site, Preemptibility::line, line -> wake(thread, line));
     }
   }
