@@ -5,9 +5,9 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.dcore.sim.threads.Carrier;
-import dev.dcore.sim.threads.Jvm;
 import dev.dcore.sim.threads.SharedState;
 import dev.dcore.sim.threads.Stacks;
+import dev.dcore.sim.threads.jvm.Jvm;
 import dev.dcore.sim.threads.patching.Patch;
 import java.io.File;
 import java.io.IOException;

@@ -8,9 +8,9 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.dcore.sim.threads.Carrier;
-import dev.dcore.sim.threads.Jvm;
 import dev.dcore.sim.threads.agent.Descriptors;
 import dev.dcore.sim.threads.agent.Privates;
+import dev.dcore.sim.threads.jvm.Jvm;
 import dev.dcore.sim.threads.patching.Patch;
 import java.io.Closeable;
 import java.io.FileDescriptor;

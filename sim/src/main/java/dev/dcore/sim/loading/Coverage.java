@@ -1,10 +1,10 @@
 package dev.dcore.sim.loading;
 
-import static dev.dcore.sim.threads.CoverageHooks.ADDED;
-import static dev.dcore.sim.threads.CoverageHooks.RUNTIME;
+import static dev.dcore.sim.threads.classes.CoverageHooks.ADDED;
+import static dev.dcore.sim.threads.classes.CoverageHooks.RUNTIME;
 
-import dev.dcore.sim.threads.CoverageHooks;
 import dev.dcore.sim.threads.agent.Privates;
+import dev.dcore.sim.threads.classes.CoverageHooks;
 import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;

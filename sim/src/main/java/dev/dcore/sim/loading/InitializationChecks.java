@@ -1,10 +1,10 @@
 package dev.dcore.sim.loading;
 
-import static dev.dcore.sim.threads.InitializationHooks.ASSIGN;
-import static dev.dcore.sim.threads.InitializationHooks.CHECK;
-import static dev.dcore.sim.threads.InitializationHooks.CHECK_FIELDS;
-import static dev.dcore.sim.threads.InitializationHooks.CHECK_SUPERTYPE;
-import static dev.dcore.sim.threads.InitializationHooks.OWNER;
+import static dev.dcore.sim.threads.classes.InitializationHooks.ASSIGN;
+import static dev.dcore.sim.threads.classes.InitializationHooks.CHECK;
+import static dev.dcore.sim.threads.classes.InitializationHooks.CHECK_FIELDS;
+import static dev.dcore.sim.threads.classes.InitializationHooks.CHECK_SUPERTYPE;
+import static dev.dcore.sim.threads.classes.InitializationHooks.OWNER;
 import static java.lang.constant.ConstantDescs.CD_Class;
 import static java.lang.constant.ConstantDescs.CD_Double;
 import static java.lang.constant.ConstantDescs.CD_Float;

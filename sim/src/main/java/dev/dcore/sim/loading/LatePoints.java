@@ -2,10 +2,10 @@ package dev.dcore.sim.loading;
 
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.threads.Carrier;
-import dev.dcore.sim.threads.Mirrors;
 import dev.dcore.sim.threads.PreemptionHooks;
 import dev.dcore.sim.threads.agent.ClassFiles;
 import dev.dcore.sim.threads.agent.Privates;
+import dev.dcore.sim.threads.classes.Mirrors;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.Instruction;
 import java.lang.classfile.constantpool.MemberRefEntry;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.loading;
 
-import static dev.dcore.sim.threads.InitializationHooks.OWNER;
+import static dev.dcore.sim.threads.classes.InitializationHooks.OWNER;
 import static java.lang.constant.ConstantDescs.CD_Object;
 import static java.lang.constant.ConstantDescs.CD_Throwable;
 import static java.lang.constant.ConstantDescs.CD_void;

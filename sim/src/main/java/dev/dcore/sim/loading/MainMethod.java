@@ -1,6 +1,6 @@
 package dev.dcore.sim.loading;
 
-import dev.dcore.sim.threads.JdkStatics;
+import dev.dcore.sim.threads.jvm.JdkStatics;
 import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;

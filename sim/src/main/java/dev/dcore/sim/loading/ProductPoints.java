@@ -2,7 +2,7 @@ package dev.dcore.sim.loading;
 
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.threads.Carrier;
-import dev.dcore.sim.threads.Installation;
+import dev.dcore.sim.threads.install.Installation;
 import java.lang.instrument.ClassFileTransformer;
 import java.security.ProtectionDomain;
 import java.util.List;
@@ -23,7 +23,7 @@ public final class ProductPoints implements ClassFileTransformer {
 
   /// Installs the transformer, once per JVM. Must be called outside a simulated run.
   ///
-  /// @param hooks the same hook classes that are passed to each [Carrier]
+  /// @param hooks the same hook classes that each run passes to [Installation#require]
   public static synchronized void install(List<Class<?>> hooks) {
     if (!installed) {
       Installation.add(

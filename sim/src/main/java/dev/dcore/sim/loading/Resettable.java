@@ -11,8 +11,8 @@ import static java.lang.constant.ConstantDescs.CD_void;
 import static java.lang.constant.ConstantDescs.CLASS_INIT_NAME;
 import static java.lang.constant.ConstantDescs.MTD_void;
 
-import dev.dcore.sim.threads.Initialization;
 import dev.dcore.sim.threads.agent.StaticFields.Variable;
+import dev.dcore.sim.threads.classes.Initialization;
 import java.lang.classfile.AccessFlags;
 import java.lang.classfile.Attributes;
 import java.lang.classfile.BootstrapMethodEntry;

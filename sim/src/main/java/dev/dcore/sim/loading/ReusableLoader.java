@@ -2,10 +2,10 @@ package dev.dcore.sim.loading;
 
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.threads.Carrier;
-import dev.dcore.sim.threads.Initialization;
-import dev.dcore.sim.threads.Mirrors;
-import dev.dcore.sim.threads.RewritingLoader;
 import dev.dcore.sim.threads.agent.Privates;
+import dev.dcore.sim.threads.classes.Initialization;
+import dev.dcore.sim.threads.classes.Mirrors;
+import dev.dcore.sim.threads.classes.RewritingLoader;
 import java.lang.reflect.Method;
 import java.security.CodeSource;
 import java.security.SecureClassLoader;

@@ -9,12 +9,12 @@ import dev.dcore.sim.files.SimFiles;
 import dev.dcore.sim.runtime.SimClock;
 import dev.dcore.sim.sockets.SimTcp;
 import dev.dcore.sim.story.DiskActivity;
-import dev.dcore.sim.threads.Home;
-import dev.dcore.sim.threads.JdkStatics;
-import dev.dcore.sim.threads.Jvm;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
-import dev.dcore.sim.threads.StandardStreams;
+import dev.dcore.sim.threads.jvm.JdkStatics;
+import dev.dcore.sim.threads.jvm.Jvm;
+import dev.dcore.sim.threads.jvm.JvmHome;
+import dev.dcore.sim.threads.jvm.StandardStreams;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// A crash freezes the threads that are executing the user's code, so they never run again. A
 /// node's internal threads keep running without access to the network or the disk. This lets them
 /// shut the node down, so that calls to its API fail.
-final class Incarnation implements Home, SimTcp.Owner, DiskUser {
+final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   /// The line of a stack trace that names an exception, or one of its causes.
   private static final Pattern CAUSE =
       Pattern.compile("Caused by: (.*)|[a-z]\\w*\\.[\\w.$]+(?:Exception|Error)(?:: .*)?");

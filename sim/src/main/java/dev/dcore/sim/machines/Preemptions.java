@@ -7,7 +7,7 @@ import dev.dcore.sim.campaign.Decimals;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
-import dev.dcore.sim.threads.Collector;
+import dev.dcore.sim.threads.jvm.Collector;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

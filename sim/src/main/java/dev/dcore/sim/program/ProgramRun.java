@@ -12,6 +12,7 @@ import dev.dcore.sim.service.Trial;
 import dev.dcore.sim.story.Story;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Stacks;
+import dev.dcore.sim.threads.install.Installation;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -34,7 +35,8 @@ final class ProgramRun {
   private final Function<Simulation, World.Diary> recorderFactory;
 
   /// The real thread on which the simulation and all its simulated threads run.
-  private final Carrier carrier = new Carrier(this::simulate, World.HOOKS);
+  private final Carrier carrier =
+      new Carrier(this::simulate, () -> Installation.require(World.HOOKS));
 
   private volatile @Nullable World startedWorld;
   private volatile @Nullable String failureDetails;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.program;
 
 import dev.dcore.sim.modelcheck.OwnClasses;
-import dev.dcore.sim.threads.Mirrors;
+import dev.dcore.sim.threads.classes.Mirrors;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Collection;

@@ -7,7 +7,8 @@ import dev.dcore.sim.loading.ExecutableJar;
 import dev.dcore.sim.machines.ProcessMachine;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.threads.Carrier;
-import dev.dcore.sim.threads.Jvm;
+import dev.dcore.sim.threads.jvm.Jvm;
+import dev.dcore.sim.threads.jvm.JvmHome;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -217,7 +218,8 @@ public final class SimulatedMachine {
   /// release that object's locks.
   private static void stopIfKilled(Class<?> caller) {
     Carrier carrier = Carrier.current();
-    Jvm jvm = carrier != null && carrier.where().isInProcess() ? carrier.home().jvm() : null;
+    Jvm jvm =
+        carrier != null && carrier.where().isInProcess() ? JvmHome.of(carrier.home()).jvm() : null;
     if (carrier != null && jvm != null && jvm.defines(caller)) {
       carrier.parkIfFrozen();
     }

@@ -40,6 +40,12 @@ public final class Carrier extends Thread {
 
   private static final int POLLS_PER_YIELD = 1_000;
 
+  /// The size of the table from which a run derives identity hashes.
+  public static final int HASH_COUNTERS = 1 << 14;
+
+  /// Whether the JDK is known to be patched. [Internals] must not be used before.
+  private static volatile boolean installed;
+
   /// The failure of a run.
   ///
   /// @param why a message that names the source line. It is empty if `thrown` explains the failure
@@ -53,7 +59,7 @@ public final class Carrier extends Thread {
 
   /// Maps each process to its platform threads. The key is null for the test and its `LocalCluster`
   /// nodes, which have no simulated JVM of their own.
-  private final Map<@Nullable Jvm, PlatformThreads> platformThreads = new LinkedHashMap<>();
+  private final Map<@Nullable OwnJvm, PlatformThreads> platformThreads = new LinkedHashMap<>();
 
   /// The process that created each thread pool, keyed by the pool's `ThreadContainer`.
   final Map<Object, Home> pools = new LinkedHashMap<>();
@@ -64,16 +70,15 @@ public final class Carrier extends Thread {
   /// The containers of the pools that have started a worker in this run.
   final Set<Object> poolsWithWorkers = new LinkedHashSet<>();
 
-  final int[] hashCounters = new int[IdentityHashes.COUNTERS];
+  public final int[] hashCounters = new int[HASH_COUNTERS];
 
   final PreemptedThreads preempted = new PreemptedThreads(this);
-  final Loads loads = new Loads(this);
-  final JdbcDrivers jdbcDrivers = new JdbcDrivers();
+  public final Loads loads = new Loads(this);
   final List<RealThread> realThreads = new CopyOnWriteArrayList<>();
 
   private final List<Object> retainedObjects = new ArrayList<>();
   private final List<Class<?>> classesInUse = new ArrayList<>();
-  private final List<Class<?>> hooks;
+  private final Supplier<Object> installation;
   private final Relief.Shifts shifts = new Relief.Shifts(this);
 
   /// The process of the first thread.
@@ -101,7 +106,7 @@ public final class Carrier extends Thread {
   private int startedCount;
   private int unwindAttempts;
   private boolean unwindingObjectWait;
-  int clockReads;
+  public int clockReads;
   boolean preemptsSharedClasses;
   boolean allowsCaughtAssertions;
 
@@ -116,18 +121,17 @@ public final class Carrier extends Thread {
   /// Creates the carrier without starting it.
   ///
   /// @param events the task that runs the simulation to its end
-  /// @param hooks the hook classes of other packages; see [dev.dcore.sim.threads.patching.Patch].
-  ///   Each hook takes a `Carrier`
-  public Carrier(Runnable events, List<Class<?>> hooks) {
+  /// @param installation patches the JDK if necessary, and returns the [#externalHooks]
+  public Carrier(Runnable events, Supplier<Object> installation) {
     super(null, null, "dcore-simulation", 0, false);
     this.events = events;
-    this.hooks = hooks;
+    this.installation = installation;
     setDaemon(true);
   }
 
   /// Returns the carrier of the calling thread's run, or null outside a simulation.
   public static @Nullable Carrier current() {
-    return Installation.isDone() ? of(Internals.carrier()) : null;
+    return installed ? of(Internals.carrier()) : null;
   }
 
   /// Returns the thread itself if it is a carrier, its carrier if it is a relief thread, and
@@ -144,7 +148,8 @@ public final class Carrier extends Thread {
   /// @throws IllegalStateException if this JVM cannot simulate threads
   public void runToEnd() {
     try {
-      externalHooks = Installation.require(hooks);
+      externalHooks = installation.get();
+      installed = true;
       start();
       Standstill standstill = new Standstill();
       while (!join(WATCHDOG_PERIOD)) {
@@ -324,7 +329,7 @@ public final class Carrier extends Thread {
         platformThreads(thread.home).live.remove(thread);
       }
       ProcessMonitors.forget(thread);
-      Jvm jvm = thread.home.jvm();
+      OwnJvm jvm = thread.home.jvm();
       if (jvm != null && !over) {
         jvm.onEnded(thread);
       }
@@ -373,7 +378,7 @@ public final class Carrier extends Thread {
   }
 
   /// Keeps an object from being collected during the run.
-  void keep(Object object) {
+  public void keep(Object object) {
     retainedObjects.add(object);
   }
 
@@ -496,8 +501,8 @@ public final class Carrier extends Thread {
   /// Returns the process that should own a thread created now. A pool's worker belongs to the
   /// process that created the pool, whoever submits the work. Pools created before the run belong
   /// to `main`. Threads that a static initializer creates also belong to `main`, unless the calling
-  /// process has its own [Jvm].
-  Home owner(@Nullable Object pool) {
+  /// process has its own [OwnJvm].
+  public Home owner(@Nullable Object pool) {
     Home shared = mainHome();
     if (pool != null) {
       return pools.getOrDefault(pool, shared);
@@ -509,7 +514,7 @@ public final class Carrier extends Thread {
         : home();
   }
 
-  void startStandIn(Thread platform, @Nullable Object pool) {
+  public void startStandIn(Thread platform, @Nullable Object pool) {
     if (standIn(platform) != null) {
       throw new IllegalThreadStateException();
     }
@@ -526,7 +531,7 @@ public final class Carrier extends Thread {
   /// result, which unwinds the thread.
   public RunOver refuse(String what) {
     String why = Stacks.line(Thread.currentThread().getStackTrace()) + " " + what;
-    Jvm jvm = where() == Where.EVENT_LOOP ? null : home().jvm();
+    OwnJvm jvm = where() == Where.EVENT_LOOP ? null : home().jvm();
     if (jvm != null) {
       // The source line may be in a library, so include the stack trace.
       why = jvm.name() + ": " + why;

@@ -180,7 +180,7 @@ final class Deadlocks {
       return "waits for the monitor of " + description + holds;
     }
     Object lock = lockOf(thread);
-    if (lock instanceof Initialization initialization) {
+    if (lock instanceof InitializationLock initialization) {
       return "waits for "
           + initialization.type
           + ", which \""

@@ -18,17 +18,17 @@ import org.jspecify.annotations.Nullable;
 /// `Carrier`, the real thread that runs the simulation, and returns null to let the JDK's method
 /// run as usual. See [Patch].
 ///
-/// Each simulated process (`Home`) has its own common pool; see [JdkStatics]. A pool that was
+/// Each simulated process (`Home`) has its own common pool; see `JdkStatics`. A pool that was
 /// created outside the run cannot have simulated workers. Its tasks and shutdown calls are
 /// therefore redirected to a *substitute* pool inside the run.
 // Hooks are called only by generated code, which passes arguments by position. Some hooks therefore
 // declare parameters that they do not use.
 @SuppressWarnings({"ReferenceEquality", "UnusedVariable", "FutureReturnValueIgnored"})
-final class ForkJoinHooks {
-  static final String POOL = "java/util/concurrent/ForkJoinPool";
-  static final String TASK = "java/util/concurrent/ForkJoinTask";
+public final class ForkJoinHooks {
+  public static final String POOL = "java/util/concurrent/ForkJoinPool";
+  public static final String TASK = "java/util/concurrent/ForkJoinTask";
   static final String WORKER = "java/util/concurrent/ForkJoinWorkerThread";
-  static final String COMMON_WORKER = WORKER + "$InnocuousForkJoinWorkerThread";
+  public static final String COMMON_WORKER = WORKER + "$InnocuousForkJoinWorkerThread";
   static final String DELAYS = "java/util/concurrent/DelayScheduler";
 
   private static final String TYPE = ForkJoinPool.class.getName();
@@ -76,7 +76,7 @@ final class ForkJoinHooks {
 
   /// Creates a process's common pool, configured by that process's system properties. The test's
   /// own pool gets unlimited parallelism, because its tasks represent independent clients.
-  static Object newCommonPool(Home home) {
+  public static Object newCommonPool(Home home) {
     Object pool = Privates.create(COMMON, (byte) 0);
     Carrier carrier = Objects.requireNonNull(Carrier.current());
     carrier.pools.put(containerOf(pool), home);
@@ -121,12 +121,12 @@ final class ForkJoinHooks {
     return isCommon(pool) && Objects.equals(Privates.get(PARALLELISM, pool), UNLIMITED);
   }
 
-  static Object newCommonGroup() {
+  public static Object newCommonGroup() {
     ThreadGroup root = PlatformThreads.of(Objects.requireNonNull(Carrier.current())).system;
     return new ThreadGroup(root, "InnocuousForkJoinWorkerThreadGroup");
   }
 
-  static @Nullable Object asyncCommonPool() {
+  public static @Nullable Object asyncCommonPool() {
     return Privates.call(ASYNC, null);
   }
 
@@ -285,7 +285,7 @@ final class ForkJoinHooks {
     if (substitute != null) {
       return substitute.getParallelism();
     }
-    return isTestPool(pool) ? HostHooks.PROCESSORS - 1 : null;
+    return isTestPool(pool) ? Home.PROCESSORS - 1 : null;
   }
 
   @Patch(POOL + ".isQuiescent()")

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// All methods are called on the [Carrier], the real thread that runs the simulated threads one at
 /// a time. In one *step*, a simulated thread runs until it blocks or is preempted.
 public interface Home {
+  /// The number of processors that every process sees.
+  int PROCESSORS = 2;
+
   /// Returns the name of the process's machine, or `main` for the test program itself.
   String name();
 
@@ -81,9 +84,7 @@ public interface Home {
 
   /// Returns the process's own JVM state. Returns null for `main` and the nodes of a
   /// `LocalCluster`, which share their static state with the test.
-  @Nullable Jvm jvm();
-
-  JdkStatics statics();
+  @Nullable OwnJvm jvm();
 
   /// The objects that the test shares with its processes.
   List<Object> sharedObjects();

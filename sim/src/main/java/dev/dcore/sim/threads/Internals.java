@@ -16,8 +16,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// Gives the simulator access to private parts of the JDK, mostly of virtual threads.
-/// [Installation] must open their packages before this class is used.
-final class Internals {
+/// `Installation` must open their packages before this class is used.
+public final class Internals {
   private static final Class<?> VIRTUAL = Privates.type("java.lang.VirtualThread");
 
   private static final List<String> THREAD_FIELDS_TO_CLEAR =
@@ -115,7 +115,7 @@ final class Internals {
   /// before any simulation runs. Both steps lock the JDK's table of method types. During a run, a
   /// suspended simulated thread might hold that lock, and a caller such as [Monitors] would
   /// deadlock.
-  static void link() {
+  public static void link() {
     Thread unstarted = newThread(DEFAULT_SCHEDULER, null, 0, () -> {});
     Object monitor = new Object();
     for (int i = 0; i < CALLS_TO_COMPILE; i++) {
@@ -169,7 +169,7 @@ final class Internals {
     }
   }
 
-  static Thread carrier() {
+  public static Thread carrier() {
     try {
       return (Thread) CARRIER.invokeExact();
     } catch (Throwable e) {
@@ -235,7 +235,7 @@ final class Internals {
   }
 
   /// The JDK's container of the pool's workers.
-  static Object workers(ThreadPoolExecutor pool) {
+  public static Object workers(ThreadPoolExecutor pool) {
     try {
       return WORKERS.invoke(pool);
     } catch (Throwable e) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// `carrier.delay` returns false for a pinned thread, so this class calls it to detect pinning.
 @SuppressWarnings("ReferenceEquality") // Monitors and threads have identity.
-final class Loads {
+public final class Loads {
   private static final long PAUSE_NANOS_MIN = 50_000;
   private static final long PAUSE_NANOS_MAX = Duration.ofMillis(100).toNanos();
 
@@ -78,15 +78,15 @@ final class Loads {
     this.carrier = carrier;
   }
 
-  void enter(SimThread thread, Object receiver) {
-    if (ProgramLoaders.isSerial(receiver)) {
+  public void enter(SimThread thread, Object receiver) {
+    if (Lineage.isSerial(receiver)) {
       await(thread, receiver, false);
     }
     spins = 0;
     loads.add(new Load(thread, receiver, thread.home.nanoTime()));
   }
 
-  void exit(SimThread thread) {
+  public void exit(SimThread thread) {
     for (int i = loads.size() - 1; i >= 0; i--) {
       if (loads.get(i).thread == thread) {
         loads.remove(i);
@@ -120,7 +120,7 @@ final class Loads {
   }
 
   /// Returns when the calling thread can enter the monitor, or can safely block at it.
-  void awaitMonitor(@Nullable Object monitor) {
+  public void awaitMonitor(@Nullable Object monitor) {
     SimThread thread = loads.isEmpty() ? null : carrier.running();
     if (thread != null && monitor != null) {
       boolean isLoaderLocked = loaderLockOwner(monitor, thread) != null;
@@ -159,7 +159,7 @@ final class Loads {
   }
 
   /// Calls [#awaitMonitor] for each monitor that another thread holds and that matches `needed`.
-  void awaitMonitors(Predicate<@Nullable Object> needed) {
+  public void awaitMonitors(Predicate<@Nullable Object> needed) {
     for (SimThread other : carrier.threads()) {
       if (other != carrier.running()) {
         for (Object monitor : other.locking().held()) {
@@ -221,14 +221,14 @@ final class Loads {
   }
 
   /// Returns another thread that is pinned inside this loader, if the loader is [not parallel
-  /// capable][ProgramLoaders]. In a real JVM, that thread would hold the loader's lock.
+  /// capable][Lineage]. In a real JVM, that thread would hold the loader's lock.
   private @Nullable SimThread loaderLockOwner(Object loader, SimThread waiter) {
     for (int i = 0; i < loads.size(); i++) {
       Load load = loads.get(i);
       if (load.receiver == loader
           && load.thread != waiter
           && load.thread.pin != null
-          && ProgramLoaders.isSerial(loader)) {
+          && Lineage.isSerial(loader)) {
         return load.thread;
       }
     }

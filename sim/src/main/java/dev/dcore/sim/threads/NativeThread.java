@@ -6,7 +6,7 @@ import dev.dcore.sim.threads.agent.Memory;
 /// need a stack walk. This class instead reads HotSpot's native thread structure, in which one word
 /// points to the class being initialized. A virtual thread has no such structure, but an
 /// initializer pins it to its carrier thread, so the carrier's structure gives the answer.
-final class NativeThread {
+public final class NativeThread {
   /// Number of bytes of the structure to search. On Linux, the structure is slightly larger.
   private static final int THREAD_BYTES_MAX = 2_200;
 
@@ -29,13 +29,13 @@ final class NativeThread {
   private NativeThread() {}
 
   /// Returns the address of the thread's native structure, or 0 if the thread has ended.
-  static long address(Thread real) {
+  public static long address(Thread real) {
     return MEMORY.getLong(real, ADDRESS);
   }
 
   /// Returns false if the caller is certainly not in a static initializer. If the word's offset
   /// could not be found, this always returns true.
-  static boolean mayBeInInitializer() {
+  public static boolean mayBeInInitializer() {
     return INITIALIZING < 0 || MEMORY.getLong(address(Internals.carrier()) + INITIALIZING) != 0;
   }
 

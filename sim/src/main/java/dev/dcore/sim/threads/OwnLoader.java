@@ -12,7 +12,7 @@ public interface OwnLoader {
   /// - a loader that was constructed by code that belongs to a single run.
   static boolean covers(@Nullable ClassLoader loader) {
     for (ClassLoader each = loader; each != null; each = each.getParent()) {
-      if (each instanceof OwnLoader || covers(ProgramLoaders.creatorOf(each))) {
+      if (each instanceof OwnLoader || covers(Lineage.creatorOf(each))) {
         return true;
       }
     }

@@ -89,7 +89,7 @@ final class Preemptibility {
           boolean hasHooks =
               type.getClassLoader() instanceof OwnLoader
                   || (type.getClassLoader() != null
-                      && ProgramLoaders.creatorOf(type.getClassLoader()) != null);
+                      && Lineage.creatorOf(type.getClassLoader()) != null);
           return new Caller(
               Prefixes.match(JVM_WIDE, name) || name.equals(TREE_BIN),
               isConcurrentMap,
@@ -137,7 +137,7 @@ final class Preemptibility {
   /// Summarizes the stack frames below the hook.
   private static final class Walk implements Consumer<StackWalker.StackFrame> {
     private final boolean shared;
-    private final @Nullable Jvm jvm;
+    private final @Nullable OwnJvm jvm;
 
     /// The class of the previous frame; null within the hook.
     private @Nullable Class<?> previous;
@@ -151,7 +151,7 @@ final class Preemptibility {
     boolean forbidsPreemption;
     boolean hidesMonitors;
 
-    Walk(boolean shared, @Nullable Jvm jvm) {
+    Walk(boolean shared, @Nullable OwnJvm jvm) {
       this.shared = shared;
       this.jvm = jvm;
     }
@@ -216,12 +216,12 @@ final class Preemptibility {
 
   /// Returns whether a user's class was loaded by the test rather than by the simulated process. An
   /// example is a checker object that the test shares with the process.
-  static boolean isTestClass(Class<?> type, Jvm jvm) {
+  static boolean isTestClass(Class<?> type, OwnJvm jvm) {
     ClassLoader loader = type.getClassLoader();
     if (loader == null || loader.equals(ClassLoader.getPlatformClassLoader())) {
       return false;
     }
-    return !ProgramLoaders.stemsFrom(loader, jvm.command.loader());
+    return !Lineage.stemsFrom(loader, jvm.loader());
   }
 
   /// Returns whether the monitor is an object that the test shares with the process, or may be a

@@ -47,8 +47,8 @@ final class ProcessMonitors {
     private final Object object;
     private final Object monitor;
 
-    /// The party that made the claim. For a simulated process, this is its [Jvm]. For the test and
-    /// the nodes that it starts, this is the run's [Carrier].
+    /// The party that made the claim. For a simulated process, this is its [OwnJvm]. For the test
+    /// and the nodes that it starts, this is the run's [Carrier].
     private final Object owner;
 
     private Claim(Object object, Object monitor, Object owner) {
@@ -74,7 +74,7 @@ final class ProcessMonitors {
     if (thread == null) {
       return object;
     }
-    Jvm jvm = thread.home.jvm();
+    OwnJvm jvm = thread.home.jvm();
     boolean inTestCode = jvm != null && code != null && Preemptibility.isTestClass(code, jvm);
     if (inTestCode && !SharedState.isJvmWide(object)) {
       return held(thread, object);

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 public final class RunOver extends Error {
   private static final long serialVersionUID = 1;
 
-  RunOver() {
+  public RunOver() {
     this("the simulated run is over");
   }
 

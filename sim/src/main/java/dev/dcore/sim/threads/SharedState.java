@@ -51,11 +51,11 @@ public final class SharedState {
                         type -> Prefixes.match(JVM_WIDE_OUTPUT, type.getName()) && isShared(type)));
   }
 
-  static boolean initializesSharedClass() {
+  public static boolean initializesSharedClass() {
     return initializes(SharedState::isShared);
   }
 
-  static boolean initializesClass() {
+  public static boolean initializesClass() {
     return initializes(_ -> true);
   }
 
@@ -88,7 +88,7 @@ public final class SharedState {
         || monitor == System.err;
   }
 
-  static boolean isShared(Class<?> type) {
+  public static boolean isShared(Class<?> type) {
     if (OwnLoader.covers(type.getClassLoader())) {
       return false;
     }

@@ -23,12 +23,12 @@ public final class SimThread implements Executor {
   private static final long STAND_IN =
       MEMORY.objectFieldOffset(Thread.class, "scopedValueBindings");
 
-  final Carrier carrier;
+  public final Carrier carrier;
   final Thread virtual;
 
   /// The `Thread` that the program sees: the platform thread of a stand-in, and otherwise
   /// [#virtual].
-  final Thread known;
+  public final Thread known;
 
   /// Whether dcore itself created the thread, rather than the user's program.
   final boolean ofProduct;
@@ -70,7 +70,7 @@ public final class SimThread implements Executor {
 
   /// The innermost static initializer that the thread is running, counting only those that the
   /// simulator has rewritten.
-  @Nullable Initialization initializing;
+  public @Nullable InitializationLock initializing;
 
   /// True while this preempted thread is resumed early so that it releases a lock. See
   /// [PreemptedThreads#boost].
@@ -90,11 +90,11 @@ public final class SimThread implements Executor {
   @Nullable Delay delay;
 
   /// Number of clock reads since the thread last blocked. A [Delay] does not reset the count.
-  long clockReads;
+  public long clockReads;
 
   /// Number of rapid `System.gc` calls since the thread last created a weak or soft reference;
   /// negative if it has created none.
-  int collections = -1;
+  public int collections = -1;
 
   /// True while the thread's uncaught exception handler is running.
   boolean dying;
@@ -150,7 +150,7 @@ public final class SimThread implements Executor {
     }
   }
 
-  void onUncaught(Throwable thrown) {
+  public void onUncaught(Throwable thrown) {
     Thread.UncaughtExceptionHandler handler = known.getUncaughtExceptionHandler();
     if (carrier.isOver() || handler == null) {
       onUnhandled(thrown);
@@ -172,7 +172,7 @@ public final class SimThread implements Executor {
 
   /// Handles an exception for which neither the thread nor its groups have a handler.
   void onUnhandled(Throwable thrown) {
-    Jvm jvm = home.jvm();
+    OwnJvm jvm = home.jvm();
     if (jvm != null && !carrier.isOver()) {
       jvm.uncaught(known, thrown);
     } else {

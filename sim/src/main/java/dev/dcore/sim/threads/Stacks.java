@@ -77,7 +77,7 @@ public final class Stacks {
   }
 
   /// Whether the current call into the JDK comes from the user's program, rather than from dcore.
-  static boolean isCalledByUser() {
+  public static boolean isCalledByUser() {
     return isCalledByUser(List.of(THREADS_PACKAGE));
   }
 
@@ -102,11 +102,11 @@ public final class Stacks {
 
   /// Whether the frame belongs to a hook, through which the simulator intercepts the program's
   /// calls.
-  static boolean isOfHook(StackTraceElement frame) {
+  public static boolean isOfHook(StackTraceElement frame) {
     return isOfHook(frame.getClassName());
   }
 
-  static boolean isOfHook(String type) {
+  public static boolean isOfHook(String type) {
     return type.startsWith(THREADS_PACKAGE) || type.equals(Bridge.TYPE_NAME);
   }
 
@@ -136,7 +136,7 @@ public final class Stacks {
     return isUsers(frame.getClassName());
   }
 
-  static boolean isUsers(String type) {
+  public static boolean isUsers(String type) {
     return !Prefixes.match(LIBRARIES, type) && !Prefixes.match(DCORE, type);
   }
 
@@ -236,7 +236,7 @@ public final class Stacks {
   }
 
   /// Formats a frame as file and line, or as class and method if it has no debug information.
-  static String lineOf(StackTraceElement frame) {
+  public static String lineOf(StackTraceElement frame) {
     return frame.getFileName() == null || frame.getLineNumber() < 0
         ? frame.getClassName() + "." + frame.getMethodName()
         : frame.getFileName() + ":" + frame.getLineNumber();

@@ -97,7 +97,7 @@ final class StandInHooks {
   /// subclass of `Thread`.
   @Patch("java/lang/Thread.threadId()")
   static @Nullable Long idInProcess(Carrier carrier, Thread thread) {
-    Jvm jvm = thread.isVirtual() || Carrier.of(thread) != null ? null : Jvm.current(carrier);
+    OwnJvm jvm = thread.isVirtual() || Carrier.of(thread) != null ? null : OwnJvm.current(carrier);
     return jvm == null ? null : jvm.idOf(thread);
   }
 
@@ -149,9 +149,9 @@ final class StandInHooks {
     if (!SharedState.isSimulated(carrier)) {
       return null;
     }
-    Jvm jvm = carrier.home().jvm();
+    OwnJvm jvm = carrier.home().jvm();
     if (jvm != null) {
-      return jvm.command.loader();
+      return jvm.loader();
     }
     List<SimThread> testThreads = PlatformThreads.of(carrier).live;
     return testThreads.isEmpty() ? null : testThreads.getFirst().known.getContextClassLoader();

@@ -94,7 +94,7 @@ final class ThreadHooks {
     if (owner != null && owner.isPreempted() && !owner.frozen && !carrier.isOver()) {
       carrier.preempted.boost(owner);
       return Patch.DONE;
-    } else if (Jvm.current(carrier) == null
+    } else if (OwnJvm.current(carrier) == null
         && (!carrier.loads.includes(carrier.running()) || SharedState.initializesClass())) {
       throw carrier.refusePinned();
     }
@@ -352,11 +352,6 @@ final class ThreadHooks {
     }
     standIn.virtual.join(millis);
     return Patch.DONE;
-  }
-
-  @Patch(value = "java/lang/System.nanoTime()", callsIn = "java/lang/Thread")
-  static Long clockOfJoin(Carrier carrier) {
-    return SourceHooks.nanoTime(carrier);
   }
 
   @Patch("java/lang/Thread.interrupt()")

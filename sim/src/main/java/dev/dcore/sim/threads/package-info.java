@@ -6,12 +6,11 @@
 /// methods that it intercepts. Hooks act only on simulated threads, so the rest of the JVM behaves
 /// as before.
 ///
-/// [Jvm] and [JdkStatics] isolate simulated processes from each other. This package does not depend
-/// on nodes or on the event queue. It gets time, scheduling and randomness through the [Home]
-/// interface, which represents a thread's process.
+/// This package schedules threads; the subpackages `classes` and `jvm` build on it. It does not
+/// depend on nodes or on the event queue. It gets time, scheduling and randomness through the
+/// [Home] interface, which represents a thread's process.
 ///
-/// Invariant: this package never changes the behavior of a thread outside a simulation, except for
-/// the identity hashes of classes and enum constants.
+/// Invariant: this package never changes the behavior of a thread outside a simulation.
 @NullMarked
 package dev.dcore.sim.threads;
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// a method handle or a reflected member, needs those locks, and would hang the JVM.
 ///
 /// This test follows the calls of that code through the simulator's classes. To fix a finding,
-/// write plain code, use the handle in [Internals#link], or name the class in [Installation].
+/// write plain code, use the handle in [Internals#link], or name the class in [ThreadParts].
 final class LinksNothingTest {
   private static final String PACKAGE = "dev/dcore/sim/threads/";
 
@@ -56,9 +56,9 @@ final class LinksNothingTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "Installation.redirectsOf",
+        "classes/DefinitionHooks.redirectsOf",
         "patching/Redirected.apply",
-        "IdentityHashes.assignHash"
+        "jvm/IdentityHashes.assignHash"
       })
   void codeThatLinkingCallsHasNoCallSiteToLink(String method) {
     assertEquals(Set.of(), new Needs(method).callSites);
@@ -89,8 +89,8 @@ final class LinksNothingTest {
     Needs needs = new Needs(method);
     Set<String> findings = new TreeSet<>(needs.once);
     findings.removeAll(new Needs("Internals.link").once);
-    findings.removeAll(new Needs("Installation.<clinit>").literals);
-    findings.removeAll(new Needs("Installation.install").literals);
+    findings.removeAll(new Needs("ThreadParts.hooks").literals);
+    findings.removeAll(new Needs("install/Installation.install").literals);
     findings.addAll(needs.callSites);
     return findings;
   }

@@ -1,0 +1,44 @@
+package dev.dcore.sim.threads;
+
+import java.util.List;
+
+/// The classes of this package that the installation needs.
+public final class ThreadParts {
+  private ThreadParts() {}
+
+  public static List<Class<?>> hooks() {
+    return List.of(
+        ThreadHooks.class,
+        StandInHooks.class,
+        ThreadListHooks.class,
+        ForkJoinHooks.class,
+        AssertionHooks.class,
+        PreemptionHooks.class,
+        JdkMonitors.class,
+        ProcessMonitors.class,
+        WakeUpHooks.class,
+        Deadlocks.class);
+  }
+
+  /// The classes that must be initialized before a hook runs.
+  public static List<Class<?>> preloaded() {
+    return List.of(
+        Internals.class,
+        Carrier.class,
+        Where.class,
+        Relief.class,
+        SimThread.class,
+        Home.class,
+        OwnJvm.class,
+        OwnLoader.class,
+        Lineage.class,
+        SharedState.class,
+        Monitors.class,
+        Stacks.class,
+        PreemptedThreads.class,
+        PlatformThreads.class,
+        Loads.class,
+        Loads.Load.class,
+        Loads.Wait.class);
+  }
+}
