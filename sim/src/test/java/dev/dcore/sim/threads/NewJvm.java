@@ -69,7 +69,7 @@ public record NewJvm(Path java) {
     if (summary.getTotalFailureCount() == 0 && summary.getTestsSucceededCount() > 0) {
       IO.println(PASSED + ": " + summary.getTestsSucceededCount());
     }
-    // A test that has failed may have left threads behind.
-    System.exit(0);
+    // A test that has failed may have left threads or shutdown hooks behind.
+    Runtime.getRuntime().halt(0);
   }
 }
