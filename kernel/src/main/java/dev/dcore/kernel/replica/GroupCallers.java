@@ -16,6 +16,7 @@ import dev.dcore.kernel.store.Operation;
 import dev.dcore.kernel.store.ReplicatedEntry;
 import dev.dcore.kernel.store.ReplicatedState;
 import dev.dcore.kernel.store.SessionDisuse;
+import dev.dcore.kernel.store.SwapConflicts;
 import dev.dcore.kernel.store.UnknownQuery;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -102,6 +103,7 @@ final class GroupCallers {
   private final ResultBudget results;
   private final SessionOrder order = new SessionOrder();
   private final CommandRetries retries;
+  private final SwapConflicts conflicts;
   private final SessionDisuse disuse = new SessionDisuse();
 
   /// The logical time at [#clockSetNanos]. A leader timestamps entries with this value plus the
@@ -162,6 +164,7 @@ final class GroupCallers {
     this.state = state;
     this.results = new ResultBudget(state);
     this.retries = new CommandRetries(state);
+    this.conflicts = new SwapConflicts(state);
   }
 
   void onRole(long nowNanos, boolean leader) {
@@ -292,10 +295,10 @@ final class GroupCallers {
   /// Builds the next batch for Raft. Invalid proposals are answered here, and those that exceed the
   /// [ResultBudget] stay pending.
   ///
-  /// A compare-and-set that needs [translation][ReplicatedState#translateSwap] must be the next
-  /// entry applied. It therefore stays pending while any entry is in flight, and so do its
-  /// session's later commands. Other proposals wait only until earlier batches have *drained*: this
-  /// lets the compare-and-set make progress, and delays them by at most one commit.
+  /// A compare-and-set that needs [translation][ReplicatedState#translateSwap] stays pending while
+  /// an entry in flight may [invalidate][SwapConflicts] the translation, and so do its session's
+  /// later commands. Other proposals wait only until earlier batches have *drained*: this lets the
+  /// compare-and-set make progress, and delays them by at most one commit.
   ///
   /// @param leads whether this node leads; if not, Raft rejects the whole batch
   /// @param bytesInFlight the size of the entries that are proposed and not yet applied
@@ -320,8 +323,10 @@ final class GroupCallers {
     boolean draining = false;
     for (Proposal each : batch) {
       Operation translated =
-          leads && !draining ? state.translateSwap(each.operation, commonAbilities) : null;
-      if (translated != null && bytes > 0 && blockedReason.isEmpty()) {
+          leads && !draining && !results.holdsSession(each.operation)
+              ? state.translateSwap(each.operation, commonAbilities)
+              : null;
+      if (translated != null && bytes > 0 && blockedReason.isEmpty() && mayConflict(each)) {
         results.holdSession(each.operation);
         draining = bytesInFlight > 0;
       }
@@ -354,13 +359,29 @@ final class GroupCallers {
     return new RaftInput.Propose(allowed);
   }
 
+  /// The entries of earlier leaders are not tracked, so any of them may conflict.
+  private boolean mayConflict(Proposal swap) {
+    return !companionLeads || conflicts.mayInvalidate(swap.operation);
+  }
+
+  private Caller trackConflicts(Caller caller, Operation operation) {
+    Runnable release = conflicts.track(operation);
+    return release == null
+        ? caller
+        : Caller.writer(
+            answer -> {
+              release.run();
+              caller.answer().accept(answer);
+            });
+  }
+
   /// Timestamps an operation and adds it to the batch.
   ///
   /// @return the size of its entry in bytes
   private int propose(
       long nowNanos, Caller caller, Operation operation, List<RaftInput.Proposal> batch) {
     byte[] entry = new ReplicatedEntry(clock(nowNanos), operation).encode();
-    batch.add(new RaftInput.Proposal(caller, entry));
+    batch.add(new RaftInput.Proposal(trackConflicts(caller, operation), entry));
     results.onProposed(entry.length);
     order.onProposed(operation);
     return entry.length;

@@ -156,6 +156,11 @@ final class ResultBudget {
     }
   }
 
+  /// Returns whether an earlier command of the operation's session is waiting.
+  boolean holdsSession(Operation operation) {
+    return operation instanceof Operation.Execute execute && waiting.contains(execute.session());
+  }
+
   /// Returns whether an operation that was not admitted may wait for the next batch. False if the
   /// waiting commands exceed [#WAITING_BYTES_MAX].
   boolean mayWait(Operation operation) {

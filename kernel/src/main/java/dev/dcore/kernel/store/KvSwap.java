@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Invariant;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A compare-and-set (*swap*) that needs only one command, and can preserve the key's lease.
 ///
@@ -69,11 +70,26 @@ public final class KvSwap {
     return Arrays.equals(txn.compares().getLast().value(), mark);
   }
 
-  /// Rewrites an encoded swap as a transaction that every command version executes in one step. The
-  /// value is compared here, and the transaction writes the key only if it is still as in `state`.
+  private static KvMutation.Txn decode(byte[] command) {
+    return Invariant.present(KvResultSize.transactionIn(command), "a swap must be a transaction");
+  }
+
+  /// Returns the key of an encoded swap, or null if the swap sets the lease itself.
+  static byte @Nullable [] keyThatKeepsItsLease(byte[] command) {
+    KvMutation.Txn swap = decode(command);
+    return hasMark(swap, KEEPS_LEASE) ? ((KvOp.Put) swap.then().getFirst()).key() : null;
+  }
+
+  /// Rewrites an encoded swap as a transaction that every command version executes in one step. It
+  /// takes only the key's lease from `state`.
   static byte[] translate(byte[] command, StateReader state) {
-    KvMutation.Txn swap =
-        Invariant.present(KvResultSize.transactionIn(command), "a swap must be a transaction");
+    return KvMessages.MUTATIONS.encode(resolve(decode(command), state));
+  }
+
+  /// Like [#translate], for a swap whose two values exceed the size limit of a transaction. The
+  /// value is compared here, and the transaction writes the key only if it is still as in `state`.
+  static byte[] translateOversized(byte[] command, StateReader state) {
+    KvMutation.Txn swap = decode(command);
     KvCompare expected = swap.compares().getFirst();
     KvCompare alwaysFalse = swap.compares().getLast();
     KvItem current = KvState.item(state, expected.key());

@@ -430,7 +430,7 @@ public final class ReplicatedState {
       return EtcdMessages.limitsOf(command).requestBytesMax()
           + (EtcdMessages.isMarked(command) ? 1 : 0);
     }
-    return command.length > requestBytesMax
+    return isOversized(command)
             && (LargePut.matches(command) || (version >= KvSwap.VERSION && KvSwap.isIn(command)))
         ? LargePut.COMMAND_BYTES_MAX
         : requestBytesMax;
@@ -438,7 +438,7 @@ public final class ReplicatedState {
 
   /// Rewrites a compare-and-set ([KvSwap]) as a plain transaction if the log's command version does
   /// not support swaps yet. The translation depends on the current state, so it is equivalent only
-  /// if it is the next entry applied.
+  /// if no entry in flight [conflicts][SwapConflicts] with it.
   ///
   /// Nothing is translated if all voters have reported and one runs an older release. Translation
   /// would stop if that voter became the leader, so clients could not rely on it anyway.
@@ -447,15 +447,25 @@ public final class ReplicatedState {
   /// @return the translated operation, or null if the operation is not translated
   public @Nullable Operation translateSwap(Operation operation, Abilities abilities) {
     boolean hasOldVoter = abilities.version() > 0 && abilities.version() < KvSwap.VERSION;
-    if (version >= KvSwap.VERSION
+    if (!lacksSwaps()
         || hasOldVoter
-        || !hasKeyValues()
         || !(operation instanceof Operation.Execute execute && KvSwap.isIn(execute.command()))) {
       return null;
     }
-    byte[] command = KvSwap.translate(execute.command(), reader());
+    byte[] command =
+        isOversized(execute.command())
+            ? KvSwap.translateOversized(execute.command(), reader())
+            : KvSwap.translate(execute.command(), reader());
     return new Operation.Execute(
         execute.session(), execute.sequence(), execute.firstIncomplete(), command);
+  }
+
+  boolean lacksSwaps() {
+    return version < KvSwap.VERSION && hasKeyValues();
+  }
+
+  boolean isOversized(byte[] command) {
+    return command.length > requestBytesMax;
   }
 
   /// Returns whether the log's current version allows this command. The command must have passed

@@ -15,6 +15,7 @@ import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.ClientCall;
 import dev.dcore.kernel.store.ClientReply;
 import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvMutation;
@@ -143,16 +144,55 @@ final class CommandOrderTest {
     group.runFor(1);
 
     assertInOrder(5);
-    var found = (KvAnswer.Found) group.ask(at, new KvQuery.Get(KEY, 0), ReadLevel.LINEARIZABLE);
-    assertEquals(revisions.get(2), found.items().getFirst().revision());
-    assertEquals(granted.lease(), found.items().getFirst().lease());
+    assertEquals(revisions.get(2), item().revision());
+    assertEquals(granted.lease(), item().lease());
+  }
+
+  @Test
+  void translatedSwapsShareTheirCommits() {
+    startWithAVoterMissing();
+    group.put(group.leader(), "key", "0");
+    for (int i = 0; i < 100; i++) {
+      byte[] own = Bytes.utf8("" + i);
+      submit(group.leader(), new KvOp.Put(own, KEY));
+      submit(group.leader(), KvSwap.of(own, KEY, own, KvSwap.KEPT_LEASE));
+      submit(group.leader(), KvSwap.of(KEY, own, Bytes.utf8("" + (i + 1)), KvSwap.KEPT_LEASE));
+    }
+    group.simulation.runFor(Duration.ofMillis(50).toNanos());
+
+    assertInOrder(300);
+    assertEquals(101, item().version());
+  }
+
+  @Test
+  void aTranslatedSwapKeepsTheLeaseThatAWriteInFlightSets() {
+    startWithAVoterMissing();
+    SimProcess at = group.leader();
+    var granted = (KvAnswer.Granted) group.submit(at, new KvMutation.GrantLease(0, TIMEOUT_NANOS));
+    KvOp.Put leased = new KvOp.Put(KEY, KEY, granted.lease());
+    for (KvMutation write :
+        List.of(
+            leased,
+            new KvMutation.PutForTime(KEY, KEY, TIMEOUT_NANOS),
+            new KvMutation.Txn(List.of(), List.of(leased), List.of()),
+            KvSwap.of(KEY, KEY, KEY, granted.lease()))) {
+      for (KvMutation each : List.of(write, PUT)) {
+        submit(at, each);
+        submit(at, KvSwap.of(KEY, KEY, KEY, KvSwap.KEPT_LEASE));
+        group.simulation.runFor(Duration.ofMillis(100).toNanos());
+
+        assertEquals(calls, item().version());
+        assertEquals(each.equals(PUT), item().lease() == 0, each.toString());
+      }
+    }
   }
 
   @Test
   void waitingSwapsDoNotDelayOtherSessions() {
     startWithAVoterMissing();
     group.put(group.leader(), "key", "key");
-    for (int i = 0; i < 100; i++) {
+    for (int i = 0; i < 50; i++) {
+      submit(group.leader(), new KvMutation.PutForTime(KEY, KEY, TIMEOUT_NANOS));
       submit(group.leader(), KvSwap.of(KEY, KEY, KEY, KvSwap.KEPT_LEASE));
     }
 
@@ -172,7 +212,8 @@ final class CommandOrderTest {
     }
     group.simulation.runFor(Duration.ofMillis(1_040).toNanos());
 
-    submit(group.leader(), KvSwap.of(KEY, KEY, KEY, KvSwap.KEPT_LEASE));
+    byte[] large = new byte[500 << 10]; // Only a large swap waits for all earlier entries.
+    submit(group.leader(), KvSwap.of(KEY, large, large, KvSwap.KEPT_LEASE));
     group.simulation.runFor(Duration.ofMillis(30).toNanos());
 
     assertInOrder(1);
@@ -183,6 +224,11 @@ final class CommandOrderTest {
     group.node(1).start();
     group.node(2).start();
     group.runFor(5);
+  }
+
+  private KvItem item() {
+    KvAnswer found = group.ask(group.leader(), new KvQuery.Get(KEY, 0), ReadLevel.LINEARIZABLE);
+    return ((KvAnswer.Found) found).items().getFirst();
   }
 
   private ClientReply call(ClientCall call) {
