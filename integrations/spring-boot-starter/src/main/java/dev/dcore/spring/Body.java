@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
@@ -81,6 +82,16 @@ record Body(ResolvableType type) {
     return type.toClass() == byte[].class
         || other.type.toClass() == byte[].class
         || areCompatible(type, other.type);
+  }
+
+  /// Whether the two are different variants of a sealed type, so that no job suits both.
+  boolean isSiblingOf(Body other) {
+    Class<?> second = other.type.toClass();
+    return !raw().isAssignableFrom(second)
+        && !second.isAssignableFrom(raw())
+        && Stream.concat(
+                Arrays.stream(raw().getInterfaces()), Stream.ofNullable(raw().getSuperclass()))
+            .anyMatch(parent -> parent.isSealed() && parent.isAssignableFrom(second));
   }
 
   private static boolean areCompatible(ResolvableType first, ResolvableType other) {

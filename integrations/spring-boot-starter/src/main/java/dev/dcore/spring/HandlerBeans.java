@@ -142,7 +142,7 @@ final class HandlerBeans
         && classes.subtypes(type, origin).stream().anyMatch(this::hasHandlersCached)) {
       try {
         create(name, definition);
-      } catch (BeansException | Misconfigured e) {
+      } catch (BeansException e) {
         // `classes.subtypes` found a subtype with handlers by scanning packages, but the factory
         // may never return that subtype. So fail startup only if the bean turned out to have
         // handlers, or is misconfigured.
@@ -161,12 +161,12 @@ final class HandlerBeans
     }
     try {
       var _ = beans.getBean(name);
-    } catch (ScopeNotActiveException e) {
-      throw new Misconfigured(
-          "The @JobWorker, @TopicSubscriber or @OnOneInstance method of %s cannot run in the scope \"%s\""
-              .formatted(name, definition.getScope()),
-          "move the method to a singleton",
-          e);
+    } catch (ScopeNotActiveException _) {
+      LOG.warn(
+          "The methods of {} run only while it exists in the scope \"{}\": move them to a singleton",
+          name,
+          definition.getScope());
+      return;
     }
     if (!definition.isSingleton()) {
       scoped.add(name);

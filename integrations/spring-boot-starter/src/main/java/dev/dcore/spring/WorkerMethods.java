@@ -23,6 +23,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -38,6 +40,8 @@ import org.springframework.util.ReflectionUtils;
 /// Finds the [JobWorker] and [TopicSubscriber] methods of each bean, checks them, and hands them to
 /// [Workers]. Thread-safe.
 final class WorkerMethods implements DestructionAwareBeanPostProcessor {
+  private static final Logger LOG = LoggerFactory.getLogger(WorkerMethods.class);
+
   /// Maximum number of workers per method. Each worker costs a thread and, while idle, a pending
   /// request.
   private static final int CONCURRENCY_MAX = 1_000;
@@ -136,21 +140,27 @@ final class WorkerMethods implements DestructionAwareBeanPostProcessor {
     queueWorkers.removeIf(each -> each.bean() == bean);
   }
 
-  /// Registers a worker. Fails if its queue already has a worker with an incompatible body type,
-  /// because any worker of a queue may receive any of its jobs.
+  /// Registers a worker. Any worker of a queue may receive any of its jobs, so this fails if
+  /// another worker takes a different variant. Unrelated types get only a warning, because they may
+  /// be two views of the same jobs.
   private synchronized void addQueueWorker(QueueWorker candidate) {
     for (QueueWorker other : queueWorkers) {
       if (other.queue().equals(candidate.queue())
           && !other.body().sharesQueueWith(candidate.body())) {
-        throw new Misconfigured(
+        String problem =
             "%s(%s) and %s(%s) both work on the queue \"%s\", so each would get the other's jobs"
                 .formatted(
                     other.path(),
                     other.body(),
                     candidate.path(),
                     candidate.body(),
-                    candidate.queue()),
-            "give each its own queue, or let one method take a sealed type and switch over it");
+                    candidate.queue());
+        String remedy =
+            "give each its own queue, or let one method take a sealed type and switch over it";
+        if (other.body().isSiblingOf(candidate.body())) {
+          throw new Misconfigured(problem, remedy);
+        }
+        LOG.warn("{}: {}", problem, remedy);
       }
     }
     queueWorkers.add(candidate);

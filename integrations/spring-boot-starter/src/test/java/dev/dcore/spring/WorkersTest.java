@@ -27,6 +27,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -39,6 +40,8 @@ import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.Scope;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -320,12 +323,13 @@ class WorkersTest {
   }
 
   @Test
-  void aScopeThatIsNotActiveStopsTheStart() {
+  @ExtendWith(OutputCaptureExtension.class)
+  void aScopeThatIsNotActiveGetsAWarning(CapturedOutput log) {
     RefreshScope scope = new RefreshScope();
     scope.failsOnce = true;
 
-    assertThat(apps.refusal(beans().and(scope.with(Worker.class)), "name=q"))
-        .contains("scoped cannot run in the scope");
+    assertThat(start(beans().and(scope.with(Worker.class))).isRunning()).isTrue();
+    assertThat(log).contains("scoped run only while it exists in the scope");
   }
 
   @ParameterizedTest
@@ -678,9 +682,20 @@ class WorkersTest {
   static class AnyJob extends Two<byte[], Object> {}
 
   @Test
-  void workersShareAQueueIfNoneCanMisreadAJob() {
+  @ExtendWith(OutputCaptureExtension.class)
+  void workersShareAQueueIfNoneCanMisreadAJob(CapturedOutput log) {
     assertThat(start(beans(SameItems.class, AnyJob.class)).isRunning()).isTrue();
     assertThat(start(beans(Unrelated.class), "workers=0").isRunning()).isTrue();
+    assertThat(log).doesNotContain("both work on the queue");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      classes = {Unrelated.class, UnrelatedItems.class, UnrelatedContents.class, OneVariant.class})
+  @ExtendWith(OutputCaptureExtension.class)
+  void workersThatMayMisreadAJobGetAWarning(Class<?> type, CapturedOutput log) {
+    assertThat(start(beans(type)).isRunning()).isTrue();
+    assertThat(log).contains("both work on the queue");
   }
 
   static class NoJob {
@@ -706,12 +721,7 @@ class WorkersTest {
         Arguments.of(Returns.class, "name=q", "handle returns the type String"),
         Arguments.of(Detached.class, "name=q", "@Async"),
         Arguments.of(TwoBodies.class, "name=q", "duplicate parameter of type int"),
-        Arguments.of(Unrelated.class, "name=q", "two(Paid) both work on the queue"),
-        Arguments.of(UnrelatedItems.class, "name=q", "two(List<Paid>) both work on the queue"),
-        Arguments.of(
-            UnrelatedContents.class, "name=q", "two(Envelope<Paid>) both work on the queue"),
         Arguments.of(Siblings.class, "name=q", "two(Cancelled) both work on the queue"),
-        Arguments.of(OneVariant.class, "name=q", "two(Event) both work on the queue"),
         Arguments.of(NoJob.class, "name=q", "one each of: the body, KeptMessage"),
         Arguments.of(SameName.class, "name=q", "both subscribe to \"t\" as \"s\""),
         Arguments.of(Final.class, "name=q", "neither private nor final"),
