@@ -106,6 +106,9 @@ public interface Dcore extends AutoCloseable {
   /// Returns the service registry, which tracks the address and health of each instance of a
   /// service. The first call waits until the registry is loaded. A member's registrations last
   /// until they are removed; a client's registrations end with the client.
+  ///
+  /// Under gossip, a new member that reaches no seed returns the registry after 10 seconds. It
+  /// accepts registrations, but lookups throw `IllegalStateException` until it is loaded.
   Catalogue services() throws DcoreException, InterruptedException;
 
   /// Returns a durable queue, which gives each job to one worker at a time until a worker completes

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// that have data. It becomes complete when it has pulled from a complete member, or when no member
 /// has data that it lacks.
 ///
+/// An incomplete replica accepts writes, and pulls from other incomplete ones. It then marks its
+/// data as *partial* on disk, so that a restart does not make it complete.
+///
 /// A replica stays inactive until it is first used, and answering the query does not activate it.
 /// Members that run release 0.4 or earlier do not support the query, and are assumed to have data.
 ///
@@ -69,6 +72,7 @@ final class FirstCopy {
   }
 
   private final Host host;
+  private final Storage storage;
   private final Supplier<@Nullable Parts> activateReplica;
   private final Timers<Boolean> polls;
   private final List<Runnable> waiting = new ArrayList<>();
@@ -88,11 +92,14 @@ final class FirstCopy {
   private long formerMembersDeadlineNanos = Long.MAX_VALUE;
   private int cursor;
   private boolean complete;
+  private boolean partial;
 
   /// @param activateReplica a function that activates the local replica and returns its components,
   ///   or null if the replica is not running
-  FirstCopy(Host host, int replicasMin, Supplier<@Nullable Parts> activateReplica) {
+  FirstCopy(
+      Host host, Storage storage, int replicasMin, Supplier<@Nullable Parts> activateReplica) {
     this.host = host;
+    this.storage = storage;
     this.activateReplica = activateReplica;
     this.polls = host.timers(_ -> poll());
     this.replicasMin = replicasMin;
@@ -118,7 +125,26 @@ final class FirstCopy {
     }
   }
 
-  void complete() {
+  void onLoaded(boolean hasData) {
+    partial = storage.saved(Formats.PARTIAL_KEY) != null;
+    if (complete || (hasData && !partial)) {
+      complete();
+    }
+  }
+
+  /// Called before the running replica stores data that is not a copy of the cluster's.
+  void markPartial() {
+    if (!complete && !partial) {
+      partial = true;
+      storage.put(Formats.PARTIAL_KEY, new byte[] {1});
+    }
+  }
+
+  private void complete() {
+    if (partial) {
+      partial = false;
+      storage.put(Formats.PARTIAL_KEY, null);
+    }
     complete = true;
     waiting.forEach(Runnable::run);
     waiting.clear();
@@ -183,6 +209,9 @@ final class FirstCopy {
       Reply reply = replies.get(member.id());
       if (reply != null && reply.hasFlags(HAS_DATA)) {
         Parts parts = activateReplica.get();
+        if (parts != null && replies.values().stream().noneMatch(it -> it.hasFlags(COMPLETE))) {
+          markPartial();
+        }
         if (parts == null || !parts.isCaughtUpWith(member, reply.sinceNanos)) {
           sources.add(member);
         } else if (reply.hasFlags(COMPLETE) && parts.hasData()) {

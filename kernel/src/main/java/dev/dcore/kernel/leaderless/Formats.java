@@ -19,6 +19,7 @@ import java.util.function.Function;
 ///   key               value
 ///   'a'               1                 present while this member is out of quorums; see Fence
 ///   'h'               Header            the version vector and related state
+///   'p'               1                 present while the data may be partial; see FirstCopy
 ///   'c' | id (8)      VersionVector     a residual, which rows may share; see Residuals
 ///   'r' | …           Stored            a row: the concurrent values of one key; see Key
 /// ```
@@ -33,6 +34,7 @@ final class Formats {
 
   static final Key AWAY_KEY = new Key(new byte[] {'a'});
   static final Key HEADER_KEY = new Key(new byte[] {'h'});
+  static final Key PARTIAL_KEY = new Key(new byte[] {'p'});
   static final byte RESIDUAL = 'c';
 
   /// The maximum value of a counter or an epoch. It is low enough to rule out overflow.

@@ -106,7 +106,7 @@ public final class Leaderless implements Service {
     this.storage = new Storage(host::timers, keys, this::stop);
     this.loading = host.timers(this::load);
     this.period = host.timers(_ -> onPeriod());
-    this.firstCopy = new FirstCopy(host, config.replicasMin(), this::wakeAndGetParts);
+    this.firstCopy = new FirstCopy(host, storage, config.replicasMin(), this::wakeAndGetParts);
     host.serve(Peers.SUBJECT, this::onRequest);
     host.serve(FirstCopy.SUBJECT, (_, _, answer) -> answer.accept(firstCopy.reply(mayHaveData())));
     host.answer(Questions.AwaitFirstCopy.class, this::onAwaitFirstCopy);
@@ -159,7 +159,12 @@ public final class Leaderless implements Service {
         .run(
             refusal.or(Rules.changes(update.object(), update.changes())),
             null,
-            call -> parts().update(update, call));
+            call -> {
+              if (update.object().equals(Limits.MIRRORED)) {
+                firstCopy.markPartial();
+              }
+              parts().update(update, call);
+            });
   }
 
   private void onRead(Questions.Read read, Consumer<Answer<Entry>> answer) {
@@ -408,9 +413,7 @@ public final class Leaderless implements Service {
       return;
     }
     state = State.RUNNING;
-    if (parts().hasData()) {
-      firstCopy.complete();
-    }
+    firstCopy.onLoaded(parts().hasData());
     parts().onRunning();
     // A random offset keeps members that woke together from repairing at the same moment.
     long periodNanos = config.repairPeriod().toNanos();

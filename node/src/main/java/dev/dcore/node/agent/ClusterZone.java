@@ -4,7 +4,6 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.dns.DnsZone;
 import dev.dcore.kernel.catalogue.Instance;
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.node.Catalogue;
 import dev.dcore.node.Node;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -47,7 +46,7 @@ final class ClusterZone implements DnsZone {
 
   /// The latest attempt to open the catalogue. All queries wait for the same attempt. Guarded by
   /// `this`.
-  private @Nullable FutureTask<Catalogue> opening;
+  private @Nullable FutureTask<?> opening;
 
   ClusterZone(Node node) {
     this.node = node;
@@ -127,10 +126,10 @@ final class ClusterZone implements DnsZone {
     }
   }
 
-  /// Starts opening the catalogue, unless an attempt is in progress or has succeeded.
-  private synchronized Future<Catalogue> opening() {
+  /// Starts loading the catalogue, unless an attempt is in progress or has succeeded.
+  private synchronized Future<?> opening() {
     if (opening == null || opening.state() == Future.State.FAILED) {
-      opening = new FutureTask<>(node::services);
+      opening = new FutureTask<>(() -> node.services().services());
       Thread.ofVirtual().name("dcore-dns-catalogue").start(opening);
     }
     return opening;

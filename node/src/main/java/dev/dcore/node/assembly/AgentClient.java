@@ -192,7 +192,15 @@ public final class AgentClient extends DcoreClient {
 
   @Override
   public Catalogue services() throws KvStoreFailed, InterruptedException {
-    return session.stateFor(name).services().catalogue();
+    return session.stateFor(name).services().catalogue(this::isKnownToGossip);
+  }
+
+  private boolean isKnownToGossip() {
+    try {
+      return Boolean.TRUE.equals(coordinator().gossips());
+    } catch (KvStoreFailed _) {
+      return false;
+    }
   }
 
   @Override

@@ -134,7 +134,7 @@ final class Features implements Feature {
                 coordinator -> coordinator.opening().open(node)));
     Sessions sessions = coordination.sessions();
     configuration = add(new ConfigurationFeature(sessions, context.scheduler(), store::gossips));
-    catalogue = add(CatalogueFeature.ofMember(context, sessions));
+    catalogue = add(CatalogueFeature.ofMember(context, sessions, store::gossips));
     resources = add(new ResourcesFeature(context, store, messaging, members, sessions));
     applications =
         add(

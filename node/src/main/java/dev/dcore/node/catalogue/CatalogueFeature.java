@@ -9,6 +9,7 @@ import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.coordination.Sessions;
 import dev.dcore.node.endpoints.Served;
 import dev.dcore.node.endpoints.Server;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,23 +21,30 @@ public final class CatalogueFeature implements Feature, Served {
   private final Sessions sessions;
   private final Scheduler scheduler;
   private final Supplier<String> host;
+  private final BooleanSupplier usesGossip;
   private final boolean client;
 
   /// Null until first use. Guarded by `this`.
   private @Nullable OpenCatalogue opened;
 
   private CatalogueFeature(
-      Sessions sessions, Scheduler scheduler, Supplier<String> host, boolean client) {
+      Sessions sessions,
+      Scheduler scheduler,
+      Supplier<String> host,
+      BooleanSupplier usesGossip,
+      boolean client) {
     this.sessions = sessions;
     this.scheduler = scheduler;
     this.host = host;
+    this.usesGossip = usesGossip;
     this.client = client;
   }
 
   /// Creates the feature for a member, whose registrations are durable.
-  public static CatalogueFeature ofMember(NodeContext context, Sessions sessions) {
+  public static CatalogueFeature ofMember(
+      NodeContext context, Sessions sessions, BooleanSupplier usesGossip) {
     return new CatalogueFeature(
-        sessions, context.scheduler(), () -> context.address().host(), false);
+        sessions, context.scheduler(), () -> context.address().host(), usesGossip, false);
   }
 
   /// Creates the feature for a client, whose registrations end with its session.
@@ -44,14 +52,28 @@ public final class CatalogueFeature implements Feature, Served {
   /// @param host the address at which others reach the client
   public static CatalogueFeature ofClient(
       Sessions sessions, Scheduler scheduler, Supplier<String> host) {
-    return new CatalogueFeature(sessions, scheduler, host, true);
+    return new CatalogueFeature(sessions, scheduler, host, () -> false, true);
   }
 
-  /// Returns the catalogue, waiting until it has been loaded.
+  /// Returns the catalogue, waiting until it has been loaded. Under gossip, a member that has not
+  /// copied the data yet returns it unloaded, so that instances can be registered.
   ///
   /// @throws KvStoreFailed if it cannot be read
   /// @throws IllegalStateException if the member or client has stopped
   public Catalogue catalogue() throws KvStoreFailed, InterruptedException {
+    return catalogue(usesGossip);
+  }
+
+  /// Like [#catalogue()], for a client, which has to ask its agent about gossip.
+  ///
+  /// @param gossips called only if the catalogue cannot be read
+  public Catalogue catalogue(BooleanSupplier gossips) throws KvStoreFailed, InterruptedException {
+    OpenCatalogue current = open();
+    current.registry.awaitUsable(gossips);
+    return current.catalogue;
+  }
+
+  Catalogue loadedCatalogue() throws KvStoreFailed, InterruptedException {
     OpenCatalogue current = open();
     current.registry.awaitLoaded();
     return current.catalogue;

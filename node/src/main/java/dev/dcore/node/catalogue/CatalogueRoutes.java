@@ -31,7 +31,7 @@ record CatalogueRoutes(Sessions sessions, CatalogueFeature feature) {
   }
 
   private CatalogueApi.Services services() throws KvStoreFailed, InterruptedException {
-    Catalogue catalogue = feature.catalogue();
+    Catalogue catalogue = feature.loadedCatalogue();
     return new CatalogueApi.Services(
         sessions.name(),
         REPLICATED,
@@ -53,7 +53,7 @@ record CatalogueRoutes(Sessions sessions, CatalogueFeature feature) {
       throws KvStoreFailed, RequestRefused, InterruptedException {
     String service = Registration.service(request.service());
     Boolean healthy = request.healthy();
-    List<Instance> instances = feature.catalogue().instances(service);
+    List<Instance> instances = feature.loadedCatalogue().instances(service);
     if (instances.isEmpty()) {
       throw serviceNotFound(service);
     }

@@ -96,6 +96,21 @@ final class EphemeralRegistrations implements Duty {
     return new KvOp.Put(put.key(), put.value(), lease);
   }
 
+  /// Sets the session's lease before the first review, and returns whether it can be used.
+  synchronized boolean adopt(long sessionLease, long expiredLease) {
+    lease = sessionLease;
+    return lease != 0 && lease != expiredLease;
+  }
+
+  /// Records a registration that no watch reports yet, in case its session ends before one does.
+  void remember(Registration registration, KvOp.Put put, long revision) {
+    KvItem item = new KvItem(put.key(), put.value(), revision, revision, 1, put.lease());
+    registrationsByKey.merge(
+        new String(put.key(), StandardCharsets.UTF_8),
+        new OwnRegistration(registration, item, false),
+        (known, written) -> known.present ? known : written);
+  }
+
   private synchronized void onProbed(
       @Nullable Throwable failure, CompletableFuture<KvStoreFailed> denied) {
     if (failure != null && ErrorCode.of(failure) == ErrorCode.UNAUTHENTICATED) {

@@ -74,11 +74,13 @@ public final class RegisteredServices extends Catalogue {
 
   @Override
   public List<String> services() {
+    registry.requireLoaded();
     return registry.services();
   }
 
   @Override
   public List<Instance> instances(String service) {
+    registry.requireLoaded();
     return registry.instances(Registration.service(service));
   }
 

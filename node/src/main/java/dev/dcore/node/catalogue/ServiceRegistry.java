@@ -11,6 +11,7 @@ import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.catalogue.Health;
 import dev.dcore.kernel.catalogue.Instance;
 import dev.dcore.kernel.catalogue.Registration;
+import dev.dcore.kernel.errors.Coded;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
@@ -20,6 +21,7 @@ import dev.dcore.node.Catalogue;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.gossip.GossipStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -50,8 +52,25 @@ public final class ServiceRegistry {
   /// How long reads at startup wait for the first health checks. Most take milliseconds.
   private static final Duration STARTUP_CHECKS_TIMEOUT = Duration.ofSeconds(1);
 
+  /// How often a client looks for its session while the catalogue is not loaded.
+  private static final Duration SESSION_POLL = Duration.ofMillis(20);
+
   /// How long a registration waits for its first check; longer than the check's own timeout.
   private static final Duration FIRST_CHECK_TIMEOUT = HealthCheck.TIMEOUT.plusSeconds(1);
+
+  /// A lookup's failure while the catalogue is not loaded. Lookups declare no checked exception.
+  private static final class NotLoaded extends IllegalStateException implements Coded {
+    private static final long serialVersionUID = 1;
+
+    NotLoaded(String message, Exception cause) {
+      super(message, cause);
+    }
+
+    @Override
+    public ErrorCode code() {
+      return ErrorCode.UNAVAILABLE;
+    }
+  }
 
   private final String name;
   private final String host;
@@ -75,8 +94,11 @@ public final class ServiceRegistry {
 
   private volatile boolean closed;
 
-  // Whether the catalogue has been loaded. Guarded by this.
-  private boolean loaded;
+  /// Whether a gossip store has been found to accept writes although it cannot be read yet.
+  private volatile boolean writableUnloaded;
+
+  // Whether the catalogue has been loaded, and when. Written while holding this.
+  private volatile boolean loaded;
   private long loadedAtNanos;
 
   /// @param name this program's name. A registration records it to show which program checks the
@@ -138,6 +160,34 @@ public final class ServiceRegistry {
     boolean _ = control.join().run(() -> duty.onChecked(registration, health));
   }
 
+  /// Waits until instances can be registered.
+  void awaitUsable(BooleanSupplier usesGossip) throws KvStoreFailed, InterruptedException {
+    try {
+      if (loaded || !writableUnloaded) {
+        awaitLoaded();
+      }
+    } catch (KvStoreFailed e) {
+      if (!usesGossip.getAsBoolean() || !GossipStore.isRunning(store)) {
+        throw e;
+      }
+      writableUnloaded = true;
+    }
+  }
+
+  /// Like [#awaitLoaded], for a lookup.
+  void requireLoaded() {
+    try {
+      if (!loaded) {
+        awaitLoaded();
+      }
+    } catch (KvStoreFailed e) {
+      throw new NotLoaded(e.sentence(), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new NotLoaded("interrupted while waiting for the service catalogue", e);
+    }
+  }
+
   /// Waits until the whole catalogue has been loaded.
   synchronized void awaitLoaded() throws KvStoreFailed, InterruptedException {
     long end = scheduler.nanoTime() + READ_TIMEOUT.toNanos();
@@ -178,6 +228,11 @@ public final class ServiceRegistry {
                     ? CatalogueKeys.registerAtAgent(registration)
                     : CatalogueKeys.register(registration))
             : putInSession(ephemeral, registration);
+    if (!loaded) {
+      // The regular checks begin once the catalogue is loaded.
+      Health health = new HealthCheck(scheduler, functions).run(registration, stored.revision());
+      return new Instance(registration, stored.revision(), health);
+    }
     Supplier<Optional<Instance>> cachedInstance =
         () ->
             instances(registration.service()).stream()
@@ -209,10 +264,20 @@ public final class ServiceRegistry {
     boolean _ = control.join().takePart();
     long end = scheduler.nanoTime() + READ_TIMEOUT.toNanos();
     for (long lostLease = 0; ; ) {
+      // The duty learns of a session only once the catalogue is loaded.
+      while (!loaded
+          && !registrations.adopt(control.join().lease(), lostLease)
+          && scheduler.nanoTime() < end) {
+        scheduler.sleep(SESSION_POLL);
+      }
       Duration left = Duration.ofNanos(Math.max(0, end - scheduler.nanoTime()));
       KvOp.Put write = registrations.register(registration, lostLease, left);
       try {
-        return put(write);
+        KvAnswer.Stored stored = put(write);
+        if (!loaded) {
+          registrations.remember(registration, write, stored.revision());
+        }
+        return stored;
       } catch (KvStoreFailed e) {
         if (e.code() != ErrorCode.NOT_FOUND) {
           throw e;
@@ -320,7 +385,7 @@ public final class ServiceRegistry {
       throws InterruptedException {
     while (true) {
       List<Instance> now = stored(service);
-      if (!now.equals(last)) {
+      if (loaded && !now.equals(last)) {
         return now;
       }
       wait();

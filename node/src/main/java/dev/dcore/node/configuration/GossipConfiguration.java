@@ -9,6 +9,7 @@ import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.configuration.Change;
 import dev.dcore.kernel.configuration.KeyState;
 import dev.dcore.kernel.coordinators.Duty;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
@@ -68,6 +69,9 @@ public final class GossipConfiguration extends VersionedConfiguration {
   private final Map<String, SettingGroup> settingsByKey = new ConcurrentHashMap<>();
   private final Follower follower = new Follower();
 
+  /// The state of each key that this program has set without being able to read its history.
+  private final Map<String, KeyState> unread = new ConcurrentHashMap<>();
+
   /// The handle of the watch on all settings, or null until a setting is followed. Guarded by this.
   private @Nullable Control watch;
 
@@ -123,10 +127,28 @@ public final class GossipConfiguration extends VersionedConfiguration {
   @Override
   KeyState state(String key) throws KvStoreFailed, InterruptedException {
     List<Change> changes = history(key).stream().map(Version::change).toList();
+    unread.clear();
     long lastNumber = changes.stream().mapToLong(Change::number).max().orElse(0);
     return changes.isEmpty()
         ? KeyState.NONE
         : new KeyState(lastNumber, changes.getLast(), Change.NONE, List.of());
+  }
+
+  /// A member that lacks the cluster's data sets a value as it would during a partition.
+  @Override
+  KeyState stateBeforeSet(String key) throws KvStoreFailed, InterruptedException {
+    // The first failure may have had another cause, such as a client's failover.
+    for (boolean confirmed = !unread.isEmpty(); ; confirmed = true) {
+      try {
+        return state(key);
+      } catch (KvStoreFailed e) {
+        if (e.code() != ErrorCode.UNAVAILABLE || !GossipStore.isRunning(keys)) {
+          throw e;
+        } else if (confirmed) {
+          return unread.computeIfAbsent(key, _ -> KeyState.NONE);
+        }
+      }
+    }
   }
 
   @Override
@@ -164,7 +186,16 @@ public final class GossipConfiguration extends VersionedConfiguration {
     Change change = new Change(state.decided() + 1, id, author, millis, deletes, restores, "", "");
     KvMutation put = new KvOp.Put(keyOf(key, change), CODEC.encode(new Stored(key, change, value)));
     var _ = StoreCalls.await(keys.execute(put), KvAnswer.Stored.class);
-    trimHistory(key);
+    if (unread.replace(key, new KeyState(change.number(), change, Change.NONE, List.of()))
+        == null) {
+      trimHistory(key);
+    } else if (localSettings != null) {
+      boolean _ =
+          control()
+              .run(
+                  () ->
+                      follower.applyUnlessWatched(new Version(key, change, value), localSettings));
+    }
     if (localSettings != null) {
       localSettings.awaitApplied(millis, CALLBACK_TIMEOUT);
     }
@@ -235,6 +266,13 @@ public final class GossipConfiguration extends VersionedConfiguration {
     private final NavigableMap<byte[], Version> versions = new TreeMap<>(Arrays::compareUnsigned);
     private final Set<String> changed = new TreeSet<>();
     private final Map<String, Change> lastApplied = new TreeMap<>();
+
+    /// Applies this program's own change while the watch has not begun.
+    void applyUnlessWatched(Version own, SettingGroup group) {
+      if (!lastApplied.containsKey(own.key())) {
+        group.apply(own.change().atMillis(), own.value());
+      }
+    }
 
     @Override
     public void onKey(KvItem item) {

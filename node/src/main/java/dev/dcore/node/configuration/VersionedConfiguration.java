@@ -32,6 +32,11 @@ public abstract class VersionedConfiguration extends Configuration {
 
   abstract KeyState state(String key) throws KvStoreFailed, InterruptedException;
 
+  /// Returns the state that a new value follows.
+  KeyState stateBeforeSet(String key) throws KvStoreFailed, InterruptedException {
+    return state(key);
+  }
+
   /// Returns the value that a change has set, if it is still in the history.
   abstract Optional<byte[]> value(String key, Change change)
       throws KvStoreFailed, InterruptedException;
@@ -79,7 +84,7 @@ public abstract class VersionedConfiguration extends Configuration {
     requireFits(value);
     return propose(
         key,
-        state(check(key)),
+        stateBeforeSet(check(key)),
         /* deletes= */ false,
         0,
         value.clone(),
@@ -92,7 +97,7 @@ public abstract class VersionedConfiguration extends Configuration {
   void set(String key, byte[] encoded, SettingValues<?> values)
       throws KvStoreFailed, InterruptedException {
     requireFits(encoded);
-    KeyState state = state(key);
+    KeyState state = stateBeforeSet(key);
     // The stored value is missing if later changes have pushed it out of the history. That is
     // harmless: `state` is then outdated, so the proposal below fails with a conflict.
     Optional<byte[]> stored =

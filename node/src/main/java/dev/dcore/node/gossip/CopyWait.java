@@ -12,7 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /// Makes a new member's [GossipStore] wait until it has received its first copy of the replicated
 /// map from another member. Before that, a read could report a key as absent although it exists in
-/// the cluster. Thread-safe.
+/// the cluster. Writes wait too, so that they replace the cluster's values whatever the clocks say,
+/// but only until the copy is *overdue*, which means that a call has timed out. Thread-safe.
 final class CopyWait {
   private static final Logger LOG = LoggerFactory.getLogger(CopyWait.class);
 
@@ -21,6 +22,7 @@ final class CopyWait {
 
   private final NodeContext context;
   private volatile boolean finished;
+  private volatile boolean overdue;
 
   /// Whether `begin` has registered its callbacks with the replica. Guarded by `this`.
   private boolean begun;
@@ -74,7 +76,25 @@ final class CopyWait {
     return context
         .ask(new Questions.AskStatus())
         .handle((_, _) -> true)
-        .thenCompose(_ -> context.scheduler().supply(() -> await(CALL_TIMEOUT)));
+        .thenCompose(_ -> context.scheduler().supply(this::awaitForCall));
+  }
+
+  private synchronized boolean awaitForCall() throws InterruptedException {
+    if (!await(CALL_TIMEOUT) && !overdue) {
+      overdue = true;
+      notifyAll();
+    }
+    return finished;
+  }
+
+  boolean allowsWrites() {
+    return finished || overdue;
+  }
+
+  /// Blocks until writes are allowed, or the timeout expires.
+  synchronized void awaitWritable(Duration timeout) throws InterruptedException {
+    begin();
+    boolean _ = context.scheduler().await(this, timeout.toNanos(), this::allowsWrites);
   }
 
   /// Returns the error for a call whose wait timed out.

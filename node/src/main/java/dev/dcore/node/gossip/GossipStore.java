@@ -60,8 +60,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// One worker thread executes the commands and applies the map's changes to the view. The thread
 /// starts on the first call. It also starts as soon as the map has entries, because this member may
-/// have leases to expire. On a new member, the thread and all calls wait for the [first
-/// copy][CopyWait] of the map to arrive from another member.
+/// have leases to expire. On a new member, calls wait for the [first copy][CopyWait] of the map. If
+/// it is overdue, the store serves every call that does not have to report a key as absent.
 public final class GossipStore implements KvStore {
   private static final Logger LOG = LoggerFactory.getLogger(GossipStore.class);
 
@@ -96,6 +96,8 @@ public final class GossipStore implements KvStore {
   /// The interval between scans for leased keys whose owning member is permanently gone.
   private static final Duration SWEEP_PERIOD = Duration.ofSeconds(30);
 
+  private static final KvQuery.Leases ANY_LEASE = new KvQuery.Leases(0, 1);
+
   private interface Planner {
     Commands.Plan plan() throws KvStoreFailed;
   }
@@ -123,9 +125,10 @@ public final class GossipStore implements KvStore {
   private @Nullable Thread thread;
   private boolean stopped;
 
-  // Whether the one-time work after loading the map has run. This field and the next two are
+  // Whether the one-time work after loading the map has run. This field and the next three are
   // confined to the worker thread.
   private boolean initialized;
+  private boolean initializedWithCopy;
   private long lastExpiryCheckNanos;
   private long lastSweepNanos;
 
@@ -153,6 +156,19 @@ public final class GossipStore implements KvStore {
         ErrorCode.UNSUPPORTED,
         "compare-and-set and transactions need consensus, which gossip lacks: use a plain put or a"
             + " replicated data type, or the coordinator raft, etcd or zookeeper");
+  }
+
+  /// Returns whether a gossip store whose reads have failed is running, and so may only lack its
+  /// first copy. It then accepts writes.
+  ///
+  /// @param store this store, or a client's connection to it
+  public static boolean isRunning(KvStore store) throws InterruptedException {
+    try {
+      var _ = StoreCalls.await(store.ask(ANY_LEASE, ReadLevel.LOCAL), KvAnswer.Leases.class);
+      return true;
+    } catch (KvStoreFailed _) {
+      return false;
+    }
   }
 
   /// Returns whether `ranges` is not empty, and every range lies within `prefix`.
@@ -266,8 +282,7 @@ public final class GossipStore implements KvStore {
   @Override
   public CompletableFuture<KvAnswer> execute(KvMutation command) {
     LongConsumer onDurable = observer.get();
-    CompletableFuture<KvAnswer> answer =
-        enqueue(Commands.ranges(command), () -> commands.plan(command));
+    CompletableFuture<KvAnswer> answer = enqueue(Commands.ranges(command), () -> plan(command));
     var _ =
         answer.thenAccept(
             done -> {
@@ -276,6 +291,16 @@ public final class GossipStore implements KvStore {
               }
             });
     return answer;
+  }
+
+  private Commands.Plan plan(KvMutation command) throws KvStoreFailed {
+    Commands.Plan plan = commands.plan(command);
+    boolean reportsAbsence = plan.changes().isEmpty() && !Commands.ranges(command).isEmpty();
+    boolean compares = command instanceof KvMutation.Txn txn && !txn.compares().isEmpty();
+    if (!initializedWithCopy && (reportsAbsence || compares)) {
+      throw firstCopy.timeoutError();
+    }
+    return plan;
   }
 
   /// Sets the observer that traces writes.
@@ -300,17 +325,11 @@ public final class GossipStore implements KvStore {
     var _ = open();
     QueuedCommand write = new QueuedCommand(ranges, planner, new CompletableFuture<>());
     queued.add(write);
-    if (!firstCopy.isFinished()) {
-      var _ = firstCopy.awaitAsync().thenRun(() -> refuseWithoutCopy(write));
+    if (!firstCopy.allowsWrites()) {
+      var _ = firstCopy.awaitAsync(); // Its timeout releases the worker thread.
     }
     notifyAll();
     return write.answer;
-  }
-
-  private synchronized void refuseWithoutCopy(QueuedCommand write) {
-    if (!firstCopy.isFinished() && queued.remove(write)) {
-      scheduler.execute(() -> write.answer.completeExceptionally(firstCopy.timeoutError()));
-    }
   }
 
   /// Reads this member's view, whatever the read level.
@@ -319,17 +338,23 @@ public final class GossipStore implements KvStore {
     return switch (query) {
       case KvQuery.Get(byte[] key, long at) ->
           ask(new KvQuery.Scan(KvOp.only(key), 1, false, at), level);
+      case KvQuery.Scan scan when isKnownWithoutCopy(scan.range()) ->
+          whenWritable().thenApply(_ -> view.scan(scan));
       case KvQuery.Scan scan -> whenReadable().thenApply(_ -> view.scan(scan));
       case KvQuery.Leases(long after, int limit) ->
-          whenLoaded()
+          whenWritable()
               .thenApply(_ -> new KvAnswer.Leases(view.revision(), leases.list(after, limit)));
       case KvQuery.Predecessor _ -> CompletableFuture.failedFuture(needsConsensus());
     };
   }
 
+  private boolean isKnownWithoutCopy(KeyRange range) {
+    return !firstCopy.isFinished() && KvOp.isOnly(range) && view.get(range.from()) != null;
+  }
+
   @Override
   public CompletableFuture<KvAnswer> keepAlive(long lease) {
-    return whenReadable()
+    return whenWritable()
         .thenCompose(
             _ ->
                 leases.renewalNeedsWrite(lease)
@@ -340,14 +365,7 @@ public final class GossipStore implements KvStore {
 
   @Override
   public CompletableFuture<List<byte[]>> leaseKeys(long lease) {
-    // If the first copy has not arrived, nothing was written, so report no keys instead of failing.
-    return whenLoaded()
-        .thenApply(_ -> leases.keys(lease))
-        .exceptionallyCompose(
-            e ->
-                firstCopy.isFinished()
-                    ? CompletableFuture.failedFuture(e)
-                    : CompletableFuture.completedFuture(List.of()));
+    return (firstCopy.isFinished() ? open() : whenWritable()).thenApply(_ -> leases.keys(lease));
   }
 
   /// Creates or renews a local copy of a lease that another store has just granted or renewed. Keys
@@ -365,6 +383,14 @@ public final class GossipStore implements KvStore {
   /// Does nothing: all parts of the node share this store until [#halt].
   @Override
   public void close() {}
+
+  /// Like [#whenReadable], but needs only this member's own data if the first copy is overdue. An
+  /// empty command then shows that the worker thread has loaded that data.
+  private CompletableFuture<?> whenWritable() {
+    return firstCopy.isFinished()
+        ? whenReadable()
+        : enqueue(List.of(), () -> new Commands.Plan(List.of(), () -> new KvAnswer.Deleted(0, 0)));
+  }
 
   /// Like [#whenLoaded], but fails at once if the view is stale because the replica has stopped or
   /// stalled.
@@ -411,8 +437,8 @@ public final class GossipStore implements KvStore {
 
   private void run() {
     try {
-      while (!firstCopy.isFinished()) {
-        boolean _ = firstCopy.await(PERIOD);
+      while (!firstCopy.allowsWrites()) {
+        firstCopy.awaitWritable(PERIOD);
       }
       mirror.start();
       witness.start();
@@ -434,15 +460,19 @@ public final class GossipStore implements KvStore {
 
   private void step() throws KvStoreFailed, InterruptedException {
     boolean _ = scheduler.await(this, PERIOD.toNanos(), this::hasWork);
-    catchUp();
-    if (!initialized) {
+    boolean copyArrived = !initializedWithCopy && firstCopy.isFinished();
+    catchUp(copyArrived);
+    if (!initialized || copyArrived) {
       initialized = true;
       witness.onLoaded();
       markDormant();
+    }
+    if (copyArrived) {
+      initializedWithCopy = true;
       migrateServices();
     }
     CompletableFuture<Boolean> loading = open();
-    if (!loading.isDone()) {
+    if (initializedWithCopy && !loading.isDone()) {
       scheduler.execute(() -> loading.complete(true));
     }
     if (scheduler.nanoTime() - lastExpiryCheckNanos >= PERIOD.toNanos()) {
@@ -467,12 +497,12 @@ public final class GossipStore implements KvStore {
     return allChanged || !changedKeys.isEmpty() || !queued.isEmpty();
   }
 
-  private void catchUp() throws KvStoreFailed, InterruptedException {
+  private void catchUp(boolean copyArrived) throws KvStoreFailed, InterruptedException {
     NavigableSet<byte[]> keys;
     boolean reloadAll;
     synchronized (this) {
       keys = changedKeys;
-      reloadAll = allChanged;
+      reloadAll = allChanged || copyArrived;
       changedKeys = new TreeSet<>(Arrays::compareUnsigned);
       allChanged = false;
     }

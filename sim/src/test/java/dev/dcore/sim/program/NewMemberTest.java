@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.dns.DnsZone;
-import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.node.Coordinators;
@@ -53,9 +52,10 @@ class NewMemberTest {
         for (Executable call :
             List.<Executable>of(
                 () -> third.keyValues().get("colour"),
-                () -> third.keyValues().put("colour", "blue"),
-                third::services)) {
-          assertEquals(ErrorCode.UNAVAILABLE, assertThrows(DcoreException.class, call).code());
+                () -> third.keyValues().delete("colour"),
+                () -> third.services().remove("web"),
+                () -> third.services().instances("web"))) {
+          assertUnavailable(call);
         }
         assertEquals(List.of(), third.keyValues().bytes().store().leaseKeys(1).get());
         assertFalse(database.known());
@@ -68,6 +68,58 @@ class NewMemberTest {
           assertEquals(List.of(), Health.ready(third).reasons());
         }
       }
+    }
+  }
+
+  @Test
+  void writesBeforeTheSeedRunsReachTheCluster() throws Exception {
+    Node first = filled();
+    first.halt();
+    try (Node second = member("n2", first).admin().start();
+        DcoreClient client = DcoreClient.connect(second.dataDirectory())) {
+      assertTrue(second.services().register("api", 81, () -> true).healthy());
+      assertTrue(client.services().register("api", 82, () -> true).healthy());
+      var removed = second.services().register("api", 83, () -> false);
+      assertFalse(removed.healthy());
+      assertTrue(second.services().remove("api", removed.address()));
+      second.keyValues().put("colour", "blue");
+      assertEquals(Optional.of("blue"), second.keyValues().get("colour"));
+      Setting<String> database = database(second);
+      database.set("test");
+      database.set("staging");
+      assertEquals("staging", database.get());
+      Thread.sleep(SOON);
+      assertFalse(Health.ready(second).ok());
+
+      try (Node seed = member("n1").bind(first.address().toString()).start()) {
+        Thread.sleep(SOON);
+        assertEquals(2, seed.services().healthy("api").size());
+        assertEquals(2, seed.services().instances("api").size());
+        assertEquals(Optional.of("blue"), seed.keyValues().get("colour"));
+        assertEquals("staging", database(seed).get());
+        assertEquals(List.of("api", "web"), client.services().services());
+      }
+    }
+  }
+
+  @Test
+  void itsOwnWritesDoNotCountAsACopyAfterARestart() throws Exception {
+    Node first = filled();
+    first.halt();
+    Node second = member("n2", first).start();
+    second.keyValues().put("size", "large");
+    second.halt();
+
+    Node again = member("n2", first).start();
+    assertUnavailable(() -> again.keyValues().get("colour"));
+    Node seed = member("n1").bind(first.address().toString()).start();
+    Thread.sleep(SOON);
+    assertEquals(Optional.of("large"), seed.keyValues().get("size"));
+    seed.halt();
+    again.halt();
+
+    try (Node alone = member("n2", first).start()) {
+      assertEquals(Optional.of("red"), alone.keyValues().get("colour"));
     }
   }
 
@@ -139,14 +191,16 @@ class NewMemberTest {
           Class.forName("dev.dcore.node.agent.ClusterZone").getDeclaredConstructor(Node.class);
       zones.setAccessible(true);
       DnsZone zone = (DnsZone) zones.newInstance(second);
-      long begun = Simulated.nanos();
-      assertThrows(IllegalStateException.class, () -> zone.find("web.service"));
-      assertTrue(Simulated.nanos() - begun < Duration.ofSeconds(4).toNanos());
+      for (int i = 0; i < 10; i++) {
+        long begun = Simulated.nanos();
+        assertThrows(IllegalStateException.class, () -> zone.find("web.service"));
+        assertTrue(Simulated.nanos() - begun < Duration.ofSeconds(4).toNanos());
+      }
     }
   }
 
   private static void assertUnavailable(Executable call) {
-    assertEquals(ErrorCode.UNAVAILABLE, assertThrows(DcoreException.class, call).code());
+    assertEquals(ErrorCode.UNAVAILABLE, ErrorCode.of(assertThrows(Exception.class, call)));
   }
 
   private static Setting<String> database(Node node) {
