@@ -29,10 +29,10 @@ import java.util.List;
 /// [AssertionHooks] uses this to ignore an `AssertionError` that is created but never raised.
 ///
 /// A prediction is needed because the `throw` itself cannot be observed. The JVM has no hook for
-/// it, and the simulator does not add one to the classes of the JDK or of a JUnit test. So this
+/// it, and the simulator does not add one to the classes of the JDK or of a test's jars. So this
 /// class reads the bytecode of the methods on the stack. In one forward pass, it follows the error
 /// through return values, the top of the operand stack and local variables. It does not follow the
-/// error into a field or a collection.
+/// error into a field or a collection: `StoredThrows` covers those in a test's own classes.
 final class ErrorFlow {
   /// The error's class, and then its superclasses.
   private final List<ClassDesc> types = new ArrayList<>();

@@ -47,6 +47,7 @@ final class AssertionsTest {
           Thread.sleep(1);
           throw errors.getFirst();
         }
+        case "field" -> new Deferred(table(way).getFirst()).raise();
         default -> IO.println(table(way));
       }
     }
@@ -65,6 +66,13 @@ final class AssertionsTest {
       if (!to.add(maker.apply(text))) {
         throw new IllegalStateException();
       }
+    }
+  }
+
+  /// Is first loaded during a run.
+  private record Deferred(Throwable error) {
+    void raise() throws Throwable {
+      throw error;
     }
   }
 
@@ -87,11 +95,10 @@ final class AssertionsTest {
   @Test
   void swallowedErrorFailsAndNamesTheOptOut() {
     for (String way :
-        List.of("thrown", "junit", "chosen", "supplied", "wrapped", "variable", "future")) {
+        List.of("thrown", "junit", "chosen", "supplied", "wrapped", "variable", "future", "stored", "field")) {
       assertCounts(way, _ -> Swallows.main(way));
       assertCounts(way, _ -> inProcess(way));
     }
-    assertCounts("stored", _ -> inProcess("stored"));
   }
 
   @Test

@@ -1,5 +1,8 @@
 package dev.dcore.sim.threads.install;
 
+import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.OwnLoader;
+import dev.dcore.sim.threads.patching.StoredThrows;
 import dev.dcore.sim.campaign.UnsupportedJvm;
 import dev.dcore.sim.threads.Internals;
 import dev.dcore.sim.threads.SharedState;
@@ -176,6 +179,7 @@ public final class Installation implements ClassFileTransformer {
     boolean _ = needsRedirects(Timer.class) && needsRedirects(Objects.class);
     int _ = IdentityHashes.hashCode(Internals.carrier(), Thread.State.NEW);
     JdkAccesses.prepare();
+    StoredThrows.prepare();
     JdkProperties.prepare(jvm.getAllLoadedClasses());
     jvm.addTransformer(this, true);
     retransform(jvm, type -> patches.concerns(nameOf(type)) || needsRedirects(type));
@@ -212,7 +216,8 @@ public final class Installation implements ClassFileTransformer {
   private static boolean needsRedirects(Class<?> type) {
     List<Redirects.Call> calls = DefinitionHooks.redirectsOf(nameOf(type), type.getClassLoader());
     boolean accesses = JdkAccesses.concerns(nameOf(type), type.getClassLoader());
-    if (calls.isEmpty() && !accesses) {
+    boolean ofTest = isOfTest(nameOf(type), type.getClassLoader(), type.getProtectionDomain());
+    if (calls.isEmpty() && !accesses && !ofTest) {
       return false;
     }
     try {
@@ -221,10 +226,15 @@ public final class Installation implements ClassFileTransformer {
         return true;
       }
       return Redirected.apply(bytes, calls) != bytes
-          || (accesses && JdkAccesses.apply(bytes) != bytes);
+          || (accesses && JdkAccesses.apply(bytes) != bytes) || (ofTest && StoredThrows.apply(bytes) != bytes);
     } catch (UncheckedIOException | IllegalArgumentException _) {
       return true;
     }
+  }
+
+  /// The classes of a process are excluded, because their loader adds the same hooks.
+  private static boolean isOfTest(String name, @Nullable ClassLoader loader, @Nullable ProtectionDomain domain) {
+    return loader != null && StoredThrows.concerns(name, domain) && !OwnLoader.covers(loader);
   }
 
   private static String nameOf(Class<?> type) {
@@ -243,6 +253,10 @@ public final class Installation implements ClassFileTransformer {
     }
     byte[] bytes = patches.concerns(name) ? patches.apply(name, original) : original;
     bytes = JdkAccesses.concerns(name, loader) ? JdkAccesses.apply(bytes) : bytes;
+    if (isOfTest(name, loader, domain)) {
+      byte[] patched = bytes;
+      bytes = Carrier.outside(() -> StoredThrows.apply(patched));
+    }
     bytes = Redirected.apply(bytes, DefinitionHooks.redirectsOf(name, loader));
     return bytes == original ? null : bytes;
   }
