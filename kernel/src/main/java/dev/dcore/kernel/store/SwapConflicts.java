@@ -23,7 +23,6 @@ public final class SwapConflicts {
   /// Stands for a lease that the command itself grants. It differs from every key's current lease.
   private static final long NEW_LEASE = -1;
 
-  @SuppressWarnings("ArrayRecordComponent") // It is compared only by `ORDER`.
   private record Write(byte[] key, long lease) {}
 
   private static final Comparator<Write> ORDER =

@@ -16,7 +16,11 @@ final class SwapConflictsTest {
   private static final byte[] KEY = Bytes.utf8("key");
 
   private final SwapConflicts conflicts =
-      new SwapConflicts(new ReplicatedState(new StateStore(new MemoryBytes()), new KvMachine(StoreLimits.DEFAULT), ReplicatedState.Config.DEFAULT));
+      new SwapConflicts(
+          new ReplicatedState(
+              new StateStore(new MemoryBytes()),
+              new KvMachine(StoreLimits.DEFAULT),
+              ReplicatedState.Config.DEFAULT));
 
   @Test
   void aPutWithAnotherLeaseConflictsUntilItIsApplied() {

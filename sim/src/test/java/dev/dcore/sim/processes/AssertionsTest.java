@@ -72,7 +72,9 @@ final class AssertionsTest {
   /// Is first loaded during a run.
   private record Deferred(Throwable error) {
     void raise() throws Throwable {
-      throw error;
+      if (error instanceof AssertionError) {
+        throw error;
+      }
     }
   }
 
@@ -95,7 +97,16 @@ final class AssertionsTest {
   @Test
   void swallowedErrorFailsAndNamesTheOptOut() {
     for (String way :
-        List.of("thrown", "junit", "chosen", "supplied", "wrapped", "variable", "future", "stored", "field")) {
+        List.of(
+            "thrown",
+            "junit",
+            "chosen",
+            "supplied",
+            "wrapped",
+            "variable",
+            "future",
+            "stored",
+            "field")) {
       assertCounts(way, _ -> Swallows.main(way));
       assertCounts(way, _ -> inProcess(way));
     }

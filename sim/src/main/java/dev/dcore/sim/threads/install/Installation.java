@@ -1,10 +1,9 @@
 package dev.dcore.sim.threads.install;
 
-import dev.dcore.sim.threads.Carrier;
-import dev.dcore.sim.threads.OwnLoader;
-import dev.dcore.sim.threads.patching.StoredThrows;
 import dev.dcore.sim.campaign.UnsupportedJvm;
+import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Internals;
+import dev.dcore.sim.threads.OwnLoader;
 import dev.dcore.sim.threads.SharedState;
 import dev.dcore.sim.threads.ThreadParts;
 import dev.dcore.sim.threads.agent.Agent;
@@ -27,6 +26,7 @@ import dev.dcore.sim.threads.patching.Patch;
 import dev.dcore.sim.threads.patching.Prefixes;
 import dev.dcore.sim.threads.patching.Redirected;
 import dev.dcore.sim.threads.patching.Redirects;
+import dev.dcore.sim.threads.patching.StoredThrows;
 import dev.dcore.sim.threads.patching.TestedJdks;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -226,14 +226,16 @@ public final class Installation implements ClassFileTransformer {
         return true;
       }
       return Redirected.apply(bytes, calls) != bytes
-          || (accesses && JdkAccesses.apply(bytes) != bytes) || (ofTest && StoredThrows.apply(bytes) != bytes);
+          || (accesses && JdkAccesses.apply(bytes) != bytes)
+          || (ofTest && StoredThrows.apply(bytes) != bytes);
     } catch (UncheckedIOException | IllegalArgumentException _) {
       return true;
     }
   }
 
   /// The classes of a process are excluded, because their loader adds the same hooks.
-  private static boolean isOfTest(String name, @Nullable ClassLoader loader, @Nullable ProtectionDomain domain) {
+  private static boolean isOfTest(
+      String name, @Nullable ClassLoader loader, @Nullable ProtectionDomain domain) {
     return loader != null && StoredThrows.concerns(name, domain) && !OwnLoader.covers(loader);
   }
 

@@ -4,7 +4,6 @@ import static java.lang.constant.ConstantDescs.CD_Object;
 import static java.lang.constant.ConstantDescs.CD_void;
 
 import dev.dcore.sim.threads.agent.ClassFiles;
-import java.io.UncheckedIOException;
 import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.CodeBuilder;
@@ -39,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 public final class StoredThrows implements CodeTransform {
   private static final String SIMULATOR = locationOf(StoredThrows.class.getProtectionDomain());
 
-  private static final List<String> PRODUCT = List.of("dev/dcore/kernel/", "dev/dcore/io/", "dev/dcore/node/");
+  private static final List<String> PRODUCT =
+      List.of("dev/dcore/kernel/", "dev/dcore/io/", "dev/dcore/node/");
 
   private final CodeModel original;
   private final List<Label> handlers = new ArrayList<>();
