@@ -5,14 +5,22 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.AnnotationIntrospector;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.AnnotationIntrospectorPair;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 
 /// Makes a mapper deserialize properties that are marked read-only. Applications use that mark to
 /// keep their clients from setting a field. A stored value comes from the application itself, so
@@ -28,7 +36,43 @@ final class ReadOnlyProperties extends AnnotationIntrospectorPair {
   static JsonMapper applyTo(JsonMapper mapper) {
     JsonMapper.Builder copy = mapper.rebuild();
     return copy.annotationIntrospector(new ReadOnlyProperties(copy.annotationIntrospector()))
+        .addModule(new SimpleModule("dcore-totals").setDeserializerModifier(new TotalsLast()))
         .build();
+  }
+
+  /// Applies [ReadOnlyTotals] to the classes that need it. Jackson rejects a repeated object id or
+  /// constructor argument.
+  private static final class TotalsLast extends ValueDeserializerModifier {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public ValueDeserializer<?> modifyDeserializer(
+        DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> reader) {
+      if (!(reader instanceof BeanDeserializerBase || reader instanceof Decorator)
+          || bean.getBeanClass().isRecord()
+          || bean.get().getObjectIdInfo() != null) {
+        return reader;
+      }
+      JsonIgnoreProperties listed = bean.getClassInfo().getAnnotation(JsonIgnoreProperties.class);
+      Set<String> names = new LinkedHashSet<>();
+      for (BeanPropertyDefinition property : bean.get().findProperties()) {
+        Class<?> type = property.getRawPrimaryType();
+        if ((type.isPrimitive() || Number.class.isAssignableFrom(type))
+            && !property.hasConstructorParameter()
+            && isReadOnly(property, listed)) {
+          names.add(property.getName());
+        }
+      }
+      return names.isEmpty() ? reader : new ReadOnlyTotals(reader, names);
+    }
+
+    private static boolean isReadOnly(
+        BeanPropertyDefinition property, @Nullable JsonIgnoreProperties listed) {
+      Annotated mutator = property.getMutator();
+      JsonProperty declared = mutator == null ? null : mutator.getAnnotation(JsonProperty.class);
+      return (declared != null && declared.access() == JsonProperty.Access.READ_ONLY)
+          || (listed != null && List.of(listed.value()).contains(property.getName()));
+    }
   }
 
   @Override

@@ -34,7 +34,7 @@ final class VariantCheck extends ValueDeserializerModifier {
     if (properties.stream().anyMatch(each -> each.getName().equals(Variants.FIELD))) {
       return reader; // The class uses the type field's name for a property of its own.
     }
-    return withTypeCheck(reader, type, config, object -> fits(object, properties));
+    return withTypeCheck(reader, type, config, object -> fits(object, properties, config));
   }
 
   /// Adds the check to a custom deserializer that is specified in an annotation. This needs its own
@@ -103,13 +103,21 @@ final class VariantCheck extends ValueDeserializerModifier {
     return build == null ? builder.getBeanClass() : build.getRawReturnType();
   }
 
-  /// Returns whether the object's fields match these properties. If they do, an unknown type name
-  /// is assumed to be a former name of the class.
-  private static boolean fits(JsonNode object, List<BeanPropertyDefinition> properties) {
+  private static boolean fits(
+      JsonNode object, List<BeanPropertyDefinition> properties, DeserializationConfig config) {
     return Variants.fits(
-        object.size(),
         properties,
-        each -> object.has(each.getName()) || object.has(each.getInternalName()),
+        each -> isPresent(object, each, config),
         each -> each.couldDeserialize() && each.getRawPrimaryType().isPrimitive());
+  }
+
+  private static boolean isPresent(
+      JsonNode object, BeanPropertyDefinition property, DeserializationConfig config) {
+    if (object.has(property.getName()) || object.has(property.getInternalName())) {
+      return true;
+    }
+    var aliases =
+        config.getAnnotationIntrospector().findPropertyAliases(config, property.getPrimaryMember());
+    return aliases != null && aliases.stream().anyMatch(each -> object.has(each.getSimpleName()));
   }
 }

@@ -88,6 +88,22 @@ class VariantsTest {
     assertEquals(new Paid("a", 0), codec.decode(codec.encode(new Summary("a")), Paid.class));
   }
 
+  sealed interface Parcel {}
+
+  static non-sealed class Box implements Parcel {
+    public int grams = 1;
+  }
+
+  static final class TrackedBox extends Box {}
+
+  @Test
+  void aReaderMayExtendAVariant() throws IOException {
+    Box box = new Box();
+    box.grams = 7;
+
+    assertEquals(7, JACKSON.decode(JACKSON.encode(box), TrackedBox.class).grams);
+  }
+
   sealed interface Door {}
 
   @JsonTypeName("opened")

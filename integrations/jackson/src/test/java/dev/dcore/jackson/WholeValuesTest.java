@@ -129,6 +129,44 @@ class WholeValuesTest {
     assertTrue(refusal(value).startsWith("label "));
   }
 
+  static final class Login extends Entity {
+    private String storedName;
+
+    @JsonProperty(access = Access.WRITE_ONLY)
+    public String getName() {
+      return storedName;
+    }
+  }
+
+  @Test
+  void aGetterWithAnotherNameShowsALoss() {
+    Login login = new Login();
+    login.storedName = "ann";
+
+    assertTrue(refusal(login).startsWith("storedName "));
+  }
+
+  static final class Folder extends Entity {
+    private List<Folder> children = List.of();
+
+    public List<Folder> getChildren() {
+      return new ArrayList<>(children);
+    }
+  }
+
+  @Test
+  void aLossDeepBehindCopyingGettersIsFoundPromptly() {
+    Folder folder = new Folder();
+    folder.secret = "s";
+    for (int depth = 0; depth < 40; depth++) {
+      Folder parent = new Folder();
+      parent.children = List.of(folder);
+      folder = parent;
+    }
+
+    assertTrue(refusal(folder).startsWith("secret "));
+  }
+
   static final class Sequence {
     public long next;
     private String label;

@@ -39,7 +39,7 @@ final class Substitutes {
   private static final Text NONSENSE = new Text("?" + MARK);
 
   /// Maximum number of probes per stored value, since each probe re-encodes the whole value. Beyond
-  /// the limit, a changed value is assumed to be lost.
+  /// the limit, a changed string counts as lost only if a probe has already found a substitute.
   private static final int PROBES_MAX = 256;
 
   /// The location of a value in the stored tree.
@@ -60,6 +60,7 @@ final class Substitutes {
   private final Set<String> understoodKeys = new HashSet<>();
 
   private int probes;
+  private boolean hasSubstitute;
 
   /// @param baseline the result of a round trip of the unmodified document
   /// @param roundTrip a function that decodes and re-encodes the document as it currently is,
@@ -106,14 +107,16 @@ final class Substitutes {
 
   private boolean isLost(Tree stored, List<Tree> candidates, Place place) {
     if (probes >= PROBES_MAX) {
-      return true;
+      return hasSubstitute;
     }
     Tree probed = probe(place, NONSENSE, stored);
     if (!treatsNonsenseAlike(probed, List.of())) {
       // The class rejected the nonsense or kept it, so it never substitutes values in this field.
       fieldsWithoutSubstitute.add(place.field);
     }
-    return treatsNonsenseAlike(probed, candidates);
+    boolean lost = treatsNonsenseAlike(probed, candidates);
+    hasSubstitute |= lost;
+    return lost;
   }
 
   /// Returns whether the class drops or replaces a map key because it does not understand the key.

@@ -253,10 +253,7 @@ public final class Mapper {
 
   private static boolean fits(Map<?, ?> fields, Shape shape) {
     return Variants.fits(
-        fields.size(),
-        shape.parts,
-        part -> fields.containsKey(part.name),
-        part -> part.type.isPrimitive());
+        shape.parts, part -> fields.containsKey(part.name), part -> part.type.isPrimitive());
   }
 
   private @Nullable Object readField(Map<?, ?> fields, Part part, Declared type)

@@ -56,10 +56,10 @@ public final class Variants extends ClassValue<Map<String, Class<?>>> {
 
   /// Returns whether the type tag `name` denotes a different variant than `type`.
   ///
-  /// An unknown tag may be either a variant added by a newer program, or a former name of `type`.
-  /// It is treated as a former name if the JSON object's fields match those of `type`.
+  /// An unknown tag may be a former name of `type`, or the name that another service gives the same
+  /// data. It may also be a variant that a newer program has added, so it is logged.
   ///
-  /// @param fits whether the fields match, as determined by [#fits]
+  /// @param fits whether the JSON object can be a `type` at all, as determined by [#fits]
   public static boolean namesAnother(String name, Class<?> type, boolean fits) {
     if (name.equals(type.getSimpleName())) {
       return false;
@@ -68,26 +68,33 @@ public final class Variants extends ClassValue<Map<String, Class<?>>> {
     for (Class<?> parent : parents) {
       Class<?> named = of(parent).get(name);
       if (named != null) {
-        return !type.isAssignableFrom(named);
+        // The reader may have its own subclass of a non-sealed variant.
+        return !type.isAssignableFrom(named) && (named.isSealed() || !named.isAssignableFrom(type));
       }
+    }
+    if (!parents.isEmpty() && fits) {
+      Suspicions.warnOnce(
+          type,
+          "a value with an unknown @type is read as this class; if it is a new variant, add that variant to this program");
     }
     return !parents.isEmpty() && !fits;
   }
 
-  /// Returns whether a tagged JSON object fits a class: the class declares every field of the
-  /// object, and the object has every primitive property of the class. Other properties may be
-  /// missing, because writers omit nulls.
+  /// Returns false if a class has primitive properties and a JSON object has none of them. Further
+  /// fields and missing ones prove nothing: readers declare only what they need, classes gain
+  /// fields, and writers omit nulls.
   public static <P> boolean fits(
-      int fieldCount, List<P> properties, Predicate<P> isPresent, Predicate<P> isPrimitive) {
-    int matchedFields = 1; // Counts the type tag.
+      List<P> properties, Predicate<P> isPresent, Predicate<P> isPrimitive) {
+    boolean hasPrimitives = false;
     for (P property : properties) {
-      if (isPresent.test(property)) {
-        matchedFields++;
-      } else if (isPrimitive.test(property)) {
-        return false;
+      if (isPrimitive.test(property)) {
+        if (isPresent.test(property)) {
+          return true;
+        }
+        hasPrimitives = true;
       }
     }
-    return matchedFields == fieldCount;
+    return !hasPrimitives;
   }
 
   private static List<Class<?>> parentsOf(Class<?> type) {

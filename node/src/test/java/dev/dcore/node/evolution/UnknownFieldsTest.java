@@ -160,6 +160,20 @@ class UnknownFieldsTest {
         write(new Parcel(0.5f, 2), "{'weight':0.5000000001,'count':1}"));
   }
 
+  @Test
+  void manyReformattedStringsAreNotTakenForSubstitutes() {
+    record Code(String text) {
+      Code {
+        text = text.replaceAll("[^a-z]", "");
+      }
+    }
+    var codes = IntStream.range(1, 400).mapToObj(i -> "{'text':'-" + "a".repeat(i) + "'}");
+    Reencoding reencoding = new Payloads(Codec.JSON_RECORDS).reencoding(Code[].class);
+
+    assertEquals("a", new Code("-a").text());
+    assertFalse(UnknownFields.areIn(bytes(codes.toList().toString()), reencoding));
+  }
+
   /// Comparing all pairs would take minutes.
   @Test
   @Timeout(30)
