@@ -243,6 +243,35 @@
               <outputDirectory>${project.build.directory}/generator</outputDirectory>
             </configuration>
           </execution>
+          <!-- For SameResultsIT: the Jackson of a program for 0.4. -->
+          <execution>
+            <id>copy-jackson</id>
+            <phase>process-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>tools.jackson.core</groupId>
+                  <artifactId>jackson-databind</artifactId>
+                  <version>3.1.8</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>tools.jackson.core</groupId>
+                  <artifactId>jackson-core</artifactId>
+                  <version>3.1.8</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.fasterxml.jackson.core</groupId>
+                  <artifactId>jackson-annotations</artifactId>
+                  <version>2.21</version>
+                </artifactItem>
+              </artifactItems>
+              <stripVersion>true</stripVersion>
+              <outputDirectory>${project.build.directory}/jackson</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>
