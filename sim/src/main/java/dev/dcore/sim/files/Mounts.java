@@ -5,6 +5,7 @@ import static dev.dcore.sim.files.FileTree.prefix;
 
 import dev.dcore.sim.persistence.DirectFiles;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,10 @@ final class Mounts implements FileTree {
 
   /// Maps a file's handle, or a directory's key, to its metadata.
   private final Map<Object, Metadata> metadata = new LinkedHashMap<>();
+
+  /// Deleted and replaced files, by directory. A power loss can bring them back until the directory
+  /// is synced. After that, their entries in [#metadata] would only keep their contents in memory.
+  private final Map<String, List<DirectFiles.Open>> unlinked = new TreeMap<>();
 
   /// Where a file is stored: a disk, and the file's name relative to that disk's mount point.
   private record Location(DirectFiles disk, String name) {
@@ -103,6 +108,18 @@ final class Mounts implements FileTree {
   @Override
   public void syncDirectory(String key) {
     disk(key).syncDirectory(locate(key).name);
+    List<DirectFiles.Open> gone = unlinked.remove(key);
+    if (gone != null) {
+      files(key).stream().map(this::find).forEach(file -> gone.removeIf(each -> each.equals(file)));
+      gone.forEach(metadata::remove);
+    }
+  }
+
+  private void beforeUnlink(String key) {
+    DirectFiles.Open file = find(key);
+    if (file != null) {
+      unlinked.computeIfAbsent(parent(key), _ -> new ArrayList<>()).add(file);
+    }
   }
 
   private Location locate(String key) {
@@ -138,6 +155,7 @@ final class Mounts implements FileTree {
 
   @Override
   public void delete(String key) {
+    beforeUnlink(key);
     locate(key).disk.delete(locate(key).name);
     directories.remove(key);
     metadata.remove(key);
@@ -146,6 +164,7 @@ final class Mounts implements FileTree {
 
   @Override
   public void move(String from, String to) {
+    beforeUnlink(to);
     for (String file : isFile(from) ? List.of(from) : files(from)) {
       Location source = locate(file);
       Location target = locate(to + file.substring(from.length()));
