@@ -25,6 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +39,10 @@ public final class Certificates {
   /// Maximum number of former members whose certificates stay listed. Without a limit, short-lived
   /// members would grow the list forever. The certificates that expire first are dropped.
   private static final int FORMER_MEMBERS_MAX = 1_000;
+
+  /// How many former holders of the CA key stay listed beyond [#FORMER_MEMBERS_MAX], so that
+  /// short-lived members do not hide where the key has been.
+  private static final int OLDER_ISSUERS_MAX = 100;
 
   private static final int STAMP_BYTES = 4;
   private static final int HEXADECIMAL = 16;
@@ -256,12 +261,15 @@ public final class Certificates {
   }
 
   /// Returns the former members to drop in order to stay within [#FORMER_MEMBERS_MAX]. Revoked
-  /// members and holders of the CA key are never dropped.
+  /// members are never dropped.
   static List<String> surplus(List<Certificate> certificates, Set<String> members) {
-    return certificates.stream()
-        .filter(each -> !members.contains(each.member()) && !each.revoked() && !each.issues())
+    List<Certificate> older = certificates.stream()
+        .filter(each -> !members.contains(each.member()) && !each.revoked())
         .sorted(Comparator.comparing(Certificate::ends).reversed())
         .skip(FORMER_MEMBERS_MAX)
+        .toList();
+    return Stream.concat(older.stream().filter(each -> !each.issues()),
+         older.stream().filter(Certificate::issues).skip(OLDER_ISSUERS_MAX))
         .map(Certificate::member)
         .toList();
   }

@@ -22,4 +22,14 @@ final class CertificatesTest {
 
     assertEquals(List.of("p2", "p1"), Certificates.surplus(all, Set.of("member")));
   }
+
+  @Test
+  void formerHoldersOfTheCaKeyHaveALimitToo() {
+    List<Security.Certificate> all = new ArrayList<>();
+    for (int i = 1; i <= 1_102; i++) {
+      all.add(new Security.Certificate("p" + i, "", "", Instant.ofEpochSecond(i), true, false));
+    }
+
+    assertEquals(List.of("p2", "p1"), Certificates.surplus(all, Set.of()));
+  }
 }
