@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
 import dev.dcore.kernel.access.AccountChange;
 import dev.dcore.kernel.access.Accounts;
+import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.node.context.Scheduler;
@@ -15,10 +16,14 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Serves etcd's Auth service: logins, users and roles. A client may also log in with a token from
 /// `dcore access grant` as its password ([Passes]). Confined to the event loop of the [Port].
 final class AuthCalls {
+  private static final Logger LOG = LoggerFactory.getLogger(AuthCalls.class);
+
   /// Builds a response from the stored users and roles.
   interface ResponseBuilder<Q> {
     Message of(Q request, Accounts accounts, Wire.Header header) throws EtcdFailed;
@@ -182,14 +187,17 @@ final class AuthCalls {
     return Method.of(Method.Kind.UNARY, type, Needs::root, call -> new Change<>(call, prepare));
   }
 
+  /// A password's hash is ignored. If the request has nothing else, the user gets a random password,
+  /// because an empty one would let anyone log in.
   CompletableFuture<AccountChange> addUser(Wire.UserAddRequest in) throws Status.Refusal {
-    if (!in.getOptions().getNoPassword()) {
-      requireUnhashed(in.getPassword(), in.getHashedPassword());
+    boolean onlyHash = in.getPassword().isEmpty() && !in.getHashedPassword().isEmpty();
+    if (onlyHash) {
+      LOG.warn("The password hash of the etcd user {} is ignored: set a password with etcdctl user passwd", ShownText.of(in.getName()));
     }
     CompletableFuture<byte[]> hash =
         in.getOptions().getNoPassword()
             ? CompletableFuture.completedFuture(new byte[0])
-            : passwords.hash(in.getPassword());
+            : passwords.hash(onlyHash ? UUID.randomUUID().toString() : in.getPassword());
     return hash.thenApply(hashed -> AccountChange.addUser(in.getName(), hashed));
   }
 

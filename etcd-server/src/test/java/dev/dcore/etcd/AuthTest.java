@@ -249,13 +249,14 @@ class AuthTest {
   }
 
   @Test
-  void aUserWithOnlyAHashIsRefused() throws Exception {
+  void aUserWithOnlyAHashIsAddedWithoutAUsablePassword() throws Exception {
     Message.Builder user =
         Wire.UserAddRequest.newBuilder().setName("moved").setHashedPassword("aGFzaA==");
 
-    assertEquals(
-        "UNIMPLEMENTED dcore: send the password, not its hash",
-        outcome(root, "Auth/UserAdd", user));
+    assertEquals("OK ", outcome(root, "Auth/UserAdd", user));
+    for (String password : List.of("", "aGFzaA==")) {
+      assertEquals("INVALID_ARGUMENT etcdserver: authentication failed, invalid user ID or password", logIn("moved", password).end());
+    }
   }
 
   @Test
