@@ -42,8 +42,9 @@ public final class Revocations {
   private final SortedSet<String> names = new TreeSet<>();
 
   public Revocations(Secrets secrets) {
-    secrets
-        .all(Secrets.REVOKED)
+    SortedMap<String, byte[]> stored = secrets.all(Secrets.REVOKED);
+    stored.keySet().removeIf(name -> FormerHolders.isBlock(Secrets.REVOKED + name));
+    stored
         .forEach((name, value) -> entries.put(name, new String(value, StandardCharsets.UTF_8)));
     announced = Announced.in(secrets);
     entries.forEach(

@@ -4,6 +4,7 @@ import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
@@ -71,6 +72,11 @@ public final class SecretSharing implements Service {
   /// answer is this node's secrets after the request.
   public record Raise(String name, long expected, long version) implements Question<Secrets> {}
 
+  /// Moves the marks of former holders into a filter of fixed size, unless a live member does not
+  /// answer, or a member is known to run a release that ignores the filter. The answer is this
+  /// node's secrets afterwards.
+  public record Fold() implements Question<Secrets> {}
+
   /// Registers a listener, which is called on the event loop with the current secrets and again
   /// after each change. The request is answered after the listener's first call.
   public record Follow(Consumer<Secrets> listener) implements Question<Secrets> {}
@@ -100,11 +106,12 @@ public final class SecretSharing implements Service {
   /// @param compacts whether the sender supports tombstone compaction. Release 0.2 does not, and
   ///   may write versions that others treat as already compacted
   /// @param after03 whether the sender runs a release after 0.3
-  private record SyncMessage(long digest, byte[] secrets, boolean compacts, boolean after03) {
+  /// @param folds whether the sender reads [FormerHolders], as releases after 0.5 do
+  private record SyncMessage(long digest, byte[] secrets, boolean compacts, boolean after03, boolean folds) {
     private static final byte[] NONE = {};
 
     SyncMessage(long digest, byte[] secrets) {
-      this(digest, secrets, true, true);
+      this(digest, secrets, true, true, true);
     }
 
     private static final RecordCodec<SyncMessage> CODEC =
@@ -113,7 +120,8 @@ public final class SecretSharing implements Service {
             .bytes(2, SyncMessage::secrets)
             .flag(3, SyncMessage::compacts)
             .flag(4, SyncMessage::after03)
-            .build(in -> new SyncMessage(in.number(1), in.bytes(2), in.flag(3), in.flag(4)));
+.flag(5, SyncMessage::folds)
+            .build(in -> new SyncMessage(in.number(1), in.bytes(2), in.flag(3), in.flag(4), in.flag(5)));
   }
 
   /// Starts exchanging secrets with other members. Do not submit this request while the node still
@@ -139,6 +147,11 @@ public final class SecretSharing implements Service {
 
   /// Members that run release 0.2 or 0.3, according to their latest reply.
   private final SortedSet<NodeId> oldReleaseMembers = new TreeSet<>();
+
+  /// Members that run release 0.5 or earlier, according to their latest reply.
+  private final SortedSet<NodeId> membersWithoutFilter = new TreeSet<>();
+
+  private long foldFromNanos = Long.MIN_VALUE;
 
   private @Nullable Announced certificate;
   private long announceFromNanos = Long.MIN_VALUE;
@@ -170,6 +183,7 @@ public final class SecretSharing implements Service {
     host.answer(Read.class, (_, answer) -> answer.accept(secrets));
     host.answer(Change.class, this::change);
     host.answer(Raise.class, this::onRaise);
+    host.answer(Fold.class, (_, answer) -> onFold(answer));
     host.answer(Follow.class, this::onFollow);
     host.answer(FindOlder.class, (_, answer) -> compareWithAll(_ -> answer.accept(olderNames())));
     host.answer(Announce.class, this::onAnnounce);
@@ -198,7 +212,8 @@ public final class SecretSharing implements Service {
           compare(event.member().id(), _ -> {});
         }
       }
-      case REAPED -> oldReleaseMembers.remove(event.member().id());
+      case REAPED -> {oldReleaseMembers.remove(event.member().id());
+membersWithoutFilter.remove(event.member().id());}
       case SUSPECTED, REFUTED, UPDATED, DIED, LEFT, REPLACED -> {}
     }
   }
@@ -245,12 +260,15 @@ public final class SecretSharing implements Service {
     } catch (IllegalArgumentException e) {
       return new Refusal(ErrorCode.LIMIT_EXCEEDED, String.valueOf(e.getMessage()));
     }
-    adoptAndPush(newer);
+    adoptAndPush(newer, newer.only(changes.keySet()));
     return Refusal.NONE;
   }
 
   private void adoptAndPush(Secrets newer) {
-    Secrets delta = newer.since(secrets);
+    adoptAndPush(newer, newer.since(secrets));
+  }
+
+  private void adoptAndPush(Secrets newer, Secrets delta) {
     adopt(newer);
     others().forEach(member -> push(member.id(), delta));
   }
@@ -322,12 +340,7 @@ public final class SecretSharing implements Service {
     compactionUnsupported = false;
     compareWithAll(
         holders -> {
-          long lowestClock = compactionUnsupported ? 0 : Long.MAX_VALUE;
-          for (Holder holder : holders) {
-            Secrets peerSecrets = holder.secrets();
-            lowestClock = Math.min(lowestClock, peerSecrets == null ? 0 : peerSecrets.clock());
-          }
-          Secrets compacted = secrets.compacted(lowestClock);
+          Secrets compacted = secrets.compacted(compactionUnsupported ? 0 : lowestClock(holders));
           if (compacted.tombstones() < secrets.tombstones()) {
             adoptAndPush(compacted);
           } else {
@@ -337,6 +350,38 @@ public final class SecretSharing implements Service {
           afterCompaction.clear();
           waiting.forEach(Runnable::run);
         });
+  }
+
+  private void onFold(Consumer<Secrets> answer) {
+    if (host.nowNanos() < foldFromNanos) {
+      answer.accept(secrets);
+      return;
+    }
+    compareWithAll(
+        holders -> {
+          long upTo = lowestClock(holders);
+          if (upTo == 0 || host.members().stream().anyMatch(this::needsMarks)) {
+            foldFromNanos = host.nowNanos() + COMPACTION_BACKOFF_NANOS;
+          } else if (secrets.isFoldDue()) {
+            adoptAndPush(secrets.folded(upTo));
+          }
+          answer.accept(secrets);
+        });
+  }
+
+  /// A member that is considered dead counts too, because it may only be cut off.
+  private boolean needsMarks(Member member) {
+    return member.state() != MemberState.LEFT && membersWithoutFilter.contains(member.id());
+  }
+
+  /// Returns the version that all holders have reached, or 0 if one did not answer.
+  private static long lowestClock(List<Holder> holders) {
+    long lowest = Long.MAX_VALUE;
+    for (Holder holder : holders) {
+      Secrets peerSecrets = holder.secrets();
+      lowest = Math.min(lowest, peerSecrets == null ? 0 : peerSecrets.clock());
+    }
+    return lowest;
   }
 
   private List<Member> others() {
@@ -419,6 +464,7 @@ public final class SecretSharing implements Service {
       SyncMessage message = SyncMessage.CODEC.decode(body);
       compactionUnsupported |= !message.compacts();
       var _ = message.after03() ? oldReleaseMembers.remove(from) : oldReleaseMembers.add(from);
+var _ = message.folds() ? membersWithoutFilter.remove(from) : membersWithoutFilter.add(from);
       return message.digest() == secretsAtRequest.digest()
           ? secretsAtRequest
           : Secrets.decode(message.secrets());

@@ -9,13 +9,17 @@ import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The security state that all members share: an immutable last-writer-wins map. The higher version
@@ -26,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// key/NUMBER        a datagram encryption key
 /// key               the number of the key to encrypt with, as text
 /// certificate/NAME  the certificate that a member uses: see Announced
-/// revoked/…         see Revocations
+/// revoked/…         see Revocations and FormerHolders
 /// join/ID           a join token
 /// access/NAME       a token for the admin API
 /// ```
@@ -55,8 +59,12 @@ public final class Secrets {
 
   /// The name suffix of a *mark*. A mark is an `access/` entry that is written when a user's rights
   /// are granted or revoked. From then on, that user's certificates have only the rights that were
-  /// explicitly granted. Marks are never removed.
+  /// explicitly granted. A mark is only ever removed by *folding* it into [FormerHolders].
   private static final String MARK = "/named";
+
+  /// Above this many marks without a grant, a fold is due. Each fold sends all entries to every
+  /// member, and each mark slows down every change.
+  private static final int IDLE_MARKS_MAX = 512;
 
   /// Versions at or above this value are wall-clock timestamps. A plain counter never gets this
   /// high.
@@ -70,7 +78,8 @@ public final class Secrets {
 
   /// The maximum size of all entries, including tombstones. It is enough for a few thousand
   /// certificates and users. The limit exists because a new member receives all entries in one
-  /// reply, and it also stops a runaway writer.
+  /// reply, and it also stops a runaway writer. The 134 KiB of [FormerHolders] come on top, so
+  /// that a mark can always be folded.
   public static final int BYTES_MAX = 768 << 10;
 
   /// Maximum size after a merge. It is twice the normal limit, because both sides of a partition
@@ -78,9 +87,6 @@ public final class Secrets {
   private static final int MERGED_BYTES_MAX = 2 * BYTES_MAX;
 
   public static final Secrets NONE = new Secrets(new TreeMap<>(), 0);
-
-  /// The prefixes of the entries whose tombstones are compacted.
-  private static final List<String> TRANSIENT = List.of(CERTIFICATE, "join/", ACCESS);
 
   /// The prefixes of the entries that a backup includes. Any other entry may be confidential.
   private static final List<String> BACKED_UP = List.of(CERTIFICATE, REVOKED, ACCESS);
@@ -125,8 +131,25 @@ public final class Secrets {
       return new Entry(name, value, lifted, writer, lift + lifted - version);
     }
 
+    /// The size that counts toward the limits.
     int bytes() {
+      if (isBlock()) {
+        return 0;
+      }
       return name.getBytes(StandardCharsets.UTF_8).length + value.length + OVERHEAD_BYTES;
+    }
+
+    boolean isBlock() {
+      return FormerHolders.isBlock(name);
+    }
+
+    boolean isLiveMark() {
+      return value.length > 0 && isMark(name);
+    }
+
+    /// The holder that this mark belongs to.
+    String holder() {
+      return name.substring(ACCESS.length(), name.length() - MARK.length());
     }
 
     boolean isTransient() {
@@ -192,6 +215,10 @@ public final class Secrets {
 
   /// The value of an entry, or null when there is none.
   public byte @Nullable [] get(String name) {
+    return valueIn(entries, name);
+  }
+
+  private static byte @Nullable [] valueIn(SortedMap<String, Entry> entries, String name) {
     Entry entry = entries.get(name);
     return entry == null || entry.value().length == 0 ? null : entry.value();
   }
@@ -287,10 +314,11 @@ public final class Secrets {
   }
 
   private static boolean isMark(String name) {
-    return name.startsWith(ACCESS) && name.substring(ACCESS.length()).endsWith(MARK);
+    return name.endsWith(MARK) && name.startsWith(ACCESS) && name.length() >= ACCESS.length() + MARK.length();
   }
 
-  /// Merges two replicas by taking the later version of each entry.
+  /// Merges two replicas by taking the later version of each entry. A name that [is bound][#binds]
+  /// in either replica is bound in the result.
   ///
   /// @return this instance if nothing changes
   public Secrets merge(Secrets peer) {
@@ -301,12 +329,19 @@ public final class Secrets {
     for (Entry other : peer.entries.values()) {
       Entry local = merged.get(other.name());
       int newSize = size + other.bytes() - (local == null ? 0 : local.bytes());
-      if (other.isLaterThan(local) && !hasCompacted(other) && newSize <= MERGED_BYTES_MAX) {
+      if (other.isBlock()) {
+        changed |= addBits(merged, other.name(), BitSet.valueOf(other.value()));
+      } else if (other.isLaterThan(local) && !hasCompacted(other) && newSize <= MERGED_BYTES_MAX) {
         merged.put(other.name(), other);
         size = newSize;
         changed = true;
       }
     }
+    List<Entry> droppedMarks =
+        Stream.concat(entries.values().stream(), peer.entries.values().stream())
+            .filter(entry -> entry.isLiveMark() && valueIn(merged, entry.name()) == null)
+            .toList();
+    changed |= addFormerHolders(merged, droppedMarks);
     return changed ? new Secrets(merged, Math.max(horizon, peer.horizon)) : this;
   }
 
@@ -323,6 +358,13 @@ public final class Secrets {
       }
     }
     return later.isEmpty() ? NONE : new Secrets(later, 0);
+  }
+
+  /// Returns a delta with the given entries, which must exist.
+  Secrets only(Collection<String> names) {
+    SortedMap<String, Entry> chosen = new TreeMap<>();
+    names.forEach(name -> chosen.put(name, Objects.requireNonNull(entries.get(name))));
+    return chosen.isEmpty() ? NONE : new Secrets(chosen, 0);
   }
 
   /// Returns the entries that a backup may hold: revocations, the hashes of granted tokens, the
@@ -359,12 +401,14 @@ public final class Secrets {
   /// @param wallMillis the time of the restore
   public Secrets restored(Secrets backup, NodeId self, long wallMillis) {
     SortedSet<NodeId> writers = new TreeSet<>();
-    backup.entries.values().forEach(entry -> writers.add(entry.writer()));
+    backup.entries.values().stream().filter(entry -> !entry.isBlock()).forEach(entry -> writers.add(entry.writer()));
     SortedMap<String, Entry> result = new TreeMap<>(entries);
     for (Entry local : forBackup().entries.values()) {
       boolean sameCluster = writers.contains(self) || writers.contains(local.writer());
       Entry backedUp = backup.entries.get(local.name());
-      if (backup.hasCompacted(local) && (!sameCluster || isMark(local.name()))) {
+      // A fold may have removed the last writer that the two had in common.
+      boolean removalCounts = sameCluster || backup.hasFoldedHolderOf(local);
+      if (backup.hasCompacted(local) && (!removalCounts || isMark(local.name()))) {
         result.put(local.name(), local.liftedAbove(backup.horizon));
       } else if (backedUp != null && backedUp.isLaterThan(local) && local.isTransient()) {
         boolean timestamped = hasTimestamp(local, wallMillis) && hasTimestamp(backedUp, wallMillis);
@@ -374,7 +418,7 @@ public final class Secrets {
       }
     }
     for (Entry backedUp : backup.entries.values()) {
-      if (isMark(backedUp.name()) && hasCompacted(backedUp)) {
+      if (backedUp.isLiveMark() && hasCompacted(backedUp) && !binds(backedUp.holder())) {
         result.put(backedUp.name(), backedUp.liftedAbove(horizon));
       }
     }
@@ -398,7 +442,7 @@ public final class Secrets {
   // ------------------------------------------------------------------------------------ compaction
 
   private static boolean isTransient(String name) {
-    return TRANSIENT.stream().anyMatch(name::startsWith);
+    return name.startsWith(ACCESS) || name.startsWith(CERTIFICATE) || name.startsWith("join/");
   }
 
   /// The highest version that a transient entry has had.
@@ -430,7 +474,7 @@ public final class Secrets {
   Secrets removalsFor(Secrets peer) {
     SortedMap<String, Entry> removals = new TreeMap<>();
     for (Entry entry : peer.entries.values()) {
-      if (hasCompacted(entry) && !entry.isCompactable()) {
+      if (hasCompacted(entry) && !entry.isCompactable() && !entry.isLiveMark()) {
         long version = Math.max(horizon, entry.version() + 1);
         removals.put(entry.name(), new Entry(entry.name(), new byte[0], version, entry.writer()));
       }
@@ -440,6 +484,62 @@ public final class Secrets {
 
   private boolean hasCompacted(Entry entry) {
     return entry.version() <= horizon && entry.isTransient() && !entries.containsKey(entry.name());
+  }
+
+  // ----------------------------------------------------------------------------------------- marks
+
+  /// Returns whether certificates with this name have only the rights of its grant. That holds for
+  /// every name that ever had a mark, and for the false positives of [FormerHolders].
+  public boolean binds(String holder) {
+    return get(ACCESS + holder + MARK) != null || FormerHolders.mayContain(holder, this::get);
+  }
+
+  /// Returns whether former holders take enough space to be worth a [SecretSharing.Fold].
+  public boolean isFoldDue() {
+    // The first test is much cheaper, and usually decides.
+return entries.values().stream().filter(Entry::isLiveMark).count() > IDLE_MARKS_MAX && idleMarks().count() > IDLE_MARKS_MAX;
+  }
+
+  private boolean hasFoldedHolderOf(Entry grant) {
+    return grant.name().startsWith(ACCESS)
+        && FormerHolders.mayContain(grant.name().substring(ACCESS.length()), this::get);
+  }
+
+  private Stream<Entry> idleMarks() {
+    return entries.values().stream()
+        .filter(entry -> entry.isLiveMark() && get(ACCESS + entry.holder()) == null);
+  }
+
+  /// As [#compacted], but also moves the marks of names without a grant into [FormerHolders].
+  Secrets folded(long upTo) {
+    List<Entry> marks = idleMarks().filter(mark -> mark.version() <= upTo).toList();
+    SortedMap<String, Entry> result = new TreeMap<>(entries);
+    marks.forEach(mark -> result.remove(mark.name()));
+    var _ = addFormerHolders(result, marks);
+    return new Secrets(result, horizon).compacted(upTo);
+  }
+
+  /// Adds the marks' names to the filter, and returns whether it has changed.
+  private static boolean addFormerHolders(SortedMap<String, Entry> target, List<Entry> marks) {
+    boolean changed = false;
+    for (var block : FormerHolders.bitsOf(marks.stream().map(Entry::holder).toList()).entrySet()) {
+      changed |= addBits(target, block.getKey(), block.getValue());
+    }
+    return changed;
+  }
+
+  /// Sets bits in a block of the filter, and returns whether it has changed. A block's version is
+  /// its number of set bits, so a union also wins at members that merge by version alone.
+  private static boolean addBits(SortedMap<String, Entry> target, String block, BitSet bits) {
+    byte[] before = valueIn(target, block);
+    BitSet union = before == null ? new BitSet() : BitSet.valueOf(before);
+    int countBefore = union.cardinality();
+    union.or(bits);
+    if (union.cardinality() == countBefore) {
+      return false;
+    }
+    target.put(block, new Entry(block, union.toByteArray(), union.cardinality(), NodeId.NONE));
+    return true;
   }
 
   // --------------------------------------------------------------------------------- datagram keys

@@ -63,6 +63,7 @@ final class Grants {
   private final NodeContext context;
   private final StoreFeature store;
   private final Passes passes;
+  private final MarkFolding folding;
   private final @Nullable SharedSecrets secrets;
 
   /// Creates the grant manager of one node.
@@ -72,6 +73,7 @@ final class Grants {
     this.context = context;
     this.store = store;
     this.passes = passes;
+    this.folding = new MarkFolding(context, store);
     this.secrets = secrets;
   }
 
@@ -91,6 +93,7 @@ final class Grants {
       requireUpgraded();
     }
     replace(grant.name(), grant, changes);
+    var _ = folding.foldIfDue();
   }
 
   /// Adds a grant for the dashboard. It is derived from the current caller's grant, and ends when
@@ -147,7 +150,7 @@ final class Grants {
         list().stream().filter(each -> each.name().equals(name)).findFirst().orElse(null);
     String entry = Passes.ENTRY_PREFIX + name;
     Secrets before = read();
-    boolean alreadyRestricted = before.get(entry + Passes.MARKER_SUFFIX) != null;
+    boolean alreadyRestricted = before.binds(name);
     String notFoundMessage = "no access was granted to \"" + Server.cut(name) + "\"";
     if (name.contains("/") || (before.version(entry) == 0 && !alreadyRestricted)) {
       throw new RequestRefused(
@@ -263,6 +266,15 @@ final class Grants {
 
   private void change(SortedMap<String, byte[]> changes) throws RequestRefused {
     String refusal = await(context.ask(new SecretSharing.Change(changes)));
+    if (!refusal.isEmpty()) {
+      if (!await(folding.foldIfDue())) {
+        throw new RequestRefused(
+            409,
+            "former holders fill the space for tokens, which is freed once all members run release"
+                + " 0.6 or later and respond: upgrade or remove the others, and retry in a minute");
+      }
+      refusal = await(context.ask(new SecretSharing.Change(changes)));
+    }
     if (!refusal.isEmpty()) {
       throw new RequestRefused(409, refusal);
     }

@@ -16,12 +16,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// The marker is written when access for a name is granted or revoked. Release 0.4 wrote it only
-/// for grants that were limited to certain prefixes.
+/// for grants that were limited to certain prefixes. [Secrets#binds] still knows a name after its
+/// marker was folded.
 ///
 /// A grant can be derived from another grant, its *source*, for example to give a dashboard access.
 /// A derived grant is valid only as long as its source is, and its pass carries the source's name.
@@ -56,11 +55,11 @@ public final class Passes {
   /// A snapshot of all valid grants.
   ///
   /// @param byHash the grants by the hash of their token
-  /// @param markedNames the names that have the [#MARKER_SUFFIX] marker
+  /// @param secrets the secrets that the grants were read from
   private record Snapshot(
       SortedMap<String, ActiveGrant> byName,
       Map<String, ActiveGrant> byHash,
-      Set<String> markedNames) {}
+      Secrets secrets) {}
 
   private final NodeContext context;
   private final boolean storeChecksVersions;
@@ -127,7 +126,7 @@ public final class Passes {
   /// listener.
   public Optional<Pass> ofCertificate(String commonName) {
     Snapshot current = snapshot;
-    if (current != null && !current.markedNames.contains(commonName)) {
+    if (current != null && !current.secrets.binds(commonName)) {
       return Optional.empty();
     }
     ActiveGrant active = current == null ? null : current.byName.get(commonName);
@@ -141,7 +140,7 @@ public final class Passes {
     return new Premise(ENTRY_PREFIX + commonName + MARKER_SUFFIX, 0);
   }
 
-  /// Registers an action that runs after each change of the grants. The action does not run on the
+  /// Registers an action that runs whenever the grants may have changed. The action does not run on the
   /// event loop.
   public Subscription onChange(Runnable action) {
     listeners.add(action);
@@ -194,21 +193,14 @@ public final class Passes {
         byHash.put(grant.hash(), active);
       }
     }
-    Set<String> markedNames =
-        secrets.all(ENTRY_PREFIX).keySet().stream()
-            .filter(each -> each.endsWith(MARKER_SUFFIX))
-            .map(each -> each.substring(0, each.length() - MARKER_SUFFIX.length()))
-            .collect(Collectors.toSet());
-    snapshot = new Snapshot(byName, byHash, markedNames);
+    snapshot = new Snapshot(byName, byHash, secrets);
     old.forEach(
         (name, active) -> {
           if (!active.equals(byName.get(name))) {
             active.pass.withdraw(context.scheduler());
           }
         });
-    if (previous == null || !byName.equals(old) || !markedNames.equals(previous.markedNames)) {
-      listeners.forEach(context.scheduler()::execute);
-    }
+    listeners.forEach(context.scheduler()::execute);
   }
 
   /// Creates the pass for a grant, or reuses the previous one if nothing has changed.

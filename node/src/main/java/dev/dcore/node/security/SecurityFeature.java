@@ -89,6 +89,7 @@ public final class SecurityFeature implements Feature, Served {
       secured.authority().start();
       secured.issuance().start();
       secured.upkeep().start();
+      new MarkFolding(context, store).start();
     }
   }
 

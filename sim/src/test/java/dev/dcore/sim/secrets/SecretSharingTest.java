@@ -7,9 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.identity.Crypto;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.secrets.Announced;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.kernel.secrets.Secrets;
+import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.service.Service;
+import dev.dcore.kernel.transport.RecordCodec;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.service.SimulatedCluster;
@@ -19,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 
 /// Tests the entries left behind by replaced members and by tokens that are no longer valid.
@@ -79,6 +84,43 @@ class SecretSharingTest {
       assertEquals(4_000, secrets.get("access/bob").length, node.name());
       assertTrue(secrets.encode().length < 5_000, node.name());
     }
+  }
+
+  @Seeds(1)
+  void marksStayUntilTheLastMemberReadsTheFilter(long seed) {
+    SortedMap<String, byte[]> marks = new TreeMap<>();
+    for (int i = 0; i < 600; i++) {
+      marks.put("access/" + i + "/named", Bytes.utf8("1"));
+    }
+    Secrets initial = FIRST.with(marks, NodeId.NONE);
+    AtomicBoolean old = new AtomicBoolean();
+    SimulatedCluster cluster = SimulatedCluster.start(seed, 3,
+        host -> old.get() ? release05(host, initial) : new SecretSharing(host, initial, true, _ -> {}));
+    SimProcess last = cluster.nodes().getLast();
+    last.kill();
+    old.set(true);
+    last.start();
+    assertEquals(600, marksAfterFold(cluster));
+
+    last.kill();
+    assertEquals(600, marksAfterFold(cluster));
+
+    old.set(false);
+    last.start();
+    assertEquals(0, marksAfterFold(cluster));
+  }
+
+  /// Answers comparisons with the fields that release 0.5 has.
+  private static Service release05(Host host, Secrets secrets) {
+    byte[] reply = RecordCodec.<Secrets>of("talk about secrets").fixed(1, Secrets::digest)
+        .bytes(2, Secrets::encode).flag(3, _ -> true).flag(4, _ -> true).build(_ -> secrets).encode(secrets);
+    host.serve("secrets", (_, _, answer) -> answer.accept(new Outcome.Ok(reply)));
+    return new Service() {};
+  }
+
+  private static int marksAfterFold(SimulatedCluster cluster) {
+    cluster.runFor(Duration.ofSeconds(90));
+    return cluster.ask(cluster.nodes().getFirst(), new SecretSharing.Fold()).orElseThrow().all("access/").size();
   }
 
   private static SimulatedCluster secured(long seed, Secrets initial) {

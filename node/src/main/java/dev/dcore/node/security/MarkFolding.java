@@ -1,0 +1,60 @@
+package dev.dcore.node.security;
+
+import dev.dcore.kernel.access.AccessMachine;
+import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.secrets.SecretSharing;
+import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.context.Pass;
+import dev.dcore.node.store.StoreFeature;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// Decides when to free the space that former holders take in the cluster's secrets. See
+/// [SecretSharing.Fold].
+record MarkFolding(NodeContext context, StoreFeature store) {
+  /// Timeout of each step. A grant may wait for both, and must answer before its client times out.
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(20);
+
+  /// Folds the marks that the node starts with, as soon as the cluster allows it. They may fill the
+  /// secrets, so that not even a join token fits.
+  void start() {
+    context.scheduler().after(RETRY_PAUSE).execute(this::foldOrRetry);
+  }
+
+  private void foldOrRetry() {
+    var _ =
+        foldIfDue()
+            .thenAccept(
+                done -> {
+                  if (!done && !context.isStopped()) {
+                    start();
+                  }
+                });
+  }
+
+  /// Returns a future that tells whether no fold is due any more. It never fails.
+  CompletableFuture<Boolean> foldIfDue() {
+    return context
+        .ask(new SecretSharing.Read())
+        .thenCompose(
+            secrets ->
+                secrets.isFoldDue() && context.phase() == Phase.UP
+                    ? reachMajority().thenCompose(_ -> context.ask(new SecretSharing.Fold(), TIMEOUT))
+                    : CompletableFuture.completedFuture(secrets))
+        .handle((secrets, failure) -> failure == null && !secrets.isFoldDue());
+  }
+
+  /// A node that has just started, or is cut off, sees no member of an older release even if there
+  /// are some. A linearizable read shows that it is in touch with its cluster.
+  private CompletableFuture<?> reachMajority() {
+    if (!store.sharesMachines()) {
+      return CompletableFuture.completedFuture(true);
+    }
+    byte[] query = AccessMachine.guard(List.of());
+    return Pass.none(() -> store.homeReplica().ask(query, ReadLevel.LINEARIZABLE, TIMEOUT));
+  }
+}

@@ -1,0 +1,171 @@
+package dev.dcore.sim.program;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.kernel.access.Rights;
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.secrets.SecretSharing;
+import dev.dcore.kernel.secrets.Secrets;
+import dev.dcore.kernel.testing.Soak;
+import dev.dcore.node.Node;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.admin.AgentFacts;
+import dev.dcore.node.assembly.MemberNode;
+import dev.dcore.node.security.Passes;
+import dev.dcore.node.security.SecurityFeature;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// Each build gets a token under a new name, which is revoked when the build ends.
+@Tag("slow")
+@ExtendWith(InSimulator.class)
+final class GrantedNamesTest {
+  private static final Duration SETTLE = Duration.ofSeconds(30);
+
+  @Test
+  @Tag("soak")
+  void theLastGrantCostsAboutWhatTheFirstDid() throws Exception {
+    int names = Soak.size("dcore.grants.names", 600, 50_000);
+    Path home = Files.createTempDirectory("cluster").resolve("n1");
+    SecuredAgents.certify(home.getParent(), "n1");
+    try (Node node = Node.builder().name("n1").dataDirectory(home).expect(1).admin().start()) {
+      node.awaitUp(SETTLE).keyValues().put("first", "write");
+      AdminClient owner = AdminClient.of(AgentFacts.read(home).orElseThrow(), home);
+
+      long firstNanos = build(owner, 0, 20);
+      build(owner, 20, names);
+      long lastNanos = build(owner, names, names + 20);
+
+      assertTrue(lastNanos < 2 * firstNanos, lastNanos + " ns after " + firstNanos);
+      // Computing takes no virtual time. It is proportional to the size of the secrets.
+      Secrets secrets = secrets(node);
+      assertTrue(secrets.all("access/").size() < 520);
+      assertTrue(secrets.encode().length < 256 << 10);
+      for (int i = 0; i < names; i++) {
+        assertEquals(Rights.NONE, passes(node).ofCertificate(name(i)).orElseThrow().rights());
+      }
+      assertTrue(passes(node).ofCertificate("gateway").isEmpty());
+    }
+  }
+
+  @Test
+  void aFullClusterMakesRoomAfterItsStart() throws Exception {
+    SecuredAgents agents = started();
+    fill(agents.node("n1"));
+    agents.stop();
+
+    agents.start();
+    Thread.sleep(SETTLE);
+
+    for (String agent : SecuredAgents.NAMES) {
+      assertEquals(0, secrets(agents.node(agent)).all("access/").size());
+      assertTrue(secrets(agents.node(agent)).binds(name(0)));
+    }
+    agents.stop();
+  }
+
+  @Test
+  void aFoldedWithdrawalReachesAMemberThatWasAwayAndSurvivesRestores() throws Exception {
+    SecuredAgents agents = started();
+    Path beforeGrant = agents.backUp("n1");
+    String token = grant(agents.owner("n1"), "eve");
+    Path withGrant = agents.backUp("n1");
+    agents.node("n3").close();
+    agents.owner("n1").delete("/v1/access", "name", "eve");
+    fill(agents.node("n1"));
+    grant(agents.owner("n1"), "alice");
+    assertFalse(secrets(agents.node("n1")).accessVersions().containsKey("access/eve/named"));
+    Path folded = agents.backUp("n1");
+    agents.stop();
+    assertWithdrawnAfterStart(agents, token);
+
+    agents.restore(withGrant, true);
+    assertWithdrawnAfterStart(agents, token);
+
+    agents.install("n3");
+    agents.restore(beforeGrant, true);
+    assertWithdrawnAfterStart(agents, token);
+
+    for (String agent : SecuredAgents.NAMES) {
+      agents.install(agent);
+    }
+    agents.restore(folded, false);
+    assertWithdrawnAfterStart(agents, token);
+  }
+
+  private static void assertWithdrawnAfterStart(SecuredAgents agents, String token)
+      throws Exception {
+    agents.start();
+    Thread.sleep(Duration.ofSeconds(10));
+    for (String agent : SecuredAgents.NAMES) {
+      Passes passes = passes(agents.node(agent));
+      assertEquals(Rights.NONE, passes.ofCertificate("eve").orElseThrow().rights());
+      assertNotEquals(Rights.NONE, passes.ofCertificate("alice").orElseThrow().rights());
+      assertTrue(passes.ofCertificate("gateway").isEmpty());
+      AdminClient eve = agents.http(agent, token);
+      assertEquals(
+          ErrorCode.UNAUTHENTICATED,
+          assertThrows(AdminClient.Refused.class, () -> eve.get("/v1/members")).code());
+    }
+    agents.stop();
+  }
+
+  private static SecuredAgents started() throws Exception {
+    SecuredAgents agents = new SecuredAgents();
+    agents.start();
+    agents.node("n1").keyValues().put("first", "write");
+    Thread.sleep(Duration.ofSeconds(2));
+    return agents;
+  }
+
+  /// Fills the secrets with the marks that release 0.5 left behind.
+  private static void fill(MemberNode node) throws Exception {
+    SortedMap<String, byte[]> marks = new TreeMap<>();
+    for (int i = 0; i < 7_000; i++) {
+      marks.put("access/" + name(i) + "/named", Bytes.utf8("1"));
+    }
+    assertEquals("", node.ask(new SecretSharing.Change(marks)).get());
+    var token = new SecretSharing.Change(new TreeMap<>(Map.of("join/1", new byte[1])));
+    assertNotEquals("", node.ask(token).get());
+  }
+
+  /// Returns the virtual nanoseconds that the builds took.
+  private static long build(AdminClient owner, int from, int to) throws IOException {
+    long start = System.nanoTime();
+    for (int i = from; i < to; i++) {
+      grant(owner, name(i));
+      owner.delete("/v1/access", "name", name(i));
+    }
+    return System.nanoTime() - start;
+  }
+
+  private static String grant(AdminClient owner, String name) throws IOException {
+    return owner.post("/v1/access", "name", name, "role", "operate").exact("token");
+  }
+
+  private static String name(int build) {
+    return "integration-tests-build-" + new UUID(build, build);
+  }
+
+  private static Secrets secrets(Node node) throws Exception {
+    return node.ask(new SecretSharing.Read()).get();
+  }
+
+  private static Passes passes(Node node) {
+    return SecurityFeature.of(MemberNode.of(node).features()).passes();
+  }
+}
