@@ -187,12 +187,14 @@ final class AuthCalls {
     return Method.of(Method.Kind.UNARY, type, Needs::root, call -> new Change<>(call, prepare));
   }
 
-  /// A password's hash is ignored. If the request has nothing else, the user gets a random password,
-  /// because an empty one would let anyone log in.
+  /// A password's hash is ignored. If the request has nothing else, the user gets a random
+  /// password, because an empty one would let anyone log in.
   CompletableFuture<AccountChange> addUser(Wire.UserAddRequest in) throws Status.Refusal {
     boolean onlyHash = in.getPassword().isEmpty() && !in.getHashedPassword().isEmpty();
     if (onlyHash) {
-      LOG.warn("The password hash of the etcd user {} is ignored: set a password with etcdctl user passwd", ShownText.of(in.getName()));
+      LOG.warn(
+          "The password hash of the etcd user {} is ignored: set a password with etcdctl user passwd",
+          ShownText.of(in.getName()));
     }
     CompletableFuture<byte[]> hash =
         in.getOptions().getNoPassword()

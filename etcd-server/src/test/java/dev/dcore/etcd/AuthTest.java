@@ -255,7 +255,9 @@ class AuthTest {
 
     assertEquals("OK ", outcome(root, "Auth/UserAdd", user));
     for (String password : List.of("", "aGFzaA==")) {
-      assertEquals("INVALID_ARGUMENT etcdserver: authentication failed, invalid user ID or password", logIn("moved", password).end());
+      assertEquals(
+          "INVALID_ARGUMENT etcdserver: authentication failed, invalid user ID or password",
+          logIn("moved", password).end());
     }
   }
 

@@ -44,8 +44,7 @@ public final class Revocations {
   public Revocations(Secrets secrets) {
     SortedMap<String, byte[]> stored = secrets.all(Secrets.REVOKED);
     stored.keySet().removeIf(name -> FormerHolders.isBlock(Secrets.REVOKED + name));
-    stored
-        .forEach((name, value) -> entries.put(name, new String(value, StandardCharsets.UTF_8)));
+    stored.forEach((name, value) -> entries.put(name, new String(value, StandardCharsets.UTF_8)));
     announced = Announced.in(secrets);
     entries.forEach(
         (entry, value) -> {

@@ -4,7 +4,6 @@ import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
-import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
@@ -54,6 +53,10 @@ public final class SecretSharing implements Service {
   /// The backoff after a failed compaction. Compaction fails while any member is unresponsive or
   /// runs release 0.2.
   private static final long COMPACTION_BACKOFF_NANOS = Duration.ofMinutes(1).toNanos();
+
+  /// How long a member of an older release prevents a fold after it has left. It may only be
+  /// restarting.
+  private static final long RESTART_NANOS = Duration.ofMinutes(10).toNanos();
 
   /// Minimum time between certificate announcements. Without it, two nodes with the same name would
   /// overwrite each other's entry in a tight loop.
@@ -107,7 +110,8 @@ public final class SecretSharing implements Service {
   ///   may write versions that others treat as already compacted
   /// @param after03 whether the sender runs a release after 0.3
   /// @param folds whether the sender reads [FormerHolders], as releases after 0.5 do
-  private record SyncMessage(long digest, byte[] secrets, boolean compacts, boolean after03, boolean folds) {
+  private record SyncMessage(
+      long digest, byte[] secrets, boolean compacts, boolean after03, boolean folds) {
     private static final byte[] NONE = {};
 
     SyncMessage(long digest, byte[] secrets) {
@@ -120,8 +124,10 @@ public final class SecretSharing implements Service {
             .bytes(2, SyncMessage::secrets)
             .flag(3, SyncMessage::compacts)
             .flag(4, SyncMessage::after03)
-.flag(5, SyncMessage::folds)
-            .build(in -> new SyncMessage(in.number(1), in.bytes(2), in.flag(3), in.flag(4), in.flag(5)));
+            .flag(5, SyncMessage::folds)
+            .build(
+                in ->
+                    new SyncMessage(in.number(1), in.bytes(2), in.flag(3), in.flag(4), in.flag(5)));
   }
 
   /// Starts exchanging secrets with other members. Do not submit this request while the node still
@@ -148,8 +154,9 @@ public final class SecretSharing implements Service {
   /// Members that run release 0.2 or 0.3, according to their latest reply.
   private final SortedSet<NodeId> oldReleaseMembers = new TreeSet<>();
 
-  /// Members that run release 0.5 or earlier, according to their latest reply.
-  private final SortedSet<NodeId> membersWithoutFilter = new TreeSet<>();
+  /// Members that run release 0.5 or earlier, according to their latest reply, each with the time
+  /// until which it prevents a fold.
+  private final SortedMap<NodeId, Long> membersWithoutFilter = new TreeMap<>();
 
   private long foldFromNanos = Long.MIN_VALUE;
 
@@ -212,9 +219,13 @@ public final class SecretSharing implements Service {
           compare(event.member().id(), _ -> {});
         }
       }
-      case REAPED -> {oldReleaseMembers.remove(event.member().id());
-membersWithoutFilter.remove(event.member().id());}
-      case SUSPECTED, REFUTED, UPDATED, DIED, LEFT, REPLACED -> {}
+      case REAPED -> {
+        oldReleaseMembers.remove(event.member().id());
+        membersWithoutFilter.remove(event.member().id());
+      }
+      case LEFT ->
+          membersWithoutFilter.replace(event.member().id(), host.nowNanos() + RESTART_NANOS);
+      case SUSPECTED, REFUTED, UPDATED, DIED, REPLACED -> {}
     }
   }
 
@@ -371,7 +382,7 @@ membersWithoutFilter.remove(event.member().id());}
 
   /// A member that is considered dead counts too, because it may only be cut off.
   private boolean needsMarks(Member member) {
-    return member.state() != MemberState.LEFT && membersWithoutFilter.contains(member.id());
+    return host.nowNanos() < membersWithoutFilter.getOrDefault(member.id(), Long.MIN_VALUE);
   }
 
   /// Returns the version that all holders have reached, or 0 if one did not answer.
@@ -464,7 +475,10 @@ membersWithoutFilter.remove(event.member().id());}
       SyncMessage message = SyncMessage.CODEC.decode(body);
       compactionUnsupported |= !message.compacts();
       var _ = message.after03() ? oldReleaseMembers.remove(from) : oldReleaseMembers.add(from);
-var _ = message.folds() ? membersWithoutFilter.remove(from) : membersWithoutFilter.add(from);
+      var _ =
+          message.folds()
+              ? membersWithoutFilter.remove(from)
+              : membersWithoutFilter.put(from, Long.MAX_VALUE);
       return message.digest() == secretsAtRequest.digest()
           ? secretsAtRequest
           : Secrets.decode(message.secrets());

@@ -78,8 +78,8 @@ public final class Secrets {
 
   /// The maximum size of all entries, including tombstones. It is enough for a few thousand
   /// certificates and users. The limit exists because a new member receives all entries in one
-  /// reply, and it also stops a runaway writer. The 134 KiB of [FormerHolders] come on top, so
-  /// that a mark can always be folded.
+  /// reply, and it also stops a runaway writer. The 134 KiB of [FormerHolders] come on top, so that
+  /// a mark can always be folded.
   public static final int BYTES_MAX = 768 << 10;
 
   /// Maximum size after a merge. It is twice the normal limit, because both sides of a partition
@@ -314,7 +314,9 @@ public final class Secrets {
   }
 
   private static boolean isMark(String name) {
-    return name.endsWith(MARK) && name.startsWith(ACCESS) && name.length() >= ACCESS.length() + MARK.length();
+    return name.endsWith(MARK)
+        && name.startsWith(ACCESS)
+        && name.length() >= ACCESS.length() + MARK.length();
   }
 
   /// Merges two replicas by taking the later version of each entry. A name that [is bound][#binds]
@@ -401,7 +403,9 @@ public final class Secrets {
   /// @param wallMillis the time of the restore
   public Secrets restored(Secrets backup, NodeId self, long wallMillis) {
     SortedSet<NodeId> writers = new TreeSet<>();
-    backup.entries.values().stream().filter(entry -> !entry.isBlock()).forEach(entry -> writers.add(entry.writer()));
+    backup.entries.values().stream()
+        .filter(entry -> !entry.isBlock())
+        .forEach(entry -> writers.add(entry.writer()));
     SortedMap<String, Entry> result = new TreeMap<>(entries);
     for (Entry local : forBackup().entries.values()) {
       boolean sameCluster = writers.contains(self) || writers.contains(local.writer());
@@ -497,7 +501,8 @@ public final class Secrets {
   /// Returns whether former holders take enough space to be worth a [SecretSharing.Fold].
   public boolean isFoldDue() {
     // The first test is much cheaper, and usually decides.
-return entries.values().stream().filter(Entry::isLiveMark).count() > IDLE_MARKS_MAX && idleMarks().count() > IDLE_MARKS_MAX;
+    return entries.values().stream().filter(Entry::isLiveMark).count() > IDLE_MARKS_MAX
+        && idleMarks().count() > IDLE_MARKS_MAX;
   }
 
   private boolean hasFoldedHolderOf(Entry grant) {

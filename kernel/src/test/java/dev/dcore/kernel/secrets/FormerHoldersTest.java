@@ -88,8 +88,10 @@ final class FormerHoldersTest {
   /// With other bits, the names in stored filters would get their default rights back.
   @Test
   void theBitsOfANameNeverChange() {
-    assertEquals("{revoked/holders/32={1299, 6536, 11311, 16332, 16492, 20989, 21104, 22022, 29424, 32136},"
-+" revoked/holders/4={3131, 3649, 6702, 10151, 10707, 13501, 14788, 21125, 28467, 28918}}", FormerHolders.bitsOf(List.of("eve")).toString());
+    assertEquals(
+        "{revoked/holders/32={1299, 6536, 11311, 16332, 16492, 20989, 21104, 22022, 29424, 32136},"
+            + " revoked/holders/4={3131, 3649, 6702, 10151, 10707, 13501, 14788, 21125, 28467, 28918}}",
+        FormerHolders.bitsOf(List.of("eve")).toString());
   }
 
   private static List<String> builds(int from, int to) {

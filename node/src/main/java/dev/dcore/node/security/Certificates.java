@@ -263,13 +263,15 @@ public final class Certificates {
   /// Returns the former members to drop in order to stay within [#FORMER_MEMBERS_MAX]. Revoked
   /// members are never dropped.
   static List<String> surplus(List<Certificate> certificates, Set<String> members) {
-    List<Certificate> older = certificates.stream()
-        .filter(each -> !members.contains(each.member()) && !each.revoked())
-        .sorted(Comparator.comparing(Certificate::ends).reversed())
-        .skip(FORMER_MEMBERS_MAX)
-        .toList();
-    return Stream.concat(older.stream().filter(each -> !each.issues()),
-         older.stream().filter(Certificate::issues).skip(OLDER_ISSUERS_MAX))
+    List<Certificate> older =
+        certificates.stream()
+            .filter(each -> !members.contains(each.member()) && !each.revoked())
+            .sorted(Comparator.comparing(Certificate::ends).reversed())
+            .skip(FORMER_MEMBERS_MAX)
+            .toList();
+    return Stream.concat(
+            older.stream().filter(each -> !each.issues()),
+            older.stream().filter(Certificate::issues).skip(OLDER_ISSUERS_MAX))
         .map(Certificate::member)
         .toList();
   }

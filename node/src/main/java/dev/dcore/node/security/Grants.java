@@ -271,7 +271,7 @@ final class Grants {
         throw new RequestRefused(
             409,
             "former holders fill the space for tokens, which is freed once all members run release"
-                + " 0.6 or later and respond: upgrade or remove the others, and retry in a minute");
+                + " 0.6 or later and respond: upgrade or remove the others, and retry later");
       }
       refusal = await(context.ask(new SecretSharing.Change(changes)));
     }

@@ -43,7 +43,8 @@ record MarkFolding(NodeContext context, StoreFeature store) {
         .thenCompose(
             secrets ->
                 secrets.isFoldDue() && context.phase() == Phase.UP
-                    ? reachMajority().thenCompose(_ -> context.ask(new SecretSharing.Fold(), TIMEOUT))
+                    ? reachMajority()
+                        .thenCompose(_ -> context.ask(new SecretSharing.Fold(), TIMEOUT))
                     : CompletableFuture.completedFuture(secrets))
         .handle((secrets, failure) -> failure == null && !secrets.isFoldDue());
   }

@@ -57,9 +57,7 @@ public final class Passes {
   /// @param byHash the grants by the hash of their token
   /// @param secrets the secrets that the grants were read from
   private record Snapshot(
-      SortedMap<String, ActiveGrant> byName,
-      Map<String, ActiveGrant> byHash,
-      Secrets secrets) {}
+      SortedMap<String, ActiveGrant> byName, Map<String, ActiveGrant> byHash, Secrets secrets) {}
 
   private final NodeContext context;
   private final boolean storeChecksVersions;
@@ -140,8 +138,8 @@ public final class Passes {
     return new Premise(ENTRY_PREFIX + commonName + MARKER_SUFFIX, 0);
   }
 
-  /// Registers an action that runs whenever the grants may have changed. The action does not run on the
-  /// event loop.
+  /// Registers an action that runs whenever the grants may have changed. The action does not run on
+  /// the event loop.
   public Subscription onChange(Runnable action) {
     listeners.add(action);
     return () -> listeners.remove(action);

@@ -94,8 +94,14 @@ class SecretSharingTest {
     }
     Secrets initial = FIRST.with(marks, NodeId.NONE);
     AtomicBoolean old = new AtomicBoolean();
-    SimulatedCluster cluster = SimulatedCluster.start(seed, 3,
-        host -> old.get() ? release05(host, initial) : new SecretSharing(host, initial, true, _ -> {}));
+    SimulatedCluster cluster =
+        SimulatedCluster.start(
+            seed,
+            3,
+            host ->
+                old.get()
+                    ? release05(host, initial)
+                    : new SecretSharing(host, initial, true, _ -> {}));
     SimProcess last = cluster.nodes().getLast();
     last.kill();
     old.set(true);
@@ -112,15 +118,25 @@ class SecretSharingTest {
 
   /// Answers comparisons with the fields that release 0.5 has.
   private static Service release05(Host host, Secrets secrets) {
-    byte[] reply = RecordCodec.<Secrets>of("talk about secrets").fixed(1, Secrets::digest)
-        .bytes(2, Secrets::encode).flag(3, _ -> true).flag(4, _ -> true).build(_ -> secrets).encode(secrets);
+    byte[] reply =
+        RecordCodec.<Secrets>of("talk about secrets")
+            .fixed(1, Secrets::digest)
+            .bytes(2, Secrets::encode)
+            .flag(3, _ -> true)
+            .flag(4, _ -> true)
+            .build(_ -> secrets)
+            .encode(secrets);
     host.serve("secrets", (_, _, answer) -> answer.accept(new Outcome.Ok(reply)));
     return new Service() {};
   }
 
   private static int marksAfterFold(SimulatedCluster cluster) {
     cluster.runFor(Duration.ofSeconds(90));
-    return cluster.ask(cluster.nodes().getFirst(), new SecretSharing.Fold()).orElseThrow().all("access/").size();
+    return cluster
+        .ask(cluster.nodes().getFirst(), new SecretSharing.Fold())
+        .orElseThrow()
+        .all("access/")
+        .size();
   }
 
   private static SimulatedCluster secured(long seed, Secrets initial) {
