@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
 import dev.dcore.kernel.access.AccountChange;
 import dev.dcore.kernel.access.Accounts;
-import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.node.context.Scheduler;
@@ -192,9 +191,7 @@ final class AuthCalls {
   CompletableFuture<AccountChange> addUser(Wire.UserAddRequest in) throws Status.Refusal {
     boolean onlyHash = in.getPassword().isEmpty() && !in.getHashedPassword().isEmpty();
     if (onlyHash) {
-      LOG.warn(
-          "The password hash of the etcd user {} is ignored: set a password with etcdctl user passwd",
-          ShownText.of(in.getName()));
+      LOG.warn("A new etcd user's password hash is ignored: use etcdctl user passwd");
     }
     CompletableFuture<byte[]> hash =
         in.getOptions().getNoPassword()
