@@ -30,7 +30,7 @@ maven_or_fail() {
 show_errors() {
   awk -v root="$root/" '
     /warnings found and -Werror specified|COMPILATION (ERROR|WARNING)|^\[ERROR\] *$/ { next }
-    /re-run Maven|Re-run Maven|For more information about|\[Help 1\]|After correcting the/ { next }
+    /re-run Maven|Re-run Maven|For more information about|^\[ERROR\] (-> )?\[Help [0-9]\]|After correcting the/ { next }
     /mvn <args>|mvn spotless:apply/ { next }
     # Maven repeats what the compiler said.
     /Failed to execute goal/ { repeated = /maven-compiler-plugin/ }

@@ -40,7 +40,7 @@ class GateTest {
         cp -R prepared/. . 2>/dev/null
         : >kernel/target/surefire-reports/TEST-Any-$step.xml
       fi
-      case "$*" in *"${FAILS:-no step}"*) echo '[ERROR] Failed to execute goal: it broke' ;; esac
+      case "$*" in *"${FAILS:-no step}"*) echo '[ERROR] Failed to execute goal: it broke -> [Help 1]' ;; esac
       """;
 
   private static final String PASSES = "<testcase name=\"holds\" classname=\"dev.dcore.%s\"/>";
