@@ -2,6 +2,7 @@ package dev.dcore.sim.threads;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.sim.threads.jvm.JdkStatics;
 import dev.dcore.sim.threads.patching.CopiedClasses;
 import dev.dcore.sim.threads.patching.JdkAccesses;
 import java.io.IOException;
