@@ -108,7 +108,8 @@ public interface Dcore extends AutoCloseable {
   /// until they are removed; a client's registrations end with the client.
   ///
   /// Under gossip, a new member that reaches no seed returns the registry after 10 seconds. It
-  /// accepts registrations, but lookups throw `IllegalStateException` until it is loaded.
+  /// accepts registrations, but until it is loaded, lookups wait and throw this method's
+  /// exceptions.
   Catalogue services() throws DcoreException, InterruptedException;
 
   /// Returns a durable queue, which gives each job to one worker at a time until a worker completes

@@ -11,7 +11,6 @@ import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.catalogue.Health;
 import dev.dcore.kernel.catalogue.Instance;
 import dev.dcore.kernel.catalogue.Registration;
-import dev.dcore.kernel.errors.Coded;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
@@ -57,20 +56,6 @@ public final class ServiceRegistry {
 
   /// How long a registration waits for its first check; longer than the check's own timeout.
   private static final Duration FIRST_CHECK_TIMEOUT = HealthCheck.TIMEOUT.plusSeconds(1);
-
-  /// A lookup's failure while the catalogue is not loaded. Lookups declare no checked exception.
-  private static final class NotLoaded extends IllegalStateException implements Coded {
-    private static final long serialVersionUID = 1;
-
-    NotLoaded(String message, Exception cause) {
-      super(message, cause);
-    }
-
-    @Override
-    public ErrorCode code() {
-      return ErrorCode.UNAVAILABLE;
-    }
-  }
 
   private final String name;
   private final String host;
@@ -174,17 +159,16 @@ public final class ServiceRegistry {
     }
   }
 
-  /// Like [#awaitLoaded], for a lookup.
-  void requireLoaded() {
+  /// Like [#awaitLoaded], and throws the same checked exceptions, which lookups cannot declare.
+  /// Programs of release 0.5 catch them around `services().healthy(name)`.
+  @SuppressWarnings("unchecked") // The cast is erased, so the exception passes unchanged.
+  <X extends Exception> void requireLoaded() throws X {
     try {
       if (!loaded) {
         awaitLoaded();
       }
-    } catch (KvStoreFailed e) {
-      throw new NotLoaded(e.sentence(), e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NotLoaded("interrupted while waiting for the service catalogue", e);
+    } catch (KvStoreFailed | InterruptedException e) {
+      throw (X) e;
     }
   }
 

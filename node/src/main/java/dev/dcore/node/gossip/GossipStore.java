@@ -338,9 +338,7 @@ public final class GossipStore implements KvStore {
     return switch (query) {
       case KvQuery.Get(byte[] key, long at) ->
           ask(new KvQuery.Scan(KvOp.only(key), 1, false, at), level);
-      case KvQuery.Scan scan when isKnownWithoutCopy(scan.range()) ->
-          whenWritable().thenApply(_ -> view.scan(scan));
-      case KvQuery.Scan scan -> whenReadable().thenApply(_ -> view.scan(scan));
+      case KvQuery.Scan scan -> whenKnown(scan.range()).thenApply(_ -> view.scan(scan));
       case KvQuery.Leases(long after, int limit) ->
           whenWritable()
               .thenApply(_ -> new KvAnswer.Leases(view.revision(), leases.list(after, limit)));
@@ -348,8 +346,18 @@ public final class GossipStore implements KvStore {
     };
   }
 
-  private boolean isKnownWithoutCopy(KeyRange range) {
-    return !firstCopy.isFinished() && KvOp.isOnly(range) && view.get(range.from()) != null;
+  /// Like [#whenReadable], but a key that this member has stored needs no first copy.
+  private CompletableFuture<?> whenKnown(KeyRange range) {
+    if (firstCopy.isFinished() || !KvOp.isOnly(range) || view.failure() != null) {
+      return whenReadable();
+    } else if (view.get(range.from()) != null) {
+      return whenWritable();
+    }
+    // After a restart, the view has this member's keys only once the store is writable.
+    CompletableFuture<Boolean> copied = whenReadable();
+    return whenWritable()
+        .thenCompose(
+            _ -> view.get(range.from()) == null ? copied : CompletableFuture.completedFuture(true));
   }
 
   @Override

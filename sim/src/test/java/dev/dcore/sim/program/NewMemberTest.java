@@ -5,24 +5,36 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.dns.DnsZone;
+import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.node.Coordinators;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.Setting;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.node.monitoring.Health;
+import dev.dcore.sim.machines.World;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What a member answers under the coordinator `gossip` before it has copied the cluster's data.
 @Tag("slow")
@@ -99,6 +111,100 @@ class NewMemberTest {
         assertEquals("staging", database(seed).get());
         assertEquals(List.of("api", "web"), client.services().services());
       }
+    }
+  }
+
+  @Test
+  void aLookupFailsWithTheExceptionThatServicesDeclares() throws Exception {
+    Node first = filled();
+    first.halt();
+    try (Node second = member("n2", first).start()) {
+      assertThrows(KvStoreFailed.class, () -> second.services().healthy("web"));
+      Thread.currentThread().interrupt();
+      assertThrows(InterruptedException.class, () -> second.services().services());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aTeamsEarlyWritesSurviveAFailover(boolean sharedKeys) throws Exception {
+    Path root = Files.createTempDirectory("cluster");
+    SecuredAgents.certify(root, "n1", "n2");
+    Supplier<NodeBuilder> seedBuilder =
+        () -> member("n1").sharedKeys(sharedKeys).dataDirectory(root.resolve("n1")).admin();
+    Node first = seedBuilder.get().start();
+    first.halt();
+    Node second =
+        member("n2", first)
+            .sharedKeys(sharedKeys)
+            .dataDirectory(root.resolve("n2"))
+            .admin()
+            .start();
+    String token =
+        owner(second).post("/v1/access", "name", "team", "write", "team-").exact("token");
+    List<AdminClient> agents = new CopyOnWriteArrayList<>(List.of(agent(second, token)));
+    try (DcoreClient client = DcoreClient.of(() -> agents)) {
+      assertTrue(client.services().register("team-api", 81, () -> true).healthy());
+      var _ = client.configuration().set("team-mode", new byte[] {1});
+      Executable foreign = () -> client.services().register("web", 82, () -> true);
+      assertEquals(ErrorCode.PERMISSION_DENIED, assertThrows(KvStoreFailed.class, foreign).code());
+
+      try (Node seed = seedBuilder.get().bind(first.address().toString()).start()) {
+        agents.add(agent(seed, token));
+        Thread.sleep(SOON);
+        second.halt();
+        Thread.sleep(SOON);
+        assertEquals(1, seed.services().healthy("team-api").size());
+        assertEquals(List.of("team-api"), seed.services().services());
+        assertTrue(seed.configuration().get("team-mode").isPresent());
+      }
+    }
+  }
+
+  @Test
+  void aClientRegistersAgainIfItsAgentDiesBeforeTheCopy() throws Exception {
+    Node first = filled();
+    first.halt();
+    Node second = member("n2", first).admin().start();
+    try (Node third = member("n3", first).admin().start()) {
+      List<AdminClient> agents = new CopyOnWriteArrayList<>(List.of(owner(second)));
+      try (DcoreClient client = DcoreClient.of(() -> agents)) {
+        var _ = client.services().register("api", 81, () -> true);
+        agents.add(owner(third));
+        second.halt();
+        Thread.sleep(Duration.ofSeconds(1));
+        var _ = client.services().register("api", 82, () -> true);
+        try (Node seed = member("n1").bind(first.address().toString()).start()) {
+          Thread.sleep(SOON);
+          assertEquals(2, seed.services().healthy("api").size());
+        }
+      }
+    }
+  }
+
+  @Test
+  void aFullDiskFailsEarlyWritesAndDoesNotCountAsACopy() throws Exception {
+    Node first = filled();
+    first.halt();
+    Node second = member("n2", first).start();
+    second.keyValues().put("size", "large");
+    var disk = World.current().simulation().processes().getLast().disk();
+    disk.capacity(0);
+    assertThrows(
+        DcoreException.class,
+        () -> {
+          for (int i = 0; i < 1_000; i++) {
+            second.keyValues().put("key" + i, "x".repeat(30_000));
+          }
+        });
+    assertUnavailable(() -> second.keyValues().get("colour"));
+    assertUnavailable(() -> second.services().instances("web"));
+    disk.capacity(Long.MAX_VALUE);
+    second.halt();
+
+    try (Node again = member("n2", first).start()) {
+      assertEquals(Optional.of("large"), again.keyValues().get("size"));
+      assertUnavailable(() -> again.keyValues().get("colour"));
     }
   }
 
@@ -201,6 +307,15 @@ class NewMemberTest {
 
   private static void assertUnavailable(Executable call) {
     assertEquals(ErrorCode.UNAVAILABLE, ErrorCode.of(assertThrows(Exception.class, call)));
+  }
+
+  private static AdminClient owner(Node node) throws IOException {
+    return AdminClient.of(
+        AgentFacts.read(node.dataDirectory()).orElseThrow(), node.dataDirectory());
+  }
+
+  private static AdminClient agent(Node node, String token) throws IOException {
+    return new AdminClient(node.name(), owner(node).address(), token, owner(node).trust());
   }
 
   private static Setting<String> database(Node node) {
