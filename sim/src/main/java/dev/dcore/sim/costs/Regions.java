@@ -1,6 +1,7 @@
 package dev.dcore.sim.costs;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.base.TypedText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -80,7 +81,8 @@ public final class Regions {
   /// region names in its first row and column, or a list with the columns `from`, `to`, `rtt` and
   /// optionally `jitter` and `loss`.
   public static Regions parse(String csv) {
-    return RoundTripTable.parse(csv);
+    return RoundTripTable.parse(
+        csv, each -> System.err.println("dcore: warning: " + ShownText.of(each)));
   }
 
   public List<String> names() {

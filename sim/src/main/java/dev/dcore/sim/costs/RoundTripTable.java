@@ -4,11 +4,14 @@ import dev.dcore.sim.costs.Sheet.Row;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -26,7 +29,7 @@ import java.util.stream.Stream;
 /// If only one direction is given, it is used for both. The latency within a region defaults to the
 /// latency within a rack. Times are round trips in milliseconds, unless their cell or heading says
 /// otherwise. The heading of a matrix is its corner cell. Titles and notes are ignored, but a table
-/// is rejected if they contradict these defaults, or if it is otherwise ambiguous.
+/// is rejected if they contradict these defaults.
 ///
 /// A time unit is represented by the power of ten that converts it to nanoseconds, such as 6 for
 /// ms.
@@ -57,6 +60,7 @@ final class RoundTripTable {
   }
 
   private final Sheet sheet;
+  private final Set<String> warnings = new LinkedHashSet<>();
 
   /// Maps each region's normalized name ([Regions#key]) to its name as written.
   private final Map<String, String> names = new LinkedHashMap<>();
@@ -75,8 +79,11 @@ final class RoundTripTable {
     this.sheet = new Sheet(csv);
   }
 
-  static Regions parse(String csv) {
-    return new RoundTripTable(csv).read();
+  static Regions parse(String csv, Consumer<String> onWarning) {
+    RoundTripTable table = new RoundTripTable(csv);
+    Regions regions = table.read();
+    table.warnings.forEach(onWarning);
+    return regions;
   }
 
   private Regions read() {
@@ -135,9 +142,9 @@ final class RoundTripTable {
             .filter(row -> row.line() < header.line() || row.nonEmptyCells() == 1));
   }
 
-  /// Returns the column whose heading best matches `name`, according to [Heading#rank]. Throws if
+  /// Returns the column whose heading best matches `name`, according to [Heading#rank]. Warns if
   /// several columns match equally well but have different values.
-  private static Column chooseColumn(
+  private Column chooseColumn(
       Row header,
       List<Row> data,
       String name,
@@ -161,9 +168,8 @@ final class RoundTripTable {
       if (data.stream()
           .filter(row -> isQuantity(other.cell(row)))
           .anyMatch(row -> !value.apply(row, first).equals(value.apply(row, other)))) {
-        throw error(
-            header,
-            "both '%s' and '%s' could be the %s: rename only the correct one to %3$s"
+        warnings.add(
+            "the column '%s' is used, not '%s': rename the correct one to %s"
                 .formatted(first.heading.text(), other.heading.text(), name));
       }
     }
@@ -320,8 +326,7 @@ final class RoundTripTable {
       long nanosInRttUnit =
           nanos(row, cell, unit(row, time.cell(row), time).orElse(Heading.MILLIS));
       if (nanosInRttUnit != nanos && nanosInRttUnit <= rttLink.roundTripNanos()) {
-        throw error(
-            row, "the jitter " + cell + " can be in ms or in the round trip's unit: add its unit");
+        warnings.add("the jitter is read in ms, unlike the round trip: add its unit");
       }
     }
     return nanos;

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -128,15 +129,29 @@ class RegionsTest {
   }
 
   @Test
-  void anAmbiguousTableIsRefused() {
-    refused(
+  void aDoubtfulTableThatRelease04ReadGetsOneWarning() {
+    warned(
         "from,to,RTT May,RTT June\na,b,1,2",
-        "line 1: both 'RTT May' and 'RTT June' could be the rtt:"
-            + " rename only the correct one to rtt");
-    refused(
+        new Link(1_000_000, 0, 0),
+        "the column 'RTT May' is used, not 'RTT June': rename the correct one to rtt");
+    warned(
         "from,to,rtt_min,max_rtt\na,b,1,2",
-        "line 1: both 'rtt_min' and 'max_rtt' could be the rtt:"
-            + " rename only the correct one to rtt");
+        new Link(1_000_000, 0, 0),
+        "the column 'rtt_min' is used, not 'max_rtt': rename the correct one to rtt");
+    warned(
+        "from,to,rtt_us,jitter\na,b,9000,5\nb,a,9000,4",
+        new Link(9_000_000, 5_000_000, 0),
+        "the jitter is read in ms, unlike the round trip: add its unit");
+  }
+
+  private static void warned(String csv, Link link, String warning) {
+    List<String> warnings = new ArrayList<>();
+    assertEquals(link, RoundTripTable.parse(csv, warnings::add).link(0, 1));
+    assertEquals(List.of(warning), warnings);
+  }
+
+  @Test
+  void anAmbiguousTableIsRefused() {
     refused(
         "from,to,Pings\na,b,20",
         "line 1: there is no column rtt: give that name to the column of round trips");
@@ -157,9 +172,6 @@ class RegionsTest {
         "# One-way\n,a,b\na,,1\nb",
         "line 1: '# One-way' suggests one-way times: write one-way or rtt in column 1 of line 2");
     refused("µs;a;b\na;;92,000\nb", "line 2: '92,000' is ambiguous: write 92.000 or 92000");
-    refused(
-        "from,to,rtt_us,jitter\na,b,9000,5",
-        "line 2: the jitter 5 can be in ms or in the round trip's unit: add its unit");
   }
 
   @Test
