@@ -18,9 +18,9 @@ import java.util.function.BooleanSupplier;
 final class Cluster {
   static final List<String> AGENTS = List.of("n1", "n2", "n3");
   static final int ETCD_PORT = 2379;
+  static final String AUTHORITY = "/etc/authority";
 
   private static final String MAIN = "dev.dcore.cli.Main";
-  private static final String AUTHORITY = "/etc/authority";
   private static final int CLIENTS = 2;
   private static final String DATA = "/var/lib/dcore";
 
@@ -101,11 +101,7 @@ final class Cluster {
   /// Copies the CA to the agents' machines, and starts the clients.
   private void prepare() throws IOException, InterruptedException {
     Simulated.heal();
-    SimulatedMachine first = Simulated.machine(AGENTS.getFirst());
-    first.start(Certificates.class).awaitExit();
-    for (String agent : AGENTS) {
-      copy(first, agent, AUTHORITY, "authority.pem", "authority-key.pem", "secrets");
-    }
+    SimulatedMachine first = shareAuthority(AGENTS);
     Simulated.share("history", history);
     for (int i = 1; i <= CLIENTS; i++) {
       String name = "client" + i;
@@ -114,6 +110,17 @@ final class Cluster {
           .property("keystore.pkcs12.keyPbeIterationCount", "1") // The default takes a second.
           .start(EtcdClient.class, String.valueOf(i));
     }
+  }
+
+  /// Creates a CA on the first machine, copies it to the others, and returns the first.
+  static SimulatedMachine shareAuthority(List<String> machines)
+      throws IOException, InterruptedException {
+    SimulatedMachine first = Simulated.machine(machines.getFirst());
+    first.start(Certificates.class).awaitExit();
+    for (String machine : machines) {
+      copy(first, machine, AUTHORITY, "authority.pem", "authority-key.pem", "secrets");
+    }
+    return first;
   }
 
   /// Does the work of `dcore certs init` and `dcore certs client` without loading the CLI twice.
