@@ -4,6 +4,7 @@ import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.cluster.Temporary;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.monitoring.Tracer;
 import dev.dcore.kernel.secrets.Protection;
@@ -87,6 +88,20 @@ public abstract class NodeBuilder {
 
   /// Sets the tags that the node publishes to all members.
   public abstract NodeBuilder tags(Map<String, String> values);
+
+  /// Marks the node as temporary, like an instance that the next deployment replaces. It never
+  /// votes, and the cluster writes it off an hour after it has died or left.
+  public NodeBuilder temporary() {
+    return temporary(Temporary.GRACE);
+  }
+
+  /// Like [#temporary()], with another time until the write-off.
+  ///
+  /// @param grace positive, and at most 24 hours; otherwise [#start] throws
+  ///   `IllegalArgumentException`
+  public NodeBuilder temporary(Duration grace) {
+    throw new UnsupportedOperationException("this builder cannot start temporary members");
+  }
 
   /// Sets the failure detector's probe intervals and timeouts, which must be the same on all
   /// members.

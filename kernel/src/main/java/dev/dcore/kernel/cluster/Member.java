@@ -44,4 +44,10 @@ public record Member(
   public boolean alive() {
     return state == MemberState.ALIVE;
   }
+
+  /// Returns whether the member was started as temporary: it never votes, and it is written off
+  /// some time after it has died or left.
+  public boolean temporary() {
+    return Temporary.grace(metadata).isPresent();
+  }
 }

@@ -37,6 +37,13 @@ public interface Host {
   /// @return null if this node knows no such member
   @Nullable Member member(NodeId id);
 
+  /// Returns whether this member is gone for good: an operator has said so, or it is temporary and
+  /// has been gone for its grace period. [Service#onMember] gets an event about a listed member
+  /// when this changes. A member that returns is no longer written off.
+  default boolean isWrittenOff(NodeId id) {
+    return false;
+  }
+
   /// Returns this service's own source of randomness, which is reproducible from a seed.
   Choices choices();
 

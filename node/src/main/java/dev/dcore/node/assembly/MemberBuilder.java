@@ -11,6 +11,7 @@ import dev.dcore.kernel.aggregation.Aggregation;
 import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.kernel.applications.Supervisor;
 import dev.dcore.kernel.cluster.MemberName;
+import dev.dcore.kernel.cluster.Temporary;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.identity.Metadata;
@@ -77,6 +78,7 @@ public final class MemberBuilder extends NodeBuilder {
   private HistoryLimits history = HistoryLimits.DEFAULT;
   private StoreTiming timing = StoreTiming.DEFAULT;
   private Map<String, String> tags = new TreeMap<>();
+  private @Nullable Duration temporaryGrace;
   private SwimConfig swim = SwimConfig.DEFAULT;
   private @Nullable Tracer tracer;
   private @Nullable List<NodeId> voters;
@@ -189,6 +191,17 @@ public final class MemberBuilder extends NodeBuilder {
   public NodeBuilder tags(Map<String, String> values) {
     tags = new TreeMap<>(values);
     return this;
+  }
+
+  @Override
+  public NodeBuilder temporary(Duration grace) {
+    temporaryGrace = grace;
+    return this;
+  }
+
+  private Metadata metadata() {
+    Metadata given = Metadata.of(tags);
+    return temporaryGrace == null ? given : Temporary.mark(given, temporaryGrace);
   }
 
   @Override
@@ -480,7 +493,7 @@ public final class MemberBuilder extends NodeBuilder {
         new NodeLoop.Options(
             MemberName.require("a cluster's label", cluster),
             checkedName,
-            Metadata.of(tags),
+            metadata(),
             seedSources(socket),
             swim,
             transport,
