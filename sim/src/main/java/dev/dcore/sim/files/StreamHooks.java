@@ -8,9 +8,9 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.dcore.sim.threads.Carrier;
-import dev.dcore.sim.threads.Jvm;
 import dev.dcore.sim.threads.agent.Descriptors;
 import dev.dcore.sim.threads.agent.Privates;
+import dev.dcore.sim.threads.jvm.Jvm;
 import dev.dcore.sim.threads.patching.Patch;
 import java.io.Closeable;
 import java.io.FileDescriptor;
@@ -79,7 +79,7 @@ public final class StreamHooks {
   }
 
   private static @Nullable SimChannel channelOf(Carrier carrier, Object stream) {
-    return carrier.hasHome()
+    return carrier.where().isInProcess()
         ? ((DiskUser) carrier.home()).files().streams.get(descriptor(stream))
         : null;
   }
@@ -306,7 +306,7 @@ public final class StreamHooks {
       Carrier carrier, FileDescriptor map, long address, boolean isSync, long index, long length) {
     try {
       boolean live =
-          carrier.hasHome()
+          carrier.where().isInProcess()
               && ((DiskUser) carrier.home()).files().maps.force(map, address + index, length);
       // Simulated buffers are flagged as non-volatile memory (`isSync`). The JDK must not flush
       // them, even after they are unmapped, because that crashes a JVM that runs without its

@@ -97,7 +97,7 @@ final class StandInHooks {
   /// subclass of `Thread`.
   @Patch("java/lang/Thread.threadId()")
   static @Nullable Long idInProcess(Carrier carrier, Thread thread) {
-    Jvm jvm = thread.isVirtual() || Carrier.of(thread) != null ? null : Jvm.current(carrier);
+    OwnJvm jvm = thread.isVirtual() || Carrier.of(thread) != null ? null : OwnJvm.current(carrier);
     return jvm == null ? null : jvm.idOf(thread);
   }
 
@@ -112,7 +112,7 @@ final class StandInHooks {
 
   @Patch("java/lang/Thread.getPriority()")
   static @Nullable Integer priorityOfStandIn(Carrier carrier, Thread thread) {
-    SimThread simulated = carrier.isVisiting() ? null : Internals.simulated(thread);
+    SimThread simulated = carrier.where() == Where.VISIT ? null : Internals.simulated(thread);
     return simulated != null && simulated.isStandIn() ? simulated.known.getPriority() : null;
   }
 
@@ -122,7 +122,7 @@ final class StandInHooks {
   static @Nullable ThreadGroup groupInProcess(Carrier carrier, Thread thread) {
     if (!SharedState.isSimulated(carrier)) {
       return null;
-    } else if (carrier.isVisiting() && thread == Thread.currentThread()) {
+    } else if (carrier.where() == Where.VISIT && thread == Thread.currentThread()) {
       return PlatformThreads.of(carrier).main;
     }
     SimThread simulated = Internals.simulated(thread);
@@ -149,9 +149,9 @@ final class StandInHooks {
     if (!SharedState.isSimulated(carrier)) {
       return null;
     }
-    Jvm jvm = carrier.home().jvm();
+    OwnJvm jvm = carrier.home().jvm();
     if (jvm != null) {
-      return jvm.command.loader();
+      return jvm.loader();
     }
     List<SimThread> testThreads = PlatformThreads.of(carrier).live;
     return testThreads.isEmpty() ? null : testThreads.getFirst().known.getContextClassLoader();

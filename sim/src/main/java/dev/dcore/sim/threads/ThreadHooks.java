@@ -94,7 +94,7 @@ final class ThreadHooks {
     if (owner != null && owner.isPreempted() && !owner.frozen && !carrier.isOver()) {
       carrier.preempted.boost(owner);
       return Patch.DONE;
-    } else if (Jvm.current(carrier) == null
+    } else if (OwnJvm.current(carrier) == null
         && (!carrier.loads.includes(carrier.running()) || SharedState.initializesClass())) {
       throw carrier.refusePinned();
     }
@@ -102,7 +102,7 @@ final class ThreadHooks {
     return Patch.DONE;
   }
 
-  @Patch("java/lang/VirtualThread.unpark(Z)")
+  @Patch("java/lang/VirtualThread.unpark(Z)" + Patch.OR + "java/lang/VirtualThread.unpark()")
   static void unparkPinned(Carrier carrier, Thread thread) {
     SimThread simulated = Internals.simulated(thread);
     if (simulated != null && simulated.carrier == carrier) {
@@ -135,7 +135,9 @@ final class ThreadHooks {
   /// logger's lock, for example. See [Monitors#step].
   @Patch("java/util/concurrent/locks/ReentrantLock.lock()")
   static @Nullable Object lock(Carrier carrier, ReentrantLock lock) {
-    if (lock.getClass() != ReentrantLock.class || lock.isFair() || !carrier.isInside()) {
+    if (lock.getClass() != ReentrantLock.class
+        || lock.isFair()
+        || carrier.where() == Where.EVENT_LOOP) {
       return null;
     }
     for (int tries = 0; !lock.tryLock(); tries++) {
@@ -337,7 +339,7 @@ final class ThreadHooks {
       throws InterruptedException {
     SimThread standIn = carrier.standIn(thread);
     if (standIn == null) {
-      if (!belongsToRun(carrier, thread) && thread.isAlive() && carrier.hasHome()) {
+      if (!belongsToRun(carrier, thread) && thread.isAlive() && carrier.where().isInProcess()) {
         throw carrier.refuse(
             "joins the thread \"" + thread.getName() + "\", which is outside the run");
       }
@@ -350,11 +352,6 @@ final class ThreadHooks {
     }
     standIn.virtual.join(millis);
     return Patch.DONE;
-  }
-
-  @Patch(value = "java/lang/System.nanoTime()", callsIn = "java/lang/Thread")
-  static Long clockOfJoin(Carrier carrier) {
-    return SourceHooks.nanoTime(carrier);
   }
 
   @Patch("java/lang/Thread.interrupt()")
