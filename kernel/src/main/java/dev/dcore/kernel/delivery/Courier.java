@@ -1,5 +1,6 @@
 package dev.dcore.kernel.delivery;
 
+import dev.dcore.kernel.former.Fate;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
@@ -179,6 +180,7 @@ public final class Courier implements Service {
                 _ -> answer.accept(0L)));
     host.answer(Read.class, this::read);
     host.answer(Handled.class, this::handled);
+    host.answer(Fate.Notice.class, (notice, _) -> onWrittenOff(notice));
   }
 
   @Override
@@ -200,6 +202,24 @@ public final class Courier implements Service {
       }
       case SUSPECTED, UPDATED, DIED, LEFT, REAPED, REPLACED -> {}
     }
+  }
+
+  /// What prevents duplicates is kept for as long as the write-off is remembered, because the member
+  /// may yet return.
+  private void onWrittenOff(Fate.Notice notice) {
+    if (!loaded && !keys.kept()) {
+      return;
+    }
+    whenOpen(
+        () -> {
+          if (notice.forgotten()) {
+            inbox.forget(notice.id());
+            outbox.forget(notice.aliases());
+          } else {
+            outbox.onWrittenOff(notice.aliases());
+          }
+        },
+        _ -> {});
   }
 
   /// Executes a [Read] directly, for an application that runs on the node's event loop.

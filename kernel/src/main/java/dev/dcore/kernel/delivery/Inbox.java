@@ -164,11 +164,22 @@ final class Inbox {
             route.ticket, from, shipment.channel(), unhandled, shipment.failures()));
   }
 
+  /// Deletes the record of what was handled from a sender.
+  void forget(NodeId sender) {
+    routes.keySet().removeIf(route -> route.sender().equals(sender));
+    KeyRange range = KeyRange.ofPrefix(senderPrefix(sender));
+    for (Entry each : keys.read().list(range, Integer.MAX_VALUE, OrderedView.Order.ASCENDING)) {
+      keys.write(List.of(new Edit(each.key(), null)), _ -> {});
+    }
+  }
+
+  private static byte[] senderPrefix(NodeId sender) {
+    return Bytes.prefixed(LAST_HANDLED_PREFIX, Bytes.joined(Bytes.ofLong(sender.high()), Bytes.ofLong(sender.low())));
+  }
+
   private RouteState loadRoute(RouteId name) {
-    byte[] sender =
-        Bytes.joined(Bytes.ofLong(name.sender().high()), Bytes.ofLong(name.sender().low()));
     byte[] routeName = Bytes.utf8(name.channel().length() + " " + name.channel() + name.to());
-    byte[] key = Bytes.prefixed(LAST_HANDLED_PREFIX, Bytes.joined(sender, routeName));
+    byte[] key = Bytes.joined(senderPrefix(name.sender()), routeName);
     byte[] handled = keys.read().get(key);
     return new RouteState(key, name.channel(), handled == null ? 0 : Bytes.getLong(handled, 0));
   }

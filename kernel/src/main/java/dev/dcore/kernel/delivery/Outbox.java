@@ -149,6 +149,26 @@ final class Outbox {
     }
   }
 
+  /// Expires the messages that are pending for these receivers. Later messages wait as usual, because
+  /// a future member may take the name.
+  void onWrittenOff(Set<String> receivers) {
+    for (Batch batch : batchesByKey.values()) {
+      if (receivers.contains(batch.route.name.to())) {
+        byDeadline.remove(batch);
+        batch.dueNanos = host.nowNanos();
+        batch.writtenOff = true;
+        byDeadline.add(batch);
+        deadline.set(true, 0);
+      }
+    }
+  }
+
+  /// Deletes the routes to these receivers, except those that still have messages or dead letters.
+  void forget(Set<String> receivers) {
+    routes.values().removeIf(route -> receivers.contains(route.name.to()) && route.isUnused());
+    keys.deleteLimits(name -> receivers.contains(name.to()) && !routes.containsKey(name));
+  }
+
   // ------------------------------------------------------------------------------ the application
 
   /// Saves messages for delivery, and passes their numbers to `answer` as soon as they are durable.
@@ -477,7 +497,8 @@ final class Outbox {
       expired += batch.last + 1 - batch.next;
       Route route = batch.route;
       boolean unsure = batch.key <= route.sent && (route.inFlight || route.needsProbe);
-      giveUp(batch, batch.last, route.name.to() + " did not handle it in time", unsure);
+      String reason = batch.writtenOff ? " was written off" : " did not handle it in time";
+giveUp(batch, batch.last, route.name.to() + reason, unsure);
     }
     if (!byDeadline.isEmpty()) {
       long rest = byDeadline.first().dueNanos - host.nowNanos();

@@ -1,5 +1,7 @@
 package dev.dcore.kernel.delivery;
 
+import java.nio.charset.StandardCharsets;
+import java.util.function.Predicate;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
@@ -169,6 +171,22 @@ final class OutboxKeys {
   /// Returns an edit that sets the route's limit to infinity until the node restarts.
   static Edit liftLimit(Route.Name route) {
     return new Edit(limitKey(route), Bytes.ofLong(UNLIMITED));
+  }
+
+  void deleteLimits(Predicate<Route.Name> obsolete) {
+    KeyRange limits = KeyRange.ofPrefix(SENT).after(SENT);
+    for (Entry each : keys.read().list(limits, Integer.MAX_VALUE, OrderedView.Order.ASCENDING)) {
+      if (obsolete.test(routeOf(each.key()))) {
+        write(List.of(new Edit(each.key(), null)), _ -> {});
+      }
+    }
+  }
+
+  private static Route.Name routeOf(byte[] limitKey) {
+    String text = new String(limitKey, StandardCharsets.UTF_8);
+    int start = text.indexOf(' ') + 1;
+    int end = start + Integer.parseInt(text.substring(SENT.length, start - 1));
+    return new Route.Name(text.substring(start, end), text.substring(end));
   }
 
   private static byte[] limitKey(Route.Name route) {

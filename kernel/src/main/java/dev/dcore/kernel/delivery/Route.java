@@ -29,7 +29,9 @@ final class Route {
     // The number of the batch's last message.
     final long last;
     // The time at which the batch's messages expire.
-    final long dueNanos;
+    long dueNanos;
+    // Whether they expire early, because their receiver was written off.
+    boolean writtenOff;
     final int bytes;
 
     /// The number of the first pending message. Earlier ones were handled or are dead letters.
@@ -99,6 +101,10 @@ final class Route {
   Route(Name name, long sentBefore) {
     this.name = name;
     this.highest = sentBefore;
+  }
+
+  boolean isUnused() {
+    return waiting.isEmpty() && deadBytes == 0 && pendingWrites == 0 && !inFlight;
   }
 
   /// Returns the number of the first pending message, or 0 if none is pending.

@@ -26,7 +26,7 @@ import java.util.TreeMap;
 ///
 /// - A member *enrols* when it is added to the roster.
 /// - It *departs* when it transfers its data to the others and stops ([HandOver]).
-/// - It is *forgotten* when its roster entry is removed.
+/// - It is *forgotten* when its roster entry is removed, as it is after a write-off.
 ///
 /// Enrolling also gives the member a *lineage*, which it needs before it can write. Every run of a
 /// node is a new *writer*, with its own entry in the version vector, and a lineage is a group of
@@ -404,6 +404,7 @@ final class Enrolment {
     } else if (needsEnrolment()) {
       peers.random().ifPresent(this::requestEnrolment);
     }
+    roster.ids().stream().filter(host::isWrittenOff).forEach(id -> roster.namesOf(id).forEach(this::remove));
     int writers = replica.seen().dots().size();
     if (roster.departed().size() + writers - roster.size() > SURPLUS_MAX) {
       List<String> overdue = new ArrayList<>(roster.departed());

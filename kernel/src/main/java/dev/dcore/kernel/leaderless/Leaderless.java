@@ -116,6 +116,7 @@ public final class Leaderless implements Service {
     host.answer(Questions.ListObjects.class, this::onList);
     host.answer(Questions.Size.class, this::onSize);
     host.answer(Questions.Forget.class, this::onForget);
+    host.answer(Questions.Identify.class, this::onIdentify);
     host.answer(Questions.HandOver.class, this::onHandOver);
     host.answer(Questions.AskStatus.class, this::onStatus);
     host.answer(Questions.Collect.class, this::onCollect);
@@ -209,6 +210,10 @@ public final class Leaderless implements Service {
               Answer<Boolean> forgotten = parts().enrolment.forget(forget.member());
               storage.whenSaved(() -> call.accept(forgotten));
             });
+  }
+
+  private void onIdentify(Questions.Identify question, Consumer<Optional<NodeId>> answer) {
+    answer.accept(state == State.RUNNING ? parts().roster.idOf(question.member()) : Optional.empty());
   }
 
   /// Starts the hand-over, in which a stopping node copies its data to the other replicas. This

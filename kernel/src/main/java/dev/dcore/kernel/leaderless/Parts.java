@@ -39,7 +39,7 @@ final class Parts {
   final Replica replica;
   final Catalog catalog;
   private final Expiry expiry;
-  private final Roster roster;
+  final Roster roster;
   private final Peers peers;
   private final Deltas deltas;
   private final LocalWriter localWriter;

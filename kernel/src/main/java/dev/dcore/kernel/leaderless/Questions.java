@@ -1,5 +1,6 @@
 package dev.dcore.kernel.leaderless;
 
+import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.service.Question;
@@ -146,4 +147,7 @@ public final class Questions {
 
   /// Asks for the replica's [Status]. Opens no file if the replica is unused.
   public record AskStatus() implements Question<Answer<Status>> {}
+
+  /// Asks for the id under which a member is listed as a replica.
+  public record Identify(String member) implements Question<Optional<NodeId>> {}
 }

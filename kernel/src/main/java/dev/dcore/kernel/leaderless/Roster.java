@@ -1,5 +1,6 @@
 package dev.dcore.kernel.leaderless;
 
+import java.util.Optional;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.crdt.HybridClock;
 import dev.dcore.kernel.crdt.VersionVector;
@@ -115,6 +116,10 @@ final class Roster {
 
   boolean has(String name, NodeId id) {
     return id.equals(members.get(name));
+  }
+
+  Optional<NodeId> idOf(String name) {
+    return Optional.ofNullable(members.getOrDefault(name, departed.get(name)));
   }
 
   List<String> namesOf(NodeId id) {

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.node;
 
+import dev.dcore.kernel.former.FormerMembers;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.seeding.MembersSnapshot;
@@ -27,6 +28,7 @@ import java.util.function.Consumer;
 ///
 /// The file also lists the *unmet* seeds, which this node has never reached and is still looking
 /// for ([Swim#unmetSeeds]). They are encoded as field 5, after the snapshot's own fields.
+/// The records of the [FormerMembers] follow.
 final class MembersSnapshotter implements Part {
   static final String FILES = "members";
 
@@ -34,7 +36,7 @@ final class MembersSnapshotter implements Part {
   /// if the whole cluster crashes soon after it has formed.
   static final long SAVE_SOON_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /// The interval at which non-urgent changes are saved. Each save writes at most half a MiB,
+  /// The interval at which non-urgent changes are saved. Each save writes at most a MiB,
   /// sequentially.
   static final long SAVE_PERIOD_NANOS = Duration.ofSeconds(15).toNanos();
 
@@ -50,6 +52,7 @@ final class MembersSnapshotter implements Part {
   private final SlotTurns slots = new SlotTurns(MembersSnapshot.MAGIC);
   private final SlotFiles files;
   private final Swim swim;
+  private final FormerMembers former;
   private final Consumer<MembersSnapshot> onLoaded;
   private final Loop loop;
   private boolean changed;
@@ -57,7 +60,8 @@ final class MembersSnapshotter implements Part {
   private long nextPeriodicNanos = Long.MIN_VALUE;
   private long saveAtNanos = NEVER;
 
-  MembersSnapshotter(Loop loop, SharedDisk disk, Swim swim, Consumer<MembersSnapshot> onLoaded) {
+  MembersSnapshotter(Loop loop, SharedDisk disk, Swim swim, FormerMembers former, Consumer<MembersSnapshot> onLoaded) {
+ this.former = former;
     this.swim = swim;
     this.onLoaded = onLoaded;
     this.loop = loop;
@@ -95,7 +99,7 @@ final class MembersSnapshotter implements Part {
     changed = !unmet.isEmpty();
     urgent = false;
     nextPeriodicNanos = nowNanos + SAVE_PERIOD_NANOS;
-    byte[] value = Bytes.joined(swim.snapshot().encode(), UNMET.encode(new Unmet(unmet)));
+    byte[] value = Bytes.joined(swim.snapshot().encode(), UNMET.encode(new Unmet(unmet)), former.encode());
     files.step(nowNanos, new SlotPairInput.Store(value));
   }
 
@@ -123,6 +127,7 @@ final class MembersSnapshotter implements Part {
   private MembersSnapshot read(byte[] value) {
     try {
       swim.recallUnmetSeeds(UNMET.decode(value).seeds());
+      former.recall(value);
       return MembersSnapshot.decode(value);
     } catch (MalformedFrame e) {
       loop.trace(new RuntimeTrace.SnapshotIgnored(e.reason()));

@@ -1,5 +1,7 @@
 package dev.dcore.kernel.node;
 
+import dev.dcore.kernel.former.Fate;
+import dev.dcore.kernel.former.FormerMembers;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.BuggifyPoint;
 import dev.dcore.kernel.base.Choices;
@@ -60,6 +62,7 @@ public final class NodeRuntime implements Loop {
   private final Swim swim;
   private final Boot boot;
   private final MembersSnapshotter snapshotter;
+  private final FormerMembers former;
   private final SeedCheck seeds;
   private final EventService events;
   private final GroupPart group;
@@ -131,8 +134,7 @@ public final class NodeRuntime implements Loop {
             this::onMemberChanged);
     this.swim = membership.swim();
     this.router = membership.router();
-    this.snapshotter = new MembersSnapshotter(this, disk, swim, this::onMembersLoaded);
-    this.seeds = new SeedCheck(this, swim, router, config.settings().address());
+    this.seeds = new SeedCheck(this, swim, this::isWrittenOff, router, config.settings().address());
     this.events = new EventService(this, swim, router);
     this.group =
         new GroupPart(this, config, disk, ports.state(), swim, router, choices.of("raft"), steps);
@@ -143,17 +145,13 @@ public final class NodeRuntime implements Loop {
             router::nextRequest,
             (to, ticket, message) -> router.data(to, ticket, RequestMessages.TABLE, message),
             queue::handle);
-    router.add(
-        new FrameRouter.Family<>(
-            RequestMessages.TABLE,
-            _ -> false,
-            _ -> true,
-            (frame, _, message) -> onRequest(frame.sender(), message)));
+    routeRequests();
     this.services =
         new Services(
             this,
             () -> ports.alarm().wallMillis(nowNanos),
             swim,
+this::isWrittenOff,
             router,
             requests,
             queue,
@@ -161,6 +159,8 @@ public final class NodeRuntime implements Loop {
             disk,
             config.cluster(),
             this::startIfLoaded);
+    this.former = new FormerMembers(services.host("former"), swim, config.swim().lifecycle(), new Followers());
+    this.snapshotter = new MembersSnapshotter(this, disk, swim, former, this::onMembersLoaded);
     this.explanations = new Explanations(services.host("evidence"), swim, this);
     this.surveys = new Surveys(services.host("peers"), swim, this);
     this.changes =
@@ -172,6 +172,15 @@ public final class NodeRuntime implements Loop {
     services.add(factories);
     this.parts = List.of(requests, snapshotter, events, group, services);
     this.crashBetweenEffects = choices.of("runtime").buggify("crash-between-effects", 0.000_02);
+  }
+
+  private void routeRequests() {
+    router.add(
+        new FrameRouter.Family<>(
+            RequestMessages.TABLE,
+            _ -> false,
+            _ -> true,
+            (frame, _, message) -> onRequest(frame.sender(), message)));
   }
 
   /// Takes one input and executes all effects that follow from it.
@@ -356,6 +365,7 @@ public final class NodeRuntime implements Loop {
       // cluster.
       parts.forEach(part -> part.start(nodeIdentity));
       membership.start(savedIdentity, snapshot);
+      former.start();
       seeds.remember(snapshot);
       services.ask(
           new Questions.SetUnreachableNodes(seeds::unreachedSeeds, seeds::formerMembers), _ -> {});
@@ -388,9 +398,40 @@ public final class NodeRuntime implements Loop {
       case REAPED, REPLACED -> swim.paths().forget(member.id());
       case JOINED, DIED, LEFT, REVIVED, RESTARTED, SUSPECTED, REFUTED, UPDATED -> {}
     }
+    former.onMember(event);
     deliver(new Delivery.MemberChanged(event));
     parts.forEach(part -> part.onMember(event));
     voters.onMember(event);
+  }
+
+  private boolean isWrittenOff(NodeId id) {
+    return former.isWrittenOff(id);
+  }
+
+  private final class Followers implements FormerMembers.Followers {
+    @Override
+    public void forceLeave(NodeId id) {
+      membership.toSwim(new SwimInput.ForceLeave(id));
+    }
+
+    @Override
+    public void onWrittenOff(Fate.Notice notice, boolean byOperator) {
+      services.ask(notice, _ -> {});
+      Member member = swim.member(notice.id());
+      if (member != null) {
+        MemberEvent event = new MemberEvent(MemberEvent.Kind.UPDATED, member);
+        services.onMember(event);
+        voters.onMember(event);
+        if (byOperator) {
+          services.ask(new Surroundings.GiveUp(member), _ -> {});
+        }
+      }
+    }
+
+    @Override
+    public void save() {
+      snapshotter.onChange(swim.size() <= MembersSnapshot.LIVING_MAX);
+    }
   }
 
   // --------------------------------------------------------------------------------- for all parts

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.node;
 
+import java.util.function.Predicate;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.seeding.MembersSnapshot;
@@ -57,6 +58,7 @@ final class SeedCheck {
 
   private final Loop loop;
   private final Swim swim;
+  private final Predicate<NodeId> isWrittenOff;
   private final FrameRouter router;
   private final Address ownAddress;
 
@@ -71,9 +73,10 @@ final class SeedCheck {
 
   private long nextProbeNanos = Long.MIN_VALUE;
 
-  SeedCheck(Loop loop, Swim swim, FrameRouter router, Address ownAddress) {
+  SeedCheck(Loop loop, Swim swim, Predicate<NodeId> isWrittenOff, FrameRouter router, Address ownAddress) {
     this.loop = loop;
     this.swim = swim;
+this.isWrittenOff = isWrittenOff;
     this.router = router;
     this.ownAddress = ownAddress;
   }
@@ -140,7 +143,7 @@ final class SeedCheck {
     seeds.removeIf(seed -> router.hasCluster() && isAlias(seed, reached));
     missingMembers.removeIf(
         each ->
-            swim.member(each.id()) != null
+            swim.member(each.id()) != null || isWrittenOff.test(each.id())
                 || swim.member(each.name()) != null
                 || memberAddresses.contains(each.address()));
 
@@ -159,6 +162,9 @@ final class SeedCheck {
   }
 
   boolean wasForcedToLeave(NodeId id) {
+ if (isWrittenOff.test(id)) {
+return true;
+}
     Evidence evidence = swim.evidence(loop.nowNanos(), id.toString());
     return evidence != null
         && evidence.state() == MemberState.LEFT

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.node;
 
+import java.util.function.Predicate;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.EffectQueue;
 import dev.dcore.kernel.base.TimerQueue;
@@ -52,6 +53,7 @@ final class Services implements Part {
   private final Loop loop;
   private final LongSupplier wallClock;
   private final Swim swim;
+  private final Predicate<NodeId> isWrittenOff;
   private final FrameRouter router;
   private final Requests requests;
   private final EffectQueue<Runnable> queue;
@@ -81,6 +83,7 @@ final class Services implements Part {
       Loop loop,
       LongSupplier wallClock,
       Swim swim,
+Predicate<NodeId> isWrittenOff,
       FrameRouter router,
       Requests requests,
       EffectQueue<Runnable> queue,
@@ -94,6 +97,7 @@ final class Services implements Part {
     this.loop = loop;
     this.wallClock = wallClock;
     this.swim = swim;
+this.isWrittenOff = isWrittenOff;
     this.router = router;
     this.requests = requests;
     this.queue = queue;
@@ -296,6 +300,11 @@ final class Services implements Part {
     @Override
     public @Nullable Member member(NodeId id) {
       return swim.member(id);
+    }
+
+    @Override
+    public boolean isWrittenOff(NodeId id) {
+      return isWrittenOff.test(id);
     }
 
     @Override

@@ -57,6 +57,11 @@ record WatchedHost(Host host, Simulation simulation) implements Host {
   }
 
   @Override
+  public boolean isWrittenOff(NodeId id) {
+    return host.isWrittenOff(id);
+  }
+
+  @Override
   public Choices choices() {
     return host.choices();
   }

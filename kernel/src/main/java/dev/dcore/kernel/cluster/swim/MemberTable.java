@@ -230,6 +230,10 @@ final class MemberTable {
     return details == null ? 0 : details.sinceNanos;
   }
 
+  void backdate(int slot, long sinceNanos) {
+    accusationState(slot).sinceNanos = Math.min(sinceNanos(slot), sinceNanos);
+  }
+
   /// Returns the member's mutable evidence log, and creates it if necessary.
   Evidence.Log evidence(int slot) {
     AccusationState details = accusationState(slot);

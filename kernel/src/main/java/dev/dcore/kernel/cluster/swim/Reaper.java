@@ -64,7 +64,7 @@ final class Reaper {
     }
   }
 
-  /// Removes the tombstone of a member that is in the table again.
+  /// Removes the tombstone of a member that is in the table again, or was reaped long ago.
   void remove(NodeId id) {
     tombstones.remove(id);
   }

@@ -79,8 +79,7 @@ final class SnapshotBuilder {
   }
 
   /// Restores the gone members that were in the member list before the restart, without gossiping
-  /// about them. Their retention periods start over, because monotonic times from before a restart
-  /// are meaningless.
+  /// about them. Their ages are restored later, by [Swim#backdate].
   static void restoreGoneMembers(Step step, MembersSnapshot snapshot, View view) {
     MemberTable table = view.table();
     for (MembersSnapshot.Tombstone each : snapshot.tombstones()) {

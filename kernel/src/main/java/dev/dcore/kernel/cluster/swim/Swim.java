@@ -1,5 +1,6 @@
 package dev.dcore.kernel.cluster.swim;
 
+import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
@@ -214,6 +215,20 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   /// Returns whether this node is still waiting for seed addresses from a file or a DNS lookup.
   public boolean awaitsSeeds() {
     return seeds.isAwaited();
+  }
+
+  /// Records that a member has been in this state for longer than this process has seen, so that it
+  /// is reaped on time. Does nothing if the member is in another state.
+  public void backdate(NodeId id, MemberState state, long sinceNanos) {
+    int slot = view.table().slot(id);
+    if (slot != MemberTable.NONE && view.table().state(slot) == state) {
+      view.table().backdate(slot, sinceNanos);
+    }
+  }
+
+  /// Forgets a member that was reaped long ago.
+  public void dropTombstone(NodeId id) {
+    view.reaper().remove(id);
   }
 
   /// Returns this node's lifecycle phase.
