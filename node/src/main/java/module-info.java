@@ -43,6 +43,7 @@ module dev.dcore.node {
       dev.dcore.jackson;
   exports dev.dcore.node.properties to
       dcore.spring.boot.starter,
+      dev.dcore.cli,
       dev.dcore.vertx;
   exports dev.dcore.node.remote to
       dev.dcore.cli;

@@ -31,6 +31,7 @@ import dev.dcore.cli.members.ReachabilityCommand;
 import dev.dcore.cli.members.RttCommand;
 import dev.dcore.cli.members.TagsCommand;
 import dev.dcore.cli.members.TopologyCommand;
+import dev.dcore.cli.members.WriteOffCommand;
 import dev.dcore.cli.messages.DeadLettersCommand;
 import dev.dcore.cli.messages.PublishCommand;
 import dev.dcore.cli.messages.QueryCommand;
@@ -109,7 +110,8 @@ final class CommandList implements IHelpSectionRenderer {
               new Entry("reachability", ReachabilityCommand.class),
               new Entry("rtt", RttCommand.class),
               new Entry("event", EventCommand.class),
-              new Entry("force-leave", ForceLeaveCommand.class)),
+              new Entry("force-leave", ForceLeaveCommand.class),
+              new Entry("write-off", WriteOffCommand.class)),
           new Subject(
               "The store",
               new Entry("kv", KvCommand.class),

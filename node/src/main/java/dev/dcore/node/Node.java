@@ -456,6 +456,19 @@ public abstract class Node implements Dcore {
   ///   with `IllegalStateException` if the node is stopped
   public abstract CompletableFuture<Optional<Member>> forceLeave(String member);
 
+  /// Declares that a member is gone for good. Besides what [#forceLeave] does, it stops counting as
+  /// a replica, its service instances are removed, and the reliable messages that wait for it
+  /// become dead letters. The member may still return, but updates of replicated data that only it
+  /// had can then be lost.
+  ///
+  /// @param member a name or an ID
+  /// @return a future that completes when this node has recorded the fact; the others follow within
+  ///   seconds. It fails with a [dev.dcore.kernel.errors.DcoreException] if the member is unknown
+  ///   (`NOT_FOUND`), or has neither died nor left (`FAILED_PRECONDITION`)
+  public CompletableFuture<Void> writeOff(String member) {
+    throw new UnsupportedOperationException("this node cannot write members off");
+  }
+
   /// Returns the protocol version that this node and all live members support, or 0 if they have
   /// none in common.
   ///

@@ -161,6 +161,8 @@ class ReleasedAnswersIT {
       g2.ask(202, "POST /v1/leave");
       g1.ask("POST /v1/force-leave?member=g2");
       dcore.run("force-leave g3 --data-dir=g1");
+      g1.ask("POST /v1/write-off?member=g3");
+      dcore.run("write-off g3 --data-dir=g1");
     }
     return parameters(served.get());
   }

@@ -22,6 +22,7 @@ import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.agent.Agent;
 import dev.dcore.node.assembly.MemberNode;
 import dev.dcore.node.audit.AuditFeature;
+import dev.dcore.node.properties.StartProperties;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
@@ -208,6 +209,15 @@ public final class AgentCommand implements Callable<Integer> {
               + "other; all N become voters. If the store already exists, the agent joins it. An "
               + "alternative to --voters.")
   private @Nullable Integer expected;
+
+  @Option(
+      names = "--temporary",
+      paramLabel = "TIME",
+      arity = "0..1",
+      description =
+          "Marks an agent that will be replaced, not restarted. It never votes, and is written "
+              + "off this long after it has died or left (default: 1h).")
+  private @Nullable String temporary;
 
   @Option(
       names = "--election-timeout",
@@ -499,6 +509,13 @@ public final class AgentCommand implements Callable<Integer> {
     Integer voterCount = expected;
     if (voterCount != null) {
       builder.expect(voterCount);
+    }
+    if (temporary != null) {
+      try {
+        StartProperties.temporary(temporary).ifPresent(builder::temporary);
+      } catch (IllegalArgumentException e) {
+        throw CommandFailed.usage("--temporary: " + e.getMessage());
+      }
     }
     if (electionTimeout != null) {
       builder.electionTimeout(electionTimeout);

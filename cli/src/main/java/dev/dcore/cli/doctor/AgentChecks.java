@@ -9,6 +9,7 @@ import dev.dcore.cli.cluster.CoordinatorStatus;
 import dev.dcore.cli.cluster.Readiness;
 import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.base.TypedSpan;
+import dev.dcore.kernel.cluster.Temporary;
 import dev.dcore.kernel.consensus.QuorumPolicy;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
@@ -307,11 +308,12 @@ final class AgentChecks {
       rejected.add(status.id());
       return;
     }
-    views.put(check, Output.shown(caller.call(MembersApi.MEMBERS)));
+    var members = Output.shown(caller.call(MembersApi.MEMBERS));
+    views.put(check, members);
     reportInjectedFaults(caller);
     checkStableView(caller);
     compareOptions(client);
-    crdts.ask(caller);
+    crdts.ask(caller, !members.isEmpty() && members.getFirst().tags().containsKey(Temporary.TAG));
     alerts.ask(check, agentLabel, client);
     if (replicated || startedByHand) {
       checkReplica(check, agentLabel, caller);

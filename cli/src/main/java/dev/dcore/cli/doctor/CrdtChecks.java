@@ -19,10 +19,12 @@ final class CrdtChecks {
   private static final String CHECK = "crdt";
 
   private final List<ReplicaStatus> replicas = new ArrayList<>();
+  private int lastingAgents;
 
-  void ask(Caller agent) {
+  void ask(Caller agent, boolean temporary) {
     try {
       replicas.add(Output.shown(agent.call(CrdtApi.STATUS)));
+      lastingAgents += temporary ? 0 : 1;
     } catch (IOException _) {
       // Skip this agent. Either it runs release 0.2, which has no CRDTs, or its replica has
       // stopped, which [AlertChecks] reports.
@@ -30,7 +32,7 @@ final class CrdtChecks {
   }
 
   List<Finding> findings() {
-    return findings(replicas);
+    return findings(replicas, lastingAgents);
   }
 
   /// Whether the findings report a member that no agent can reach.
@@ -38,7 +40,7 @@ final class CrdtChecks {
     return replicas.stream().anyMatch(ReplicaStatus::active) && !unreachable(replicas).isEmpty();
   }
 
-  static List<Finding> findings(List<ReplicaStatus> replicas) {
+  static List<Finding> findings(List<ReplicaStatus> replicas, int lastingAgents) {
     if (replicas.stream().noneMatch(ReplicaStatus::active)) {
       return List.of();
     }
@@ -47,18 +49,18 @@ final class CrdtChecks {
       found.add(
           Finding.note(
               CHECK,
-              ("quorums count %s, which no agent can reach: start it, or run `dcore crdt "
-                      + "forget %s` if it is permanently lost")
+              ("quorums count %s, which no agent can reach: start it, or run `dcore "
+                      + "write-off %s` if it is permanently lost")
                   .formatted(member, Output.quoted(member))));
     }
-    found.addAll(checkMinimum(replicas));
+    found.addAll(checkMinimum(replicas, lastingAgents));
     return found;
   }
 
   /// Checks that `--crdt-replicas` is at most the number of members, and at least the number of
-  /// agents. Members also include nodes embedded in programs. Those may be short-lived, so they do
-  /// not count towards the lower bound.
-  private static List<Finding> checkMinimum(List<ReplicaStatus> replicas) {
+  /// lasting agents. Members also include nodes embedded in programs. Those may be short-lived, so
+  /// they do not count towards the lower bound.
+  private static List<Finding> checkMinimum(List<ReplicaStatus> replicas, int lastingAgents) {
     Set<String> members = new TreeSet<>();
     replicas.forEach(each -> each.replicas().forEach(replica -> members.add(replica.member())));
     replicas.forEach(each -> members.add(each.agent()));
@@ -73,7 +75,7 @@ final class CrdtChecks {
                         + "cleaned up: start the missing agents, or restart the agents with a "
                         + "lower number")
                     .formatted(each.agent(), minimum, Output.count(members.size(), "replica"))));
-      } else if (minimum != null && minimum < replicas.size()) {
+      } else if (minimum != null && minimum < lastingAgents) {
         return List.of(
             Finding.note(
                 CHECK,
@@ -81,7 +83,7 @@ final class CrdtChecks {
                         + "directory is emptied or restored, it can mistake a minority for a "
                         + "majority: restart it with --crdt-replicas set to the number of "
                         + "permanent members")
-                    .formatted(each.agent(), minimum, replicas.size())));
+                    .formatted(each.agent(), minimum, lastingAgents)));
       }
     }
     return List.of();

@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Marks a permanently dead member as having left.",
       "The other members stop waiting for it to return. A member that is still alive "
-          + "refutes this and stays in the cluster."
+          + "refutes this and stays in the cluster.",
+      "It still counts as a replica, and keeps its services: see `dcore write-off`."
     })
 public final class ForceLeaveCommand extends AskingCommand {
   /// The command's output: the member's name, and the state that it had before the command.

@@ -17,15 +17,14 @@ class CrdtChecksTest {
   @Test
   void aClusterWithoutSuchDataHasNoFinding() {
     var unused = new ReplicaStatus("n1", false, 0, 0, 0, "0", 3, List.of(), 3);
-    assertEquals(List.of(), CrdtChecks.findings(List.of(unused)));
+    assertEquals(List.of(), findings(List.of(unused)));
   }
 
   @Test
   void replicasThatDifferAreNotedWithTheirLag() {
     ReplicaInfo cutOff = new ReplicaInfo("n2", false, 7, 0, null);
 
-    List<Finding> found =
-        CrdtChecks.findings(List.of(replica("n1", "a", cutOff), replica("n2", "b")));
+    List<Finding> found = findings(List.of(replica("n1", "a", cutOff), replica("n2", "b")));
 
     assertEquals(List.of(Finding.Level.NOTE), found.stream().map(Finding::level).toList());
     assertTrue(found.getFirst().sentence().contains("by up to 7 updates"), found::toString);
@@ -40,18 +39,21 @@ class CrdtChecksTest {
 
   private static List<Finding> withMinimum(int minimum) {
     var first = new ReplicaStatus("n1", true, 1, 1, 200, "a", 2, List.of(), minimum);
-    return CrdtChecks.findings(List.of(first, replica("n2", "a")));
+    return findings(List.of(first, replica("n2", "a")));
   }
 
   @Test
   void aMemberThatNobodyReachesComesWithItsRemedy() {
     ReplicaInfo gone = new ReplicaInfo("n3", false, 0, 0, null);
 
-    List<Finding> found =
-        CrdtChecks.findings(List.of(replica("n1", "a", gone), replica("n2", "a", gone)));
+    List<Finding> found = findings(List.of(replica("n1", "a", gone), replica("n2", "a", gone)));
 
     assertEquals(
         List.of(Finding.Level.OK, Finding.Level.NOTE), found.stream().map(Finding::level).toList());
-    assertTrue(found.getLast().sentence().contains("`dcore crdt forget n3`"), found::toString);
+    assertTrue(found.getLast().sentence().contains("`dcore write-off n3`"), found::toString);
+  }
+
+  private static List<Finding> findings(List<ReplicaStatus> replicas) {
+    return CrdtChecks.findings(replicas, replicas.size());
   }
 }

@@ -76,9 +76,9 @@ public record DcoreProperties(
     @DefaultValue("15s") Duration stopTimeout,
     @DefaultValue Client client,
     @DefaultValue Leader leader) {
-  /// The name of a property that is bound separately from this record. Adding it as a record
-  /// component would change a constructor that has already been released.
-  static final String SHARED_KEYS = "dcore.shared-keys";
+  /// The properties that are bound separately from this record. Adding them as record components
+  /// would change a constructor that has already been released.
+  static final List<String> SEPARATE = List.of("shared-keys", "temporary");
 
   /// Treats empty values as unset. A Spring profile cannot remove a property, so overriding it with
   /// an empty value is the only way to unset it.
@@ -116,7 +116,9 @@ public record DcoreProperties(
     values.put("insecure", insecure);
     values.put("coordinator", coordinator);
     values.put("endpoints", String.join(",", endpoints));
-    values.put("shared-keys", Binder.get(environment).bind(SHARED_KEYS, String.class).orElse(""));
+    for (String each : SEPARATE) {
+      values.put(each, Binder.get(environment).bind("dcore." + each, String.class).orElse(""));
+    }
     values.put("stop-timeout", stopTimeout);
     values.put("client.agents", String.join(",", client.agents()));
     values.put("client.token", client.token());

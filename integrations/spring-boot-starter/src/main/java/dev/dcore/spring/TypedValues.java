@@ -71,8 +71,9 @@ final class TypedValues extends AbstractBindHandler {
       throws Exception {
     if (name.equals(PREFIX)) {
       var _ = context.getBinder().bind(Codecs.PROPERTY, Bindable.of(String.class), this);
-      var _ =
-          context.getBinder().bind(DcoreProperties.SHARED_KEYS, Bindable.of(String.class), this);
+      for (String each : DcoreProperties.SEPARATE) {
+        var _ = context.getBinder().bind(PREFIX.append(each), Bindable.of(String.class), this);
+      }
     }
     super.onFinish(name, target, context, result);
   }

@@ -137,6 +137,7 @@ class StartTest {
           name=a/b                                       | dcore.name is invalid
           join-token=none                                | dcore.join-token is invalid
           coordinator=consul                             | dcore.coordinator is invalid
+          temporary=30                                   | 30 is not true, false or a time
           sharedKeys=yes                                 | Set dcore.coordinator to gossip
           coordinator=gossip shared-keys=true leader.roles=a start-timeout=0 | with consensus
           coordinator=Etcd endpoints=,                   | dcore.endpoints is not set

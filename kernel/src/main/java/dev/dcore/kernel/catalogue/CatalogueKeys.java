@@ -16,6 +16,7 @@ import java.util.List;
 /// ```text
 /// dcore/service/NAME/at/ADDRESS        a [Registration]; stays until it is removed
 /// dcore/service/NAME/health/ADDRESS    its [Health]; expires with its agent's session
+/// dcore/service/NAME/gone/ADDRESS      a registration whose agent was written off
 /// ```
 @Internal
 public final class CatalogueKeys {
@@ -26,6 +27,7 @@ public final class CatalogueKeys {
 
   static final String AT = "at";
   static final String HEALTH = "health";
+  private static final String GONE = "gone";
 
   private static final RecordCodec<String> TAG =
       RecordCodec.<String>of("tag").text(1, tag -> tag).build(in -> in.text(1));
@@ -85,7 +87,8 @@ public final class CatalogueKeys {
         List.of(),
         List.of(
             KvOp.Delete.of(key(service, AT, address.toString())),
-            KvOp.Delete.of(key(service, HEALTH, address.toString()))),
+            KvOp.Delete.of(key(service, HEALTH, address.toString())),
+            KvOp.Delete.of(key(service, GONE, address.toString()))),
         List.of());
   }
 

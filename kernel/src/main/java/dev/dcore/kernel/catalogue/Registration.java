@@ -5,7 +5,8 @@ import dev.dcore.kernel.transport.Address;
 import java.util.List;
 import java.util.Locale;
 
-/// The registration of one instance of a service. It lasts until it is removed.
+/// The registration of one instance of a service. It lasts until it is removed, or its agent is
+/// written off.
 ///
 /// @param service a DNS label: 1 to 63 characters from `a-z 0-9 - _`; converted to lower case
 /// @param address an IP address and a port, unique among the service's instances

@@ -1,11 +1,11 @@
 package dev.dcore.kernel.delivery;
 
-import dev.dcore.kernel.former.Fate;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.former.Fate;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.messaging.Outcome;
@@ -204,8 +204,8 @@ public final class Courier implements Service {
     }
   }
 
-  /// What prevents duplicates is kept for as long as the write-off is remembered, because the member
-  /// may yet return.
+  /// What prevents duplicates is kept for as long as the write-off is remembered, because the
+  /// member may yet return.
   private void onWrittenOff(Fate.Notice notice) {
     if (!loaded && !keys.kept()) {
       return;

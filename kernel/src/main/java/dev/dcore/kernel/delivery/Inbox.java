@@ -174,7 +174,8 @@ final class Inbox {
   }
 
   private static byte[] senderPrefix(NodeId sender) {
-    return Bytes.prefixed(LAST_HANDLED_PREFIX, Bytes.joined(Bytes.ofLong(sender.high()), Bytes.ofLong(sender.low())));
+    return Bytes.prefixed(
+        LAST_HANDLED_PREFIX, Bytes.joined(Bytes.ofLong(sender.high()), Bytes.ofLong(sender.low())));
   }
 
   private RouteState loadRoute(RouteId name) {

@@ -149,8 +149,8 @@ final class Outbox {
     }
   }
 
-  /// Expires the messages that are pending for these receivers. Later messages wait as usual, because
-  /// a future member may take the name.
+  /// Expires the messages that are pending for these receivers. Later messages wait as usual,
+  /// because a future member may take the name.
   void onWrittenOff(Set<String> receivers) {
     for (Batch batch : batchesByKey.values()) {
       if (receivers.contains(batch.route.name.to())) {
@@ -498,7 +498,7 @@ final class Outbox {
       Route route = batch.route;
       boolean unsure = batch.key <= route.sent && (route.inFlight || route.needsProbe);
       String reason = batch.writtenOff ? " was written off" : " did not handle it in time";
-giveUp(batch, batch.last, route.name.to() + reason, unsure);
+      giveUp(batch, batch.last, route.name.to() + reason, unsure);
     }
     if (!byDeadline.isEmpty()) {
       long rest = byDeadline.first().dueNanos - host.nowNanos();

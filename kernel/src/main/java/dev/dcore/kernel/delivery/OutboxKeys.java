@@ -1,7 +1,5 @@
 package dev.dcore.kernel.delivery;
 
-import java.nio.charset.StandardCharsets;
-import java.util.function.Predicate;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
@@ -10,6 +8,7 @@ import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView;
 import dev.dcore.kernel.service.DurableKeys;
 import dev.dcore.kernel.service.DurableKeys.Edit;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -17,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The on-disk state of the [Outbox]. Messages are numbered in ascending order. Each is sent on a

@@ -35,7 +35,15 @@ record Departure(
           .constant(4, STAGES, Departure::stage)
           .number(5, Departure::graceNanos)
           .number(6, Departure::ageNanos)
-          .build(in -> new Departure(in.id(1), in.text(2), in.number(3), in.constant(4, STAGES), in.number(5), in.number(6)));
+          .build(
+              in ->
+                  new Departure(
+                      in.id(1),
+                      in.text(2),
+                      in.number(3),
+                      in.constant(4, STAGES),
+                      in.number(5),
+                      in.number(6)));
 
   /// The list is appended to the saved member list, which has the lower field numbers.
   static final RecordCodec<List<Departure>> LIST =

@@ -27,8 +27,8 @@ final class Departures {
   private final Map<NodeId, Row> rows = new LinkedHashMap<>();
   private long version;
 
-  /// Departures before this time were dropped for lack of room. Accepting them again would keep them
-  /// circulating.
+  /// Departures before this time were dropped for lack of room. Accepting them again would keep
+  /// them circulating.
   private long horizonNanos = Long.MIN_VALUE;
 
   Departures(LongSupplier clock) {
@@ -68,7 +68,8 @@ final class Departures {
   /// Stores the record if it wins, and returns whether it did.
   boolean merge(Departure next) {
     Departure known = get(next.id());
-    boolean wins = known == null ? clock.getAsLong() - next.ageNanos() > horizonNanos : wins(next, known);
+    boolean wins =
+        known == null ? clock.getAsLong() - next.ageNanos() > horizonNanos : wins(next, known);
     if (wins) {
       put(next);
       trim();
@@ -87,7 +88,9 @@ final class Departures {
 
   private static boolean wins(Departure next, Departure known) {
     int order =
-        Comparator.comparingLong(Departure::incarnation).thenComparing(Departure::stage).compare(next, known);
+        Comparator.comparingLong(Departure::incarnation)
+            .thenComparing(Departure::stage)
+            .compare(next, known);
     return order == 0 ? next.ageNanos() - known.ageNanos() > AGE_SLACK_NANOS : order > 0;
   }
 
@@ -95,7 +98,10 @@ final class Departures {
   private void trim() {
     if (rows.size() > KEPT_MAX + KEPT_MAX / 4) {
       List<Departure> surplus =
-          all().stream().sorted(Comparator.comparingLong(Departure::ageNanos)).skip(KEPT_MAX).toList();
+          all().stream()
+              .sorted(Comparator.comparingLong(Departure::ageNanos))
+              .skip(KEPT_MAX)
+              .toList();
       horizonNanos = clock.getAsLong() - surplus.getFirst().ageNanos();
       surplus.forEach(each -> remove(each.id()));
     }

@@ -7,8 +7,8 @@ import java.util.Set;
 
 /// What has become of the members of one name.
 ///
-/// @param longAgo whether the cluster will soon forget them, so that whatever is kept for their return
-///   must be deleted now
+/// @param longAgo whether the cluster will soon forget them, so that whatever is kept for their
+///   return must be deleted now
 public record Fate(Kind kind, boolean longAgo) {
   public enum Kind {
     LIVE,
@@ -26,5 +26,6 @@ public record Fate(Kind kind, boolean longAgo) {
   ///
   /// @param aliases the member's id, and its name unless another member has taken it
   /// @param forgotten whether the record of the write-off has now expired
-  public record Notice(NodeId id, Set<String> aliases, boolean forgotten) implements Question<Boolean> {}
+  public record Notice(NodeId id, Set<String> aliases, boolean forgotten)
+      implements Question<Boolean> {}
 }

@@ -51,7 +51,8 @@ public final class FormerMembers {
   /// The trace of a write-off.
   ///
   /// @param by `operator` or `time` on the node that decided it, and `peer` elsewhere
-  public record MemberWrittenOff(String member, String by) implements TraceRecord, TraceRecord.Notable {}
+  public record MemberWrittenOff(String member, String by)
+      implements TraceRecord, TraceRecord.Notable {}
 
   private final Host host;
   private final Swim swim;
@@ -78,7 +79,8 @@ public final class FormerMembers {
     this.relay = new Relay(host, departures, this::isGone);
     this.timer = host.timers(_ -> review());
     this.listedNanosMax = Math.max(lifecycle.deadKeptNanos(), lifecycle.leftKeptNanos());
-    this.periodNanos = Math.clamp(lifecycle.leftKeptNanos() / 8, SETTLE_NANOS / 2, PERIOD_NANOS_MAX);
+    this.periodNanos =
+        Math.clamp(lifecycle.leftKeptNanos() / 8, SETTLE_NANOS / 2, PERIOD_NANOS_MAX);
     host.serve(Relay.SUBJECT, (_, body, answer) -> answer.accept(onRelayed(body)));
     host.answer(WriteOff.class, (command, answer) -> answer.accept(onWriteOff(command)));
     host.answer(Fate.Ask.class, (ask, answer) -> answer.accept(fates(ask.names())));
@@ -113,7 +115,8 @@ public final class FormerMembers {
     relay.onMember(event);
     observe(event.member());
     Departure departure = departures.get(event.member().id());
-    if (departure != null && (event.kind() == MemberEvent.Kind.DIED || event.kind() == MemberEvent.Kind.LEFT)) {
+    if (departure != null
+        && (event.kind() == MemberEvent.Kind.DIED || event.kind() == MemberEvent.Kind.LEFT)) {
       // A record that arrived while the member still seemed live has not been passed on yet.
       departures.put(departure);
       scheduleReview(departure);
@@ -234,14 +237,16 @@ public final class FormerMembers {
       announce(departure, "peer", false);
     }
     long nowNanos = host.nowNanos();
-    MemberState state = departure.stage() == Departure.Stage.DEAD ? MemberState.DEAD : MemberState.LEFT;
+    MemberState state =
+        departure.stage() == Departure.Stage.DEAD ? MemberState.DEAD : MemberState.LEFT;
     swim.backdate(departure.id(), state, nowNanos - departure.ageNanos());
     if (departure.isWrittenOff() || departure.graceNanos() == 0) {
       return;
     }
     long remainingNanos = departure.graceNanos() - departure.ageNanos();
     if (remainingNanos <= 0) {
-      long sinceNanos = judges ? overdueSince.computeIfAbsent(departure.id(), _ -> nowNanos) : nowNanos;
+      long sinceNanos =
+          judges ? overdueSince.computeIfAbsent(departure.id(), _ -> nowNanos) : nowNanos;
       remainingNanos = sinceNanos + SETTLE_NANOS - nowNanos;
     }
     if (remainingNanos > 0) {
@@ -277,11 +282,13 @@ public final class FormerMembers {
   /// Returns whether this node reaches a majority of the lasting members, or of all members if none
   /// is lasting. Otherwise both sides of a partition would write each other off.
   private boolean canJudge(List<Member> members) {
-    List<Member> expected = members.stream().filter(each -> each.state() != MemberState.LEFT).toList();
+    List<Member> expected =
+        members.stream().filter(each -> each.state() != MemberState.LEFT).toList();
     List<Member> lasting = expected.stream().filter(each -> !each.temporary()).toList();
     List<Member> counted = lasting.isEmpty() ? expected : lasting;
     return swim.phase() != Phase.JOINING
-        && 2 * counted.stream().filter(each -> each.state().participates()).count() > counted.size();
+        && 2 * counted.stream().filter(each -> each.state().participates()).count()
+            > counted.size();
   }
 
   private boolean isGone(Departure departure) {
@@ -291,7 +298,9 @@ public final class FormerMembers {
   }
 
   private boolean isWorthSending(Departure departure) {
-    return departure.isWrittenOff() || departure.graceNanos() > 0 || departure.ageNanos() >= periodNanos;
+    return departure.isWrittenOff()
+        || departure.graceNanos() > 0
+        || departure.ageNanos() >= periodNanos;
   }
 
   private boolean isExpired(Departure departure) {
@@ -303,7 +312,8 @@ public final class FormerMembers {
 
   private Map<String, Fate> fates(Set<String> names) {
     Map<String, List<Departure>> byName =
-        departures.all().stream().collect(Collectors.groupingBy(Departure::name, TreeMap::new, Collectors.toList()));
+        departures.all().stream()
+            .collect(Collectors.groupingBy(Departure::name, TreeMap::new, Collectors.toList()));
     Map<String, Fate> fates = new TreeMap<>();
     names.forEach(name -> fates.put(name, fate(name, byName.getOrDefault(name, List.of()))));
     return fates;
@@ -317,7 +327,8 @@ public final class FormerMembers {
     }
     return new Fate(
         namesakes.stream().map(this::kind).min(Comparator.naturalOrder()).orElse(Fate.Kind.ABSENT),
-        !namesakes.isEmpty() && namesakes.stream().allMatch(each -> each.ageNanos() / 2 >= listedNanosMax));
+        !namesakes.isEmpty()
+            && namesakes.stream().allMatch(each -> each.ageNanos() / 2 >= listedNanosMax));
   }
 
   private Fate.Kind kind(Departure departure) {

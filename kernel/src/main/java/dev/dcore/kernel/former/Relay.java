@@ -86,7 +86,12 @@ final class Relay {
           departures.changedAfter(sent.getOrDefault(to, 0L)).stream().filter(isGone).toList();
       sent.put(to, departures.version());
       if (!news.isEmpty()) {
-        host.call(to, SUBJECT, Departure.LIST.encode(news), RETRY_NANOS, outcome -> onOutcome(to, outcome));
+        host.call(
+            to,
+            SUBJECT,
+            Departure.LIST.encode(news),
+            RETRY_NANOS,
+            outcome -> onOutcome(to, outcome));
       }
     }
   }
@@ -111,7 +116,9 @@ final class Relay {
           .skip(1)
           .filter(each -> each.state().participates() && !unsupported.contains(each.id()))
           .map(Member::id)
-          .min(Comparator.comparing(id -> place(id, ring) - place(self, ring), Long::compareUnsigned))
+          .min(
+              Comparator.comparing(
+                  id -> place(id, ring) - place(self, ring), Long::compareUnsigned))
           .ifPresent(successors::add);
     }
     return successors;

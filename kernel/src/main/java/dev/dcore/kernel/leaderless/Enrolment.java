@@ -404,7 +404,9 @@ final class Enrolment {
     } else if (needsEnrolment()) {
       peers.random().ifPresent(this::requestEnrolment);
     }
-    roster.ids().stream().filter(host::isWrittenOff).forEach(id -> roster.namesOf(id).forEach(this::remove));
+    roster.ids().stream()
+        .filter(host::isWrittenOff)
+        .forEach(id -> roster.namesOf(id).forEach(this::remove));
     int writers = replica.seen().dots().size();
     if (roster.departed().size() + writers - roster.size() > SURPLUS_MAX) {
       List<String> overdue = new ArrayList<>(roster.departed());

@@ -213,7 +213,8 @@ public final class Leaderless implements Service {
   }
 
   private void onIdentify(Questions.Identify question, Consumer<Optional<NodeId>> answer) {
-    answer.accept(state == State.RUNNING ? parts().roster.idOf(question.member()) : Optional.empty());
+    answer.accept(
+        state == State.RUNNING ? parts().roster.idOf(question.member()) : Optional.empty());
   }
 
   /// Starts the hand-over, in which a stopping node copies its data to the other replicas. This

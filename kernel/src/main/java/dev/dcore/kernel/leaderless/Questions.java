@@ -1,8 +1,8 @@
 package dev.dcore.kernel.leaderless;
 
-import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.store.StateReader;
 import java.util.List;

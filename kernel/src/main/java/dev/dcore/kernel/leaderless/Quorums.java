@@ -387,7 +387,7 @@ final class Quorums {
         return " (this member is stopping, or has yet to catch up with a majority)";
       }
       return 1 + peers.live().size() < counted().size()
-          ? " (`dcore crdt forget` stops counting a member that is permanently lost)"
+          ? " (`dcore write-off` stops counting a member that is permanently lost)"
           : "";
     }
   }

@@ -1,6 +1,5 @@
 package dev.dcore.kernel.leaderless;
 
-import java.util.Optional;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.crdt.HybridClock;
 import dev.dcore.kernel.crdt.VersionVector;
@@ -12,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;

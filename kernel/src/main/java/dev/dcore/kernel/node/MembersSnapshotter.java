@@ -1,10 +1,10 @@
 package dev.dcore.kernel.node;
 
-import dev.dcore.kernel.former.FormerMembers;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.seeding.MembersSnapshot;
 import dev.dcore.kernel.cluster.swim.Swim;
+import dev.dcore.kernel.former.FormerMembers;
 import dev.dcore.kernel.persistence.SharedDisk;
 import dev.dcore.kernel.persistence.SlotFiles;
 import dev.dcore.kernel.persistence.SlotPairEffect;
@@ -27,8 +27,8 @@ import java.util.function.Consumer;
 /// retried later.
 ///
 /// The file also lists the *unmet* seeds, which this node has never reached and is still looking
-/// for ([Swim#unmetSeeds]). They are encoded as field 5, after the snapshot's own fields.
-/// The records of the [FormerMembers] follow.
+/// for ([Swim#unmetSeeds]). They are encoded as field 5, after the snapshot's own fields. The
+/// records of the [FormerMembers] follow.
 final class MembersSnapshotter implements Part {
   static final String FILES = "members";
 
@@ -60,8 +60,13 @@ final class MembersSnapshotter implements Part {
   private long nextPeriodicNanos = Long.MIN_VALUE;
   private long saveAtNanos = NEVER;
 
-  MembersSnapshotter(Loop loop, SharedDisk disk, Swim swim, FormerMembers former, Consumer<MembersSnapshot> onLoaded) {
- this.former = former;
+  MembersSnapshotter(
+      Loop loop,
+      SharedDisk disk,
+      Swim swim,
+      FormerMembers former,
+      Consumer<MembersSnapshot> onLoaded) {
+    this.former = former;
     this.swim = swim;
     this.onLoaded = onLoaded;
     this.loop = loop;
@@ -99,7 +104,8 @@ final class MembersSnapshotter implements Part {
     changed = !unmet.isEmpty();
     urgent = false;
     nextPeriodicNanos = nowNanos + SAVE_PERIOD_NANOS;
-    byte[] value = Bytes.joined(swim.snapshot().encode(), UNMET.encode(new Unmet(unmet)), former.encode());
+    byte[] value =
+        Bytes.joined(swim.snapshot().encode(), UNMET.encode(new Unmet(unmet)), former.encode());
     files.step(nowNanos, new SlotPairInput.Store(value));
   }
 

@@ -1,7 +1,5 @@
 package dev.dcore.kernel.node;
 
-import dev.dcore.kernel.former.Fate;
-import dev.dcore.kernel.former.FormerMembers;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.BuggifyPoint;
 import dev.dcore.kernel.base.Choices;
@@ -14,6 +12,8 @@ import dev.dcore.kernel.cluster.stable.ViewFactory;
 import dev.dcore.kernel.cluster.swim.DecodedClaim;
 import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.cluster.swim.SwimInput;
+import dev.dcore.kernel.former.Fate;
+import dev.dcore.kernel.former.FormerMembers;
 import dev.dcore.kernel.founding.Founding;
 import dev.dcore.kernel.founding.Surroundings;
 import dev.dcore.kernel.identity.NodeId;
@@ -151,7 +151,7 @@ public final class NodeRuntime implements Loop {
             this,
             () -> ports.alarm().wallMillis(nowNanos),
             swim,
-this::isWrittenOff,
+            this::isWrittenOff,
             router,
             requests,
             queue,
@@ -159,7 +159,9 @@ this::isWrittenOff,
             disk,
             config.cluster(),
             this::startIfLoaded);
-    this.former = new FormerMembers(services.host("former"), swim, config.swim().lifecycle(), new Followers());
+    this.former =
+        new FormerMembers(
+            services.host("former"), swim, config.swim().lifecycle(), new Followers());
     this.snapshotter = new MembersSnapshotter(this, disk, swim, former, this::onMembersLoaded);
     this.explanations = new Explanations(services.host("evidence"), swim, this);
     this.surveys = new Surveys(services.host("peers"), swim, this);

@@ -1,6 +1,5 @@
 package dev.dcore.kernel.node;
 
-import java.util.function.Predicate;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.seeding.MembersSnapshot;
@@ -17,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Reports the seeds (configured contact addresses) and former members that this node has not
@@ -73,10 +73,15 @@ final class SeedCheck {
 
   private long nextProbeNanos = Long.MIN_VALUE;
 
-  SeedCheck(Loop loop, Swim swim, Predicate<NodeId> isWrittenOff, FrameRouter router, Address ownAddress) {
+  SeedCheck(
+      Loop loop,
+      Swim swim,
+      Predicate<NodeId> isWrittenOff,
+      FrameRouter router,
+      Address ownAddress) {
     this.loop = loop;
     this.swim = swim;
-this.isWrittenOff = isWrittenOff;
+    this.isWrittenOff = isWrittenOff;
     this.router = router;
     this.ownAddress = ownAddress;
   }
@@ -143,7 +148,8 @@ this.isWrittenOff = isWrittenOff;
     seeds.removeIf(seed -> router.hasCluster() && isAlias(seed, reached));
     missingMembers.removeIf(
         each ->
-            swim.member(each.id()) != null || isWrittenOff.test(each.id())
+            swim.member(each.id()) != null
+                || isWrittenOff.test(each.id())
                 || swim.member(each.name()) != null
                 || memberAddresses.contains(each.address()));
 
@@ -162,9 +168,9 @@ this.isWrittenOff = isWrittenOff;
   }
 
   boolean wasForcedToLeave(NodeId id) {
- if (isWrittenOff.test(id)) {
-return true;
-}
+    if (isWrittenOff.test(id)) {
+      return true;
+    }
     Evidence evidence = swim.evidence(loop.nowNanos(), id.toString());
     return evidence != null
         && evidence.state() == MemberState.LEFT

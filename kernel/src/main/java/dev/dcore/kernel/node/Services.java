@@ -1,6 +1,5 @@
 package dev.dcore.kernel.node;
 
-import java.util.function.Predicate;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.EffectQueue;
 import dev.dcore.kernel.base.TimerQueue;
@@ -35,6 +34,7 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -83,7 +83,7 @@ final class Services implements Part {
       Loop loop,
       LongSupplier wallClock,
       Swim swim,
-Predicate<NodeId> isWrittenOff,
+      Predicate<NodeId> isWrittenOff,
       FrameRouter router,
       Requests requests,
       EffectQueue<Runnable> queue,
@@ -97,7 +97,7 @@ Predicate<NodeId> isWrittenOff,
     this.loop = loop;
     this.wallClock = wallClock;
     this.swim = swim;
-this.isWrittenOff = isWrittenOff;
+    this.isWrittenOff = isWrittenOff;
     this.router = router;
     this.requests = requests;
     this.queue = queue;

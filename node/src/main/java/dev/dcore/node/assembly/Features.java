@@ -105,7 +105,7 @@ final class Features implements Feature {
                 hasCoordinator,
                 setup.common.sharedKeys()));
     messaging = add(setup.messaging);
-    members = add(new MembersFeature(context, store, messages));
+    members = add(new MembersFeature(context, store, messages, setup.options.metadata()));
     add(new OptionComparison(context, messages, setup.common));
     stopping = new StoppingMembers(context, store, messages);
     features.addFirst(stopping); // It stops last.

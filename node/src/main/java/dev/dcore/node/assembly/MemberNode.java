@@ -415,6 +415,11 @@ public final class MemberNode extends Node {
   }
 
   @Override
+  public CompletableFuture<Void> writeOff(String member) {
+    return features.members.writeOff(member);
+  }
+
+  @Override
   public int protocol() {
     return features.members.protocol();
   }

@@ -22,7 +22,9 @@ public final class CatalogueFeature implements Feature, Served {
   private final Scheduler scheduler;
   private final Supplier<String> host;
   private final BooleanSupplier usesGossip;
-  private final boolean client;
+
+  /// Null on a client.
+  private final @Nullable NodeContext member;
 
   /// Null until first use. Guarded by `this`.
   private @Nullable OpenCatalogue opened;
@@ -32,19 +34,19 @@ public final class CatalogueFeature implements Feature, Served {
       Scheduler scheduler,
       Supplier<String> host,
       BooleanSupplier usesGossip,
-      boolean client) {
+      @Nullable NodeContext member) {
     this.sessions = sessions;
     this.scheduler = scheduler;
     this.host = host;
     this.usesGossip = usesGossip;
-    this.client = client;
+    this.member = member;
   }
 
   /// Creates the feature for a member, whose registrations are durable.
   public static CatalogueFeature ofMember(
       NodeContext context, Sessions sessions, BooleanSupplier usesGossip) {
     return new CatalogueFeature(
-        sessions, context.scheduler(), () -> context.address().host(), usesGossip, false);
+        sessions, context.scheduler(), () -> context.address().host(), usesGossip, context);
   }
 
   /// Creates the feature for a client, whose registrations end with its session.
@@ -52,7 +54,7 @@ public final class CatalogueFeature implements Feature, Served {
   /// @param host the address at which others reach the client
   public static CatalogueFeature ofClient(
       Sessions sessions, Scheduler scheduler, Supplier<String> host) {
-    return new CatalogueFeature(sessions, scheduler, host, () -> false, true);
+    return new CatalogueFeature(sessions, scheduler, host, () -> false, null);
   }
 
   /// Returns the catalogue, waiting until it has been loaded. Under gossip, a member that has not
@@ -83,7 +85,7 @@ public final class CatalogueFeature implements Feature, Served {
     LinearizableStore session = sessions.get(Sessions.Purpose.INTERNAL);
     if (opened == null) {
       ServiceRegistry registry =
-          new ServiceRegistry(sessions.name(), host.get(), session, scheduler, client);
+          new ServiceRegistry(sessions.name(), host.get(), session, scheduler, member);
       opened = new OpenCatalogue(registry, new RegisteredServices(registry));
     }
     return opened;

@@ -13,6 +13,7 @@ import dev.dcore.kernel.catalogue.Instance;
 import dev.dcore.kernel.catalogue.Registration;
 import dev.dcore.kernel.errors.Coded;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.former.Fate;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
@@ -20,6 +21,7 @@ import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Catalogue;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.base.Failures;
+import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.gossip.GossipStore;
 import java.time.Duration;
@@ -83,6 +85,7 @@ public final class ServiceRegistry {
   /// The controller that watches the catalogue's keys and writes the results of health checks.
   private final CatalogueDuty duty;
 
+  private final FormerInstances former;
   private final HealthChecks checks;
 
   /// The handle of the loop that runs [#duty]. It is a future because the duty may call back before
@@ -104,9 +107,13 @@ public final class ServiceRegistry {
   /// @param name this program's name. A registration records it to show which program checks the
   ///   instance
   /// @param host the address at which others reach this program
-  /// @param client whether this program is a client, whose registrations end with its session
+  /// @param member null if this program is a client, whose registrations end with its session
   ServiceRegistry(
-      String name, String host, LinearizableStore session, Scheduler scheduler, boolean client) {
+      String name,
+      String host,
+      LinearizableStore session,
+      Scheduler scheduler,
+      @Nullable NodeContext member) {
     this.name = name;
     this.host = host;
     this.store = session.store();
@@ -114,8 +121,18 @@ public final class ServiceRegistry {
     this.duty = new CatalogueDuty(name, numericOrEmpty(host), this::onChange);
     this.checks =
         new HealthChecks(name, this::start, new HealthCheck(scheduler, functions), this::onChecked);
-    this.ephemeral = client ? new EphemeralRegistrations(name, duty, store, scheduler) : null;
-    control.complete(session.control(CatalogueKeys.ALL, ephemeral == null ? duty : ephemeral));
+    this.ephemeral =
+        member == null ? new EphemeralRegistrations(name, duty, store, scheduler) : null;
+    this.former =
+        new FormerInstances(duty, member == null ? _ -> {} : agents -> askFates(member, agents));
+    control.complete(session.control(CatalogueKeys.ALL, ephemeral == null ? former : ephemeral));
+  }
+
+  private void askFates(NodeContext member, Set<String> agents) {
+    var _ =
+        member
+            .ask(new Fate.Ask(agents))
+            .thenAcceptBoth(control, (fates, loop) -> loop.run(() -> former.onFates(fates)));
   }
 
   public String name() {

@@ -21,6 +21,7 @@ import dev.dcore.node.members.MembersApi.SendEvent;
 import dev.dcore.node.members.MembersApi.Tags;
 import dev.dcore.node.members.MembersApi.Verdict;
 import dev.dcore.node.members.MembersApi.ViewInfo;
+import dev.dcore.node.members.MembersApi.WrittenOff;
 import dev.dcore.node.members.NetworkApi.ReachabilityInfo;
 import dev.dcore.node.members.NetworkApi.RoundTripInfo;
 import dev.dcore.node.members.NetworkApi.TopologyInfo;
@@ -46,6 +47,7 @@ public final class MemberRoutes {
     server.serve(MembersApi.STABLE_VIEW, _ -> stableView());
     server.serve(MembersApi.EXPLAIN, request -> explain(request.member()));
     server.serve(MembersApi.FORCE_LEAVE, request -> forceLeave(request.member()));
+    server.serve(MembersApi.WRITE_OFF, request -> writeOff(request.member()));
     server.serve(MembersApi.JOIN, request -> join(request.member()));
     server.serve(MembersApi.DRAIN, request -> drain(request.on()));
     server.serve(MembersApi.TAGS, _ -> new Tags(context.name(), members.tags()));
@@ -81,6 +83,11 @@ public final class MemberRoutes {
         await(members.forceLeave(member)).orElseThrow(() -> unknown(member));
     return new ForcedToLeave(
         MemberInfo.of(memberBeforeLeaving), memberBeforeLeaving.state().label());
+  }
+
+  private WrittenOff writeOff(String member) throws RequestRefused {
+    await(members.writeOff(member));
+    return new WrittenOff(member);
   }
 
   private Joining join(String member) throws RequestRefused {
@@ -132,6 +139,6 @@ public final class MemberRoutes {
 
   /// Returns the 404 error for a name or id that this node does not know.
   public RequestRefused unknown(String member) {
-    return new RequestRefused(404, context.name() + " does not know a member \"" + member + "\"");
+    return new RequestRefused(404, members.unknown(member));
   }
 }

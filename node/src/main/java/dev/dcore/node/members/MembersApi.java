@@ -92,6 +92,15 @@ public final class MembersApi {
           .refuses(404, UNKNOWN)
           .needs(Role.OPERATE);
 
+  public static final Endpoint<OfMember, WrittenOff> WRITE_OFF =
+      Endpoint.post("/v1/write-off", "Declares that a member is gone for good.")
+          .takes(OfMember.class)
+          .returns(WrittenOff.class)
+          .idempotent()
+          .refuses(404, UNKNOWN)
+          .refuses(409, "The member has neither died nor left.")
+          .needs(Role.ADMINISTER);
+
   public static final Endpoint<Join, Joining> JOIN =
       Endpoint.post(
               "/v1/join",
@@ -400,6 +409,8 @@ public final class MembersApi {
 
   public record ForcedToLeave(
       MemberInfo member, @Field("The member's previous state.") String before) {}
+
+  public record WrittenOff(@Field("The name or ID, as given.") String writtenOff) {}
 
   public record Join(@Param("`HOST:PORT` of a member of the other cluster.") String member) {}
 

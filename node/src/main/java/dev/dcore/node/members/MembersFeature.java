@@ -4,8 +4,12 @@ import dev.dcore.io.runtime.SeedSources;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.ProtocolRange;
+import dev.dcore.kernel.cluster.Temporary;
+import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.former.WriteOff;
 import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.transport.Address;
@@ -33,6 +37,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /// the contracts. Thread-safe.
 public final class MembersFeature implements Feature, Served {
   private final NodeContext context;
+  private final Metadata configuredTags;
   private final Surveyor surveyor;
   private final Reports reports;
   private final List<SelfListener> listeners = new CopyOnWriteArrayList<>();
@@ -44,7 +49,9 @@ public final class MembersFeature implements Feature, Served {
     void changed(Metadata tags, boolean draining);
   }
 
-  public MembersFeature(NodeContext context, StoreFeature store, Messages messages) {
+  public MembersFeature(
+      NodeContext context, StoreFeature store, Messages messages, Metadata configuredTags) {
+    this.configuredTags = configuredTags;
     this.context = context;
     this.surveyor = new Surveyor(context, messages);
     this.reports = new Reports(context, store, messages);
@@ -80,7 +87,7 @@ public final class MembersFeature implements Feature, Served {
   }
 
   public void tags(Map<String, String> tags) {
-    Metadata metadata = Metadata.of(tags);
+    Metadata metadata = keepingTemporary(tags);
     synchronized (tagsLock) {
       if (!context.submit(new Command.SetMetadata(metadata))) {
         throw context.isStopped()
@@ -91,13 +98,24 @@ public final class MembersFeature implements Feature, Served {
     notifyListeners(metadata, context.phase());
   }
 
+  /// A member is temporary or lasting for its whole run, whatever happens to its other tags.
+  private Metadata keepingTemporary(Map<String, String> tags) {
+    Metadata wanted = Metadata.of(tags);
+    var grace = Temporary.grace(configuredTags);
+    if (Temporary.grace(wanted).isPresent() && !Temporary.grace(wanted).equals(grace)) {
+      throw new IllegalArgumentException(
+          "the tag " + Temporary.TAG + " changes only with the option temporary, at a restart");
+    }
+    return grace.map(time -> Temporary.mark(wanted, time)).orElse(wanted);
+  }
+
   public Map<String, String> changeTags(Map<String, String> set, Collection<String> delete) {
     synchronized (tagsLock) {
       Map<String, String> changed = tags();
       delete.forEach(changed::remove);
       changed.putAll(set);
       tags(changed);
-      return changed;
+      return keepingTemporary(changed).asMap();
     }
   }
 
@@ -127,6 +145,30 @@ public final class MembersFeature implements Feature, Served {
     return context
         .command(ticket -> new Command.ForceLeave(ticket, member))
         .thenApply(answer -> Optional.ofNullable(((Delivery.ForcedToLeave) answer).before()));
+  }
+
+  public CompletableFuture<Void> writeOff(String member) {
+    return context
+        .ask(new Questions.Identify(member))
+        .thenCompose(replica -> context.ask(new WriteOff(member, replica.orElse(null))))
+        .thenCompose(
+            result ->
+                switch (result) {
+                  case DONE -> CompletableFuture.completedFuture(null);
+                  case UNKNOWN -> refused(ErrorCode.NOT_FOUND, unknown(member));
+                  case LIVE ->
+                      refused(
+                          ErrorCode.FAILED_PRECONDITION,
+                          member + " has neither died nor left: stop it first");
+                });
+  }
+
+  String unknown(String member) {
+    return context.name() + " does not know a member \"" + member + "\"";
+  }
+
+  private static CompletableFuture<Void> refused(ErrorCode code, String reason) {
+    return CompletableFuture.failedFuture(new DcoreException(code, reason));
   }
 
   public CompletableFuture<Optional<Explanation>> explain(String member) {

@@ -42,7 +42,7 @@ public enum Alert {
       0,
       of(Metric.MEMBERS, "dead").above(0),
       "{agent} sees dead members ({value})",
-      "run `dcore explain NODE`, then restart the member, or run `dcore force-leave NODE` if it is"
+      "run `dcore explain NODE`, then restart the member, or run `dcore write-off NODE` if it is"
           + " gone for good"),
   VIEWS_DIFFER(
       WARNING,
@@ -183,7 +183,7 @@ public enum Alert {
       300,
       of(Metric.CRDT_REPLICAS, "unreachable").above(0),
       "{agent} cannot reach members that count towards its quorums ({value})",
-      "find them with `dcore crdt status`, then restart them, or run `dcore crdt forget NODE` if"
+      "find them with `dcore crdt status`, then restart them, or run `dcore write-off NODE` if"
           + " one is gone for good"),
   CRDT_STOPPED(
       CRITICAL,
@@ -196,7 +196,7 @@ public enum Alert {
       30,
       of(Metric.GOSSIP_CUT_OFF).above(0),
       "{agent} appears to be cut off, so the service health that it reports may be stale",
-      "run `dcore reachability`, or `dcore crdt forget NODE` for members that are gone for good"),
+      "run `dcore reachability`, or `dcore write-off NODE` for members that are gone for good"),
   CRDT_DATA_LOST(
       WARNING,
       0,

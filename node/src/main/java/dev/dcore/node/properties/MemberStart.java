@@ -178,6 +178,10 @@ public final class MemberStart {
     set("advertise", properties.text("advertise"), node::advertise);
     set("storage-engine", properties.keyword("storage-engine"), node::storageEngine);
     set("tags", properties.tags(), it -> node.tags(Metadata.of(it).asMap()));
+    set(
+        "temporary",
+        properties.get("temporary", StartProperties::temporary),
+        it -> it.map(node::temporary));
     // The first call only validates the address.
     set("admin", properties.text("admin"), NodeBuilder::listenAddress);
     set("admin", properties.text("admin"), node::admin);

@@ -4,6 +4,8 @@ import static dev.dcore.node.properties.Misconfigured.check;
 
 import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.cluster.Temporary;
+import dev.dcore.kernel.identity.Metadata;
 import java.io.File;
 import java.net.URI;
 import java.nio.file.Files;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -58,6 +61,7 @@ public final class StartProperties {
           "shared-keys",
           "storage-engine",
           "tags",
+          "temporary",
           "transport");
 
   private static final List<String> CLIENT_PROPERTIES =
@@ -70,7 +74,17 @@ public final class StartProperties {
           .toList();
 
   private static final Map<String, String> DEFAULTS =
-      Map.of("cluster", CLUSTER, "coordinator", RAFT, "shared-keys", "false", "transport", "tcp");
+      Map.of(
+          "cluster",
+          CLUSTER,
+          "coordinator",
+          RAFT,
+          "shared-keys",
+          "false",
+          "temporary",
+          "false",
+          "transport",
+          "tcp");
 
   private static final Pattern QUOTED =
       Pattern.compile("([\"'])((?:(?!\\1).)*+)\\1", Pattern.DOTALL);
@@ -248,5 +262,21 @@ public final class StartProperties {
     } catch (DateTimeParseException _) {
       throw new IllegalArgumentException(raw + " is not a duration such as 500ms or 1m30s");
     }
+  }
+
+  /// Parses the option `temporary`, which is a flag or the time until the write-off. A time needs a
+  /// unit, because a misread number would write members off at once.
+  ///
+  /// @return the time, or nothing for a lasting member
+  /// @throws IllegalArgumentException for any other text
+  public static Optional<Duration> temporary(String raw) {
+    return switch (raw.strip().toLowerCase(Locale.ROOT)) {
+      case "", "true", "yes", "on", "1" -> Optional.of(Temporary.GRACE);
+      case "false", "no", "off", "0" -> Optional.empty();
+      case String time when time.matches(".*\\d.*[a-z]") ->
+          Temporary.grace(Temporary.mark(Metadata.EMPTY, duration(time)));
+      default ->
+          throw new IllegalArgumentException(raw + " is not true, false or a time such as 10m");
+    };
   }
 }

@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
 public final class CertificateUpkeep {
   private static final Duration CHECK_PERIOD = Duration.ofHours(1);
 
+  /// How often former members are dropped from the list. A member may run for less than an hour.
+  private static final Duration FORMER_MEMBERS_PERIOD = Duration.ofMinutes(1);
+
   /// How often the authority directory is checked. Kubernetes replaces a secret's files while the
   /// node runs.
   private static final Duration AUTHORITY_PERIOD = Duration.ofSeconds(10);
@@ -73,6 +76,7 @@ public final class CertificateUpkeep {
 
   void start() {
     context.scheduler().execute(this::maintain);
+    context.scheduler().after(FORMER_MEMBERS_PERIOD).execute(this::forgetFormerMembers);
     AuthorityDirectory authorityDirectory = authority;
     if (authorityDirectory != null) {
       context.scheduler().execute(() -> watch(authorityDirectory));
@@ -114,14 +118,24 @@ public final class CertificateUpkeep {
         delay = backoff.next();
       }
       renewWhenDue(issuance.load().chain().getFirst());
-      if (context.phase() == Phase.UP) {
-        certificates.forgetFormerMembers();
-      }
     } catch (NodeFailed | IllegalStateException e) {
       // The failure may be temporary, and the next check retries.
       LOG.warn("{}", e.getMessage());
     }
     context.scheduler().after(delay).execute(this::maintain);
+  }
+
+  private void forgetFormerMembers() {
+    if (!context.whenDown().isDone()) {
+      try {
+        if (context.phase() == Phase.UP) {
+          certificates.forgetFormerMembers();
+        }
+      } catch (NodeFailed | IllegalStateException e) {
+        LOG.debug("The certificates of former members stay listed for now", e);
+      }
+      context.scheduler().after(FORMER_MEMBERS_PERIOD).execute(this::forgetFormerMembers);
+    }
   }
 
   /// Renews the certificate if the node's host names or addresses have changed.

@@ -4,6 +4,7 @@ import dev.dcore.io.identity.JoinToken;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberName;
+import dev.dcore.kernel.former.Fate;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.secrets.Announced;
 import dev.dcore.kernel.secrets.Revocations;
@@ -20,10 +21,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -244,19 +247,42 @@ public final class Certificates {
     return changes;
   }
 
-  /// Removes surplus certificates of former members. Only the live member with the lowest id does
-  /// this.
+  /// Removes the certificates of former members that are surplus or written off. Only the live
+  /// member with the lowest id does this.
   void forgetFormerMembers() throws NodeFailed {
     List<Member> members = context.members();
     NodeId self = members.getFirst().id();
     if (members.stream().noneMatch(each -> each.alive() && each.id().compareTo(self) < 0)) {
       Set<String> names = members.stream().map(Member::name).collect(Collectors.toSet());
       SortedMap<String, byte[]> changes = new TreeMap<>();
-      surplus(list(), names)
+      Stream.concat(surplus(list(), names).stream(), writtenOff(names).stream())
           .forEach(name -> changes.put(Secrets.CERTIFICATE + name, SharedSecrets.NONE));
       if (!changes.isEmpty()) {
         secrets.change(changes);
       }
+    }
+  }
+
+  /// Returns the written-off members that are no longer listed. A certificate with another subject
+  /// stays, because only its entry lets the revocation of the member's name cover it.
+  private List<String> writtenOff(Set<String> listed) throws NodeFailed {
+    Secrets current = secrets.read();
+    Revocations revocations = new Revocations(current);
+    Set<String> former =
+        Announced.in(current).stream()
+            .filter(each -> each.subject().equals(each.member()) && !revocations.covers(each))
+            .map(Announced::member)
+            .filter(name -> !listed.contains(name))
+            .collect(Collectors.toCollection(TreeSet::new));
+    try {
+      Map<String, Fate> fates =
+          former.isEmpty() ? Map.of() : context.ask(new Fate.Ask(former)).join();
+      return fates.entrySet().stream()
+          .filter(each -> each.getValue().kind() == Fate.Kind.WRITTEN_OFF)
+          .map(Map.Entry::getKey)
+          .toList();
+    } catch (CompletionException e) {
+      throw new NodeFailed("the node is stopping or overloaded", e);
     }
   }
 

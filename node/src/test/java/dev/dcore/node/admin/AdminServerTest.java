@@ -256,6 +256,8 @@ class AdminServerTest {
   void theAgentItselfIsNotForcedToLeave() throws Exception {
     assertEquals(409, ask("POST", "/v1/force-leave?member=n1").status());
     assertEquals(404, ask("POST", "/v1/force-leave?member=nobody").status());
+    assertEquals(409, ask("POST", "/v1/write-off?member=n1").status());
+    assertEquals(404, ask("POST", "/v1/write-off?member=nobody").status());
   }
 
   @Test

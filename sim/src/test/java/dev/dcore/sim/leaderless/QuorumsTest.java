@@ -56,7 +56,7 @@ class QuorumsTest {
     trio.cluster.runFor(Duration.ofSeconds(60));
     Refusal refusal = trio.update(trio.n1, MAP, MAJORITY, put("k", "v"));
     assertTrue(refusal.sentence().contains("needs 2 of 3 replicas"), refusal.sentence());
-    assertTrue(refusal.sentence().contains("dcore crdt forget"), refusal.sentence());
+    assertTrue(refusal.sentence().contains("dcore write-off"), refusal.sentence());
 
     assertEquals(Refusal.NONE, trio.update(trio.n2, MAP, MAJORITY, put("k", "v")));
     assertEquals(List.of("n1", "n2", "n3"), CrdtCluster.roster(trio.status(trio.n2)));

@@ -1,6 +1,5 @@
 package dev.dcore.kernel.cluster.swim;
 
-import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
@@ -9,6 +8,7 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Members;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.ProtocolRange;
