@@ -14,6 +14,7 @@ import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /// Keeps a [Departure] for each member that has died or left, and decides when it is written off.
 /// The records are saved with the member list and passed on by the [Relay], so an age outlives the
@@ -311,9 +311,10 @@ public final class FormerMembers {
   // --------------------------------------------------------------------------------------- fates
 
   private Map<String, Fate> fates(Set<String> names) {
-    Map<String, List<Departure>> byName =
-        departures.all().stream()
-            .collect(Collectors.groupingBy(Departure::name, TreeMap::new, Collectors.toList()));
+    Map<String, List<Departure>> byName = new TreeMap<>();
+    for (Departure each : departures.all()) {
+      byName.computeIfAbsent(each.name(), _ -> new ArrayList<>()).add(each);
+    }
     Map<String, Fate> fates = new TreeMap<>();
     names.forEach(name -> fates.put(name, fate(name, byName.getOrDefault(name, List.of()))));
     return fates;

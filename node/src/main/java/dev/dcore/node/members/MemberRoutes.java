@@ -7,6 +7,7 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberName;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.stable.StableView;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.endpoints.Server;
@@ -86,7 +87,11 @@ public final class MemberRoutes {
   }
 
   private WrittenOff writeOff(String member) throws RequestRefused {
-    await(members.writeOff(member));
+    try {
+      await(members.writeOff(member));
+    } catch (RequestRefused e) {
+      throw e.code() == ErrorCode.NOT_FOUND ? unknown(member) : e;
+    }
     return new WrittenOff(member);
   }
 
