@@ -422,6 +422,21 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
   }
 
   @Test
+  void aDeletedBarrierOrCounterStartsOver() throws Exception {
+    one.barrier("gone", 1).await(PATIENCE);
+    one.barrier("gone", 1).delete();
+    two.barrier("gone", 1).delete();
+    assertThrows(NotGranted.class, () -> one.barrier("gone", 2).await(NONE));
+
+    assertEquals(2, one.counter("gone").add(2));
+    two.counter("gone").delete();
+    assertTrue(one.counter("gone").compareAndSet(0, 0));
+    assertEquals(1, one.counter("gone").add(1));
+    assertEquals(0, one.counter("gone").add(-1));
+    assertEquals(0, two.counter("gone").get());
+  }
+
+  @Test
   void aCounterLosesNothing() throws Exception {
     List<Future<?>> all = new ArrayList<>();
     for (LinearizableStore each : List.of(one, two)) {

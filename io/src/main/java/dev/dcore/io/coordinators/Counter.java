@@ -29,4 +29,9 @@ public abstract class Counter {
   ///   may have been set
   public abstract boolean compareAndSet(long expected, long value)
       throws KvStoreFailed, InterruptedException;
+
+  /// Deletes the counter from the store, so that it reads 0 again.
+  public void delete() throws KvStoreFailed, InterruptedException {
+    throw new UnsupportedOperationException(getClass().getName() + " does not override this method");
+  }
 }

@@ -111,6 +111,15 @@ final class CounterBatcher {
         call.sum.complete(OptionalLong.empty());
       }
     }
+    if (newValue.equals(OptionalLong.of(0))) {
+      deleteIfZero(key);
+    }
+  }
+
+  /// A missing key also reads 0, so no caller has to wait for the outcome.
+  private void deleteIfZero(byte[] key) {
+    List<KvCompare> isZero = List.of(KvCompare.valueIs(key, Bytes.utf8("0")));
+    var _ = store.execute(new KvMutation.Txn(isZero, List.of(KvOp.Delete.of(key)), List.of()));
   }
 
   /// Applies a batch with a compare-and-set loop, skipping any amount that would overflow the
@@ -138,8 +147,8 @@ final class CounterBatcher {
       throws KvStoreFailed, InterruptedException {
     KvCompare unchanged =
         item == null ? KvCompare.absent(key) : KvCompare.revisionIs(key, item.revision());
-    KvOp put = new KvOp.Put(key, Bytes.utf8(Long.toString(number)));
-    KvMutation change = new KvMutation.Txn(List.of(unchanged), List.of(put), List.of());
+    KvOp write = number == 0 ? KvOp.Delete.of(key) : new KvOp.Put(key, Bytes.utf8(Long.toString(number)));
+    KvMutation change = new KvMutation.Txn(List.of(unchanged), List.of(write), List.of());
     return StoreCalls.await(store.execute(change), KvAnswer.Decided.class).succeeded();
   }
 

@@ -211,6 +211,11 @@ public class LinearizableStore implements Registry, AutoCloseable {
   }
 
   @Override
+  public void withdraw() throws KvStoreFailed, InterruptedException {
+    program().programs.withdraw();
+  }
+
+  @Override
   public List<Participant> participants() throws KvStoreFailed, InterruptedException {
     return program().programs.participants();
   }

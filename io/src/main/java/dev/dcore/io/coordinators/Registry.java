@@ -23,6 +23,13 @@ public interface Registry {
   /// @param tags at most 512 bytes in all
   void announce(Map<String, String> tags) throws KvStoreFailed, InterruptedException;
 
+  /// Undoes [#announce]. Does nothing if this program has not announced itself.
+  ///
+  /// @throws UnsupportedOperationException if the participants are the members of a cluster
+  default void withdraw() throws KvStoreFailed, InterruptedException {
+    throw new UnsupportedOperationException("a program leaves this registry only by stopping");
+  }
+
   /// Returns the participants, sorted by name.
   List<Participant> participants() throws KvStoreFailed, InterruptedException;
 

@@ -30,6 +30,9 @@ import java.util.concurrent.CompletableFuture;
 /// A *round* is one use of the barrier. The round's id is the revision of the state key while the
 /// barrier is closed, so any write to that key ends the round. Keys left over from one round
 /// therefore do not count in the next.
+///
+/// Deleting the state key returns to round 0. A party could then miss that its round has ended, so
+/// the deletion waits until there are no parties. One that arrives meanwhile moves to round 0.
 final class StoreBarrier extends Barrier {
   private static final byte[] OPEN = {};
   private static final byte[] RESET = Bytes.utf8("reset");
@@ -42,6 +45,10 @@ final class StoreBarrier extends Barrier {
   /// Maximum number of consecutive rejections to retry. With the backoff, the retries outlast a
   /// leader failover.
   private static final int REJECTIONS_MAX = 100;
+
+  /// How long a deletion waits for the parties of earlier rounds. It outlasts the default session
+  /// of a party that has died.
+  private static final Duration DELETE_TIMEOUT = Duration.ofSeconds(30);
 
   private final SessionLoop loop;
   private final String prefix;
@@ -70,7 +77,7 @@ final class StoreBarrier extends Barrier {
       try {
         Optional<KvItem> found = readState(deadline);
         boolean open = found.filter(item -> item.value().length == 0).isPresent();
-        if (open || (round >= 0 && round != round(found))) {
+        if (open || (round >= 0 && found.isPresent() && round != round(found))) {
           return;
         }
         round = round(found);
@@ -106,12 +113,16 @@ final class StoreBarrier extends Barrier {
     return state.map(KvItem::revision).orElse(0L);
   }
 
+  private String roundPrefix(long round) {
+    return prefix + "at/" + round + "/";
+  }
+
   /// Joins a round and waits for its end.
   ///
-  /// @return true if the round has ended; false if the session was lost and the caller must rejoin
+  /// @return true if the barrier has opened; false if the caller must read its state again
   private boolean joinRound(String callId, long round, long deadline)
       throws KvStoreFailed, InterruptedException {
-    String roundPrefix = prefix + "at/" + round + "/";
+    String roundPrefix = roundPrefix(round);
     // Reuse the lock implementation to create this party's key. The lock waits only for keys under
     // "none/", and there never are any, so it is granted immediately.
     StoreLock.Queue queue = new StoreLock.Queue(roundPrefix, prefix + "none/", roundPrefix, 1);
@@ -125,8 +136,7 @@ final class StoreBarrier extends Barrier {
         throw new KvStoreFailed(
             ErrorCode.INDETERMINATE, "the store did not answer in time; the barrier may be open");
       }
-      KvAnswer _ = StoreCalls.await(opened, KvAnswer.Decided.class);
-      return true;
+      return StoreCalls.await(opened, KvAnswer.Decided.class).succeeded();
     }
   }
 
@@ -152,7 +162,8 @@ final class StoreBarrier extends Barrier {
     var watch = loop.watches().watch(new KvWatch(KvOp.only(state), 0));
     try {
       KvStore.Notices notices = StoreCalls.await(StoreCalls.awaitDone(watch, deadline));
-      while (round(readState(deadline)) == round) {
+      Optional<KvItem> found = readState(deadline);
+while (round(found) == round) {
         var next = notices.next();
         if (!loop.awaitDone(CompletableFuture.anyOf(next, arrival.ended()), deadline)) {
           throw new NotGranted(
@@ -162,8 +173,9 @@ final class StoreBarrier extends Barrier {
           return false;
         }
         var _ = StoreCalls.await(next);
+found = readState(deadline);
       }
-      return true;
+      return found.isPresent();
     } finally {
       var _ = watch.thenAccept(KvStore.Notices::end);
     }
@@ -173,6 +185,31 @@ final class StoreBarrier extends Barrier {
   public void reset() throws KvStoreFailed, InterruptedException {
     KvAnswer _ =
         StoreCalls.await(change(KvCompare.valueIs(state, OPEN), RESET), KvAnswer.Decided.class);
+  }
+
+  @Override
+  public void delete() throws KvStoreFailed, InterruptedException {
+    long deadline = SessionLoop.after(DELETE_TIMEOUT);
+    Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX);
+    while (true) {
+      long round = round(readState(deadline));
+      List<KvItem> present = StoreCalls.list(loop.store(), Bytes.utf8(prefix + "at/"), deadline);
+      if (present.isEmpty() && deleteState(round)) {
+        return;
+      }
+      if (System.nanoTime() >= deadline
+          || present.stream().anyMatch(it -> Names.text(it.key()).startsWith(roundPrefix(round)))) {
+        throw new KvStoreFailed(
+            ErrorCode.FAILED_PRECONDITION, "the barrier cannot be deleted while programs wait at it");
+      }
+      Thread.sleep(backoff.next());
+    }
+  }
+
+  private boolean deleteState(long round) throws KvStoreFailed, InterruptedException {
+    List<KvCompare> unchanged = List.of(KvCompare.revisionIs(state, round));
+    KvMutation delete = new KvMutation.Txn(unchanged, List.of(KvOp.Delete.of(state)), List.of());
+    return StoreCalls.await(loop.store().execute(delete), KvAnswer.Decided.class).succeeded();
   }
 
   private CompletableFuture<KvAnswer> change(KvCompare condition, byte[] newState) {

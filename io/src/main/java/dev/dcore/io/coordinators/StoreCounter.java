@@ -1,5 +1,7 @@
 package dev.dcore.io.coordinators;
 
+import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.store.KvItem;
 
@@ -38,5 +40,10 @@ final class StoreCounter extends Counter {
         return true;
       }
     }
+  }
+
+  @Override
+  public void delete() throws KvStoreFailed, InterruptedException {
+    var _ = StoreCalls.await(store.execute(KvOp.Delete.of(Bytes.utf8(key))), KvAnswer.Deleted.class);
   }
 }

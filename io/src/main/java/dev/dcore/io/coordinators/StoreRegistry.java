@@ -1,5 +1,7 @@
 package dev.dcore.io.coordinators;
 
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.concurrent.locks.ReadWriteLock;
 import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.identity.Metadata;
@@ -41,10 +43,16 @@ final class StoreRegistry implements Registry {
   private final AtomicBoolean republishArmed = new AtomicBoolean();
   private volatile Map<String, String> announcedTags = Map.of();
 
+  /// Completes when this announcer is retired. A later announcement gets a new one.
+  private final CompletableFuture<Boolean> withdrawn = new CompletableFuture<>();
+
+  /// Announcements share this lock, so that none is in flight during a withdrawal.
+  private final ReadWriteLock writes = new ReentrantReadWriteLock();
+
   /// Creates a registry for the group with this key prefix.
   ///
   /// @param announcers a map that all of this program's registries share. For each group prefix, it
-  ///   holds the first registry that announced in that group. All announcements for the group go
+  ///   holds one registry, the group's *announcer*. All announcements for the group go
   ///   through that registry. Otherwise, after a lost session, each registry would republish its
   ///   own tags and could overwrite newer ones
   StoreRegistry(
@@ -57,7 +65,36 @@ final class StoreRegistry implements Registry {
 
   @Override
   public void announce(Map<String, String> tags) throws KvStoreFailed, InterruptedException {
-    announcers.computeIfAbsent(prefix, _ -> this).publish(tags);
+    StoreRegistry announcer =
+        announcers.computeIfAbsent(prefix, _ -> new StoreRegistry(loop, prefix, name, announcers));
+    announcer.writes.readLock().lockInterruptibly();
+    try {
+      if (announcer.withdrawn.isDone()) {
+        announce(tags);
+      } else {
+        announcer.publish(tags);
+      }
+    } finally {
+      announcer.writes.readLock().unlock();
+    }
+  }
+
+  @Override
+  public void withdraw() throws KvStoreFailed, InterruptedException {
+    StoreRegistry announcer = announcers.get(prefix);
+    if (announcer == null) {
+      return;
+    }
+    announcer.writes.writeLock().lockInterruptibly();
+    try {
+      if (!announcer.withdrawn.isDone()) {
+        var _ = StoreCalls.await(loop.store().execute(KvOp.Delete.of(key())), KvAnswer.Deleted.class);
+        announcers.remove(prefix);
+        announcer.withdrawn.complete(true);
+      }
+    } finally {
+      announcer.writes.writeLock().unlock();
+    }
   }
 
   private void publish(Map<String, String> tags) throws KvStoreFailed, InterruptedException {
@@ -95,9 +132,9 @@ final class StoreRegistry implements Registry {
   /// Announces the tags again if the session is lost.
   private void republishOnLoss(SessionLoop.ClientSession session) {
     var _ =
-        session.runner.ended.thenAccept(
-            loss -> {
-              if (loss.isPresent()) {
+        CompletableFuture.anyOf(session.runner.ended, withdrawn).thenRun(
+            () -> {
+              if (!withdrawn.isDone() && session.runner.ended.join().isPresent()) {
                 Thread.ofVirtual().name("dcore-registry").start(this::republish);
               }
             });
@@ -107,12 +144,18 @@ final class StoreRegistry implements Registry {
     Backoff backoff = new Backoff(BACKOFF_FIRST, BACKOFF_MAX);
     try {
       while (!loop.isClosed()) {
+        writes.readLock().lockInterruptibly();
         try {
+          if (!withdrawn.isDone()) {
           republishOnLoss(put());
+          }
           return;
         } catch (KvStoreFailed _) {
-          Thread.sleep(backoff.next());
+          // Retried below.
+        } finally {
+          writes.readLock().unlock();
         }
+          Thread.sleep(backoff.next());
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
@@ -166,8 +209,9 @@ final class StoreRegistry implements Registry {
     try {
       while (!loop.isClosed()) {
         try {
-          KvStore.Notices notices = StoreCalls.await(loop.store().watch(watch));
+          var opening = loop.store().watch(watch);
           try {
+KvStore.Notices notices = StoreCalls.await(opening);
             while (!loop.isClosed()) {
               List<Participant> participants = participants();
               if (subscribed.get()) {
@@ -184,7 +228,8 @@ final class StoreRegistry implements Registry {
               backoff.reset();
             }
           } finally {
-            notices.end();
+            // The subscription may be cancelled before the watch has opened.
+var _ = opening.thenAccept(KvStore.Notices::end);
           }
         } catch (KvStoreFailed | IllegalStateException _) {
           // Retried below.
