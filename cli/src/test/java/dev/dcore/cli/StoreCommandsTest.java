@@ -61,6 +61,21 @@ class StoreCommandsTest {
   }
 
   @Test
+  void allDeletedSettingsArePurgedAtOnce() throws Exception {
+    for (String key : List.of("old/1", "old/2", "kept", "kept")) {
+      succeeds("config", "set", key, "1");
+    }
+    succeeds("config", "delete", "old/1");
+    succeeds("config", "delete", "old/2");
+    run("config", "purge").says(2, "either a key or --deleted");
+
+    assertTrue(succeeds("config", "purge", "--deleted", "--json").contains("old/2"));
+
+    run("config", "history", "old/1").says(1, "has no key");
+    succeeds("config", "rollback", "kept");
+  }
+
+  @Test
   void aPageBeginsAfterAnyKeyAndHasNoForeignOnes() throws Exception {
     assertEquals(List.of("b/1", "b/2"), keys("b/", "a/1"));
     assertEquals(List.of("b/2"), keys("b/", "b/1"));

@@ -1,5 +1,6 @@
 package dev.dcore.cli;
 
+import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -213,6 +214,19 @@ class TopicCommandsTest {
     run("topic", "delete", "news", "--subscriber", "reader").is(1, "has no subscriber");
     assertEquals("deleted\n", succeeds("topic", "delete", "news"));
     run("topic", "delete", "news").is(1, "there is no topic");
+
+    for (String topic : List.of("run-1", "run-2", "runs")) {
+      succeeds("publish", topic, "text", "--durable");
+    }
+    for (String name : List.of("pod-1", "pod-2", "reports")) {
+      succeeds("subscribe", "runs", "--as", name, "--idle", "10ms");
+    }
+    run("topic", "delete", "", "--all-with-prefix").is(2, "must not be empty");
+    assertEquals("deleted 2\n", succeeds("topic", "delete", "run-", "--all-with-prefix"));
+    assertEquals("deleted 2\n", succeeds("topic", "delete", "runs", "--subscriber", "pod-", "--all-with-prefix"));
+    run("topic", "delete", "runs", "--subscriber", "pod-2").is(1, "has no subscriber");
+    succeeds("topic", "delete", "runs", "--subscriber", "reports");
+    assertEquals("deleted 1\n", succeeds("topic", "delete", "run", "--all-with-prefix"));
   }
 
   private static String succeeds(String... arguments) {

@@ -1,5 +1,8 @@
 package dev.dcore.etcd;
 
+import javax.net.ssl.SSLPeerUnverifiedException;
+import java.security.cert.X509Certificate;
+import dev.dcore.node.security.CredentialExpiries;
 import dev.dcore.io.identity.Tls;
 import dev.dcore.io.transport.LoopThread;
 import io.netty.buffer.ByteBuf;
@@ -57,6 +60,8 @@ final class Connection extends ByteToMessageDecoder {
 
   private @Nullable CachedIdentity cachedIdentity;
   private Instant certificateExpiry = Instant.MAX;
+  private Instant certificateStart = Instant.MAX;
+  private Instant reportDue = Instant.MIN;
 
   /// The error that calls receive while the client is not accepted; null once it is accepted.
   private @Nullable Status refusal;
@@ -203,16 +208,28 @@ final class Connection extends ByteToMessageDecoder {
         boolean member = tls.distrust(session).isEmpty();
         caller =
             new Caller(member ? Caller.Proof.MEMBER : Caller.Proof.CLIENT, name, caller.address());
+certificateStart = ((X509Certificate) session.getPeerCertificates()[0]).getNotBefore().toInstant();
+reportCertificate(Instant.now());
       }
       refusal = null;
-    } catch (CertificateException e) {
+    } catch (CertificateException | SSLPeerUnverifiedException e) {
       refusal = new Status(Status.UNAUTHENTICATED, "dcore: " + e.getMessage());
+    }
+  }
+
+  /// Tells the metrics that a client still uses its certificate.
+  private void reportCertificate(Instant now) {
+    String name = caller.certificate();
+    if (name != null && caller.proof() == Caller.Proof.CLIENT && now.isAfter(reportDue)) {
+      reportDue = now.plus(CredentialExpiries.REPORT_PERIOD);
+      port.routes().identities().expiries().onCertificate(name, certificateStart, certificateExpiry, now);
     }
   }
 
   /// Closes the connection if its certificate has been revoked or has expired.
   @SuppressWarnings("ReferenceEquality") // Tls is replaced when revocations change.
   void recheck(Tls tls, Instant now) {
+reportCertificate(now);
     if (isAdmitted() && (tls != lastCheckedTls || now.isAfter(certificateExpiry))) {
       check(tls);
       if (refusal != null) {

@@ -1,5 +1,6 @@
 package dev.dcore.etcd;
 
+import dev.dcore.node.security.CredentialExpiries;
 import dev.dcore.kernel.access.AccessMachine.Premise;
 import dev.dcore.kernel.access.AccessMachine.Stored;
 import dev.dcore.kernel.access.Accounts;
@@ -46,17 +47,23 @@ final class Identities {
   private final EtcdService service;
   private final EtcdAccounts accounts;
   private final Passes passes;
+  private final CredentialExpiries expiries;
   private final Tokens tokens = new Tokens();
 
-  Identities(EtcdService service, EtcdAccounts accounts, Passes passes) {
+  Identities(EtcdService service, EtcdAccounts accounts, Passes passes, CredentialExpiries expiries) {
     this.service = service;
     this.accounts = accounts;
     this.passes = passes;
+this.expiries = expiries;
   }
 
   EtcdAccounts accounts() {
     return accounts;
   }
+
+  CredentialExpiries expiries() {
+return expiries;
+}
 
   Passes passes() {
     return passes;

@@ -124,6 +124,14 @@ public class Configuration implements AutoCloseable {
     return delegate().delete(key, author);
   }
 
+  /// Permanently removes a key's history, and keeps its current value. After [#delete], this frees
+  /// the space of a key that no program uses.
+  ///
+  /// @return the number of removed changes
+  public int purge(String key) throws KvStoreFailed, InterruptedException {
+    return delegate().purge(key);
+  }
+
   /// Restores an earlier value. The rollback is validated like any other change.
   ///
   /// @param changeNumber the number of the change that set the value, or 0 for the previous value

@@ -36,4 +36,9 @@ public abstract class Setting<T> {
   ///
   /// @return a subscription; close it to stop the calls
   public abstract Subscription onChange(Consumer<T> listener);
+
+  /// Gives up this handle: its validator and its listeners are no longer called for it, and [#get]
+  /// may return an old value. The stored value is not affected. Until then, the program keeps the
+  /// setting in memory, even if it has no reference to the handle.
+  public void release() {}
 }

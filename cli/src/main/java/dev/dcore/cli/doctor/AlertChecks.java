@@ -1,5 +1,9 @@
 package dev.dcore.cli.doctor;
 
+import dev.dcore.kernel.base.ShownText;
+import java.util.function.UnaryOperator;
+import java.util.HashSet;
+import java.util.Locale;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.monitoring.MetricsCommand;
 import dev.dcore.cli.monitoring.MetricsTable;
@@ -109,15 +113,19 @@ final class AlertChecks {
     for (Alert each : Alert.values()) {
       Alert worse = SUPPRESSED_BY.get(each);
       if (worse == null || worse.worst(samples).isEmpty()) {
-        each.worst(samples)
-            .ifPresent(
-                worst ->
-                    raise(
-                        each,
-                        check,
-                        each.problem(agentLabel, MetricsTable.number(worst))
-                            + ": "
-                            + each.remedy()));
+        raiseAll(each, check, agentLabel, samples);
+      }
+    }
+  }
+
+  /// Raises an alert once for each subject that its text names, such as a table.
+  private void raiseAll(Alert alert, String check, String agentLabel, List<Sample> samples) {
+    Set<String> subjects = new HashSet<>();
+    for (Sample breach : alert.breaches(samples)) {
+      UnaryOperator<String> labels = name -> ShownText.of(breach.labels().getOrDefault(name, name.toUpperCase(Locale.ROOT)));
+      if (subjects.add(alert.problem(agentLabel, "", labels))) {
+        String problem = alert.problem(agentLabel, MetricsTable.number(breach.value()), labels);
+        raise(alert, check, problem + ": " + alert.remedy());
       }
     }
   }

@@ -1,5 +1,7 @@
 package dev.dcore.cli.messages;
 
+import java.util.TreeSet;
+import java.util.Set;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.agents.NextPage;
 import dev.dcore.cli.command.CommandFailed;
@@ -178,8 +180,48 @@ public final class TopicCommand extends CommandGroup {
         description = "Deletes only this subscriber.")
     private @Nullable String subscriber;
 
+    @Option(names = "--all-with-prefix", description = "Treats TOPIC, or NAME if it is given, as a prefix, and deletes all that match.")
+    private boolean byPrefix;
+
+    record DeletedNames(List<String> names) {}
+
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
+      return byPrefix ? deleteAll() : deleteOne();
+    }
+
+    private int deleteAll() throws CommandFailed, InterruptedException {
+      String prefix = subscriber == null ? topic : subscriber;
+      if (prefix.isEmpty()) {
+        throw CommandFailed.usage("the prefix must not be empty");
+      }
+      Set<String> deleted = new TreeSet<>();
+      String after = null;
+      while (true) {
+        TopicApi.TopicPage page = agents.callStore(TopicApi.TOPICS, new TopicApi.ListTopics(after));
+        int before = deleted.size();
+        for (String name : names(page)) {
+          if (name.startsWith(prefix) && deleted.add(name)) {
+            var request = subscriber == null ? new TopicApi.Delete(name, null) : new TopicApi.Delete(topic, name);
+            var _ = agents.callStore(TopicApi.DELETE, request);
+          }
+        }
+        if (!page.more()) {
+          return output.line(new DeletedNames(List.copyOf(deleted)), _ -> "deleted " + deleted.size());
+        }
+        // After deletions, the same page may show subscribers that were cut off.
+        after = deleted.size() > before ? after : page.topics().getLast().topic();
+      }
+    }
+
+    private List<String> names(TopicApi.TopicPage page) {
+      return subscriber == null
+          ? page.topics().stream().map(TopicApi.Listed::topic).toList()
+          : page.topics().stream().filter(each -> each.topic().equals(topic))
+              .flatMap(each -> each.subscribers().stream()).map(TopicApi.Subscriber::subscriber).toList();
+    }
+
+    private int deleteOne() throws CommandFailed, InterruptedException {
       TopicApi.Deleted answer =
           agents.callStore(TopicApi.DELETE, new TopicApi.Delete(topic, subscriber));
       boolean deleted = answer.deleted();

@@ -1,5 +1,6 @@
 package dev.dcore.cli.store;
 
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
@@ -158,7 +159,7 @@ public final class ConfigCommand extends CommandGroup {
   static final class ListKeys extends Subcommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return output.lines(ask(ConfigurationApi.LIST, None.NONE), ListKeys::text);
+      return output.lines(ask(ConfigurationApi.LIST, new ConfigurationApi.ListKeys(false)), ListKeys::text);
     }
 
     private static String text(ConfigurationApi.Keys listed) {
@@ -271,9 +272,46 @@ public final class ConfigCommand extends CommandGroup {
         "Permanently deletes a key's history, to free space.",
         "The current value is kept."
       })
-  static final class Purge extends KeySubcommand {
+  static final class Purge extends Subcommand {
+    record PurgedKeys(List<String> keys) {}
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The configuration key, up to 200 characters.")
+    private @Nullable String key;
+
+    @Option(names = "--deleted", description = "Purges all keys that have no value.")
+    private boolean deleted;
+
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
+      if (deleted == (key != null)) {
+        throw CommandFailed.usage("give either a key or --deleted");
+      }
+      return key == null ? purgeDeleted() : purge(key);
+    }
+
+    private int purgeDeleted() throws CommandFailed, InterruptedException {
+      List<Listed> listed = ask(ConfigurationApi.LIST, new ConfigurationApi.ListKeys(true)).keys();
+      if (listed.stream().anyMatch(each -> each.version().value() != null)) {
+        throw new CommandFailed(ErrorCode.UNSUPPORTED, "--deleted needs an agent of release 0.6 or later");
+      }
+      List<String> purged = new ArrayList<>();
+      for (Listed each : listed) {
+        String name = each.version().change().key();
+        try {
+          if (ask(ConfigurationApi.PURGE, new ConfigurationApi.Key(name)).removed() > 0) {
+            purged.add(name);
+          }
+        } catch (CommandFailed e) {
+          // A key that programs have declared, but never set, has no history.
+          if (e.code() != ErrorCode.NOT_FOUND) {
+            throw e;
+          }
+        }
+      }
+      return output.line(new PurgedKeys(purged), _ -> "purged " + purged.size() + (purged.size() == 1 ? " key" : " keys"));
+    }
+
+    private int purge(String key) throws CommandFailed, InterruptedException {
       return output.line(
           ask(ConfigurationApi.PURGE, new ConfigurationApi.Key(key)),
           result ->

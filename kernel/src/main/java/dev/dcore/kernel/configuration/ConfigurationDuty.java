@@ -1,5 +1,6 @@
 package dev.dcore.kernel.configuration;
 
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.coordinators.Duty;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -55,6 +56,11 @@ public final class ConfigurationDuty implements Duty {
     }
   }
 
+  /// Undoes [#follow].
+  public void unfollow(String key) {
+    trackerFor(key).unfollow();
+  }
+
   /// Records this program's vote on a change, in response to [ConfigurationListener#judge].
   ///
   /// @param change the id of the change
@@ -79,7 +85,7 @@ public final class ConfigurationDuty implements Duty {
   public void propose(Proposal proposal, long era) {
     int addedBytes = proposal.deletes() ? 0 : proposal.value().length;
     if (addedBytes > SMALL_BYTES
-        && addedBytes + keys.values().stream().mapToLong(ConfigurationKey::bytes).sum()
+        && addedBytes + occupancy().used()
             > BYTES_MAX) {
       listener.failed(
           proposal,
@@ -89,6 +95,12 @@ public final class ConfigurationDuty implements Duty {
     } else {
       trackerFor(proposal.key()).propose(proposal, era);
     }
+  }
+
+  /// Returns how much space all values and their histories take.
+  public Occupancy occupancy() {
+    long bytes = keys.values().stream().mapToLong(ConfigurationKey::bytes).sum();
+    return new Occupancy("setting_bytes", bytes, BYTES_MAX);
   }
 
   /// Stops tracking a proposal. It may still take effect.
@@ -128,5 +140,6 @@ public final class ConfigurationDuty implements Duty {
   @Override
   public void review(long nowNanos, Writes writes) {
     keys.values().forEach(key -> key.review(nowNanos, writes));
+keys.values().removeIf(ConfigurationKey::isUnused);
   }
 }

@@ -99,6 +99,10 @@ final class ConfigurationKey {
   /// judging them.
   private boolean observes;
 
+  /// The revision of the verdict that this program has tried to delete. The deletion may still take
+  /// effect, so the program cannot rejoin with that verdict.
+  private long resignedRevision;
+
   private @Nullable Change reported;
 
   /// This program's pending proposals, each with the era in which it was made.
@@ -143,6 +147,19 @@ final class ConfigurationKey {
 
   void follow() {
     follows = true;
+  }
+
+  void unfollow() {
+    follows = false;
+    joined = false;
+    observes = false;
+    reported = null;
+    judgingChangeId = 0;
+  }
+
+  /// Returns whether neither the store nor this program has anything of the key.
+  boolean isUnused() {
+    return !follows && proposals.isEmpty() && revision == 0 && verdicts.isEmpty() && past.isEmpty() && valueSizes.isEmpty();
   }
 
   void observe() {
@@ -225,8 +242,11 @@ final class ConfigurationKey {
   // ---------------------------------------------------------------------------- joining and voting
 
   void review(long nowNanos, Duty.Writes writes) {
+    StoredVerdict ownVerdict = verdicts.get(writes.lease());
     if (observes) {
       reportValue();
+    } else if (ownVerdict != null && (!follows || ownVerdict.revision == resignedRevision)) {
+      resign(writes, ownVerdict.revision);
     } else if (follows) {
       join(writes);
       judge(writes);
@@ -248,7 +268,7 @@ final class ConfigurationKey {
   /// state adds all waiting judges, so that many can join at once.
   private void join(Duty.Writes writes) {
     long lease = writes.lease();
-    if (state.judges().contains(new KeyState.Judge(lease))) {
+    if (state.judges().contains(new KeyState.Judge(lease)) && verdicts.containsKey(lease)) {
       joined = true;
     } else if (verdicts.containsKey(lease)) {
       StateUpdate update = new StateUpdate();
@@ -256,6 +276,14 @@ final class ConfigurationKey {
     } else if (lease != 0) {
       writeVerdict(writes, 0, new Verdict(member, NO_CHANGE, ""));
     }
+  }
+
+  /// Deletes this program's verdict. The others then treat it like a judge that has died.
+  private void resign(Duty.Writes writes, long verdictRevision) {
+    resignedRevision = verdictRevision;
+    byte[] key = ConfigurationKeys.judge(name, writes.lease());
+    List<KvCompare> unchanged = List.of(KvCompare.revisionIs(key, verdictRevision));
+    writes.write(name + JUDGE, new KvMutation.Txn(unchanged, List.of(KvOp.Delete.of(key)), List.of()));
   }
 
   /// Writes this program's verdict with a compare-and-set.

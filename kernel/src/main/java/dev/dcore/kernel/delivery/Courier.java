@@ -1,5 +1,6 @@
 package dev.dcore.kernel.delivery;
 
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
@@ -136,6 +137,9 @@ public final class Courier implements Service {
   /// sequence number, which is a new one after a retry. It is 0 if there is no such dead letter.
   public record Revive(long number, boolean again) implements Question<Long> {}
 
+  /// Asks how much space the pending messages and the channels' values take.
+  public record Measure() implements Question<List<Occupancy>> {}
+
   private final Host host;
   private final DurableKeys keys;
   private final Outbox outbox;
@@ -151,6 +155,7 @@ public final class Courier implements Service {
     this.keys = host.keys("messages");
     this.outbox = new Outbox(host, keys, bytesMax);
     this.inbox = new Inbox(host, keys, application, bytesMax);
+host.answer(Measure.class, (_, answer) -> answer.accept(List.of(outbox.occupancy(), inbox.occupancy())));
     host.serve(SUBJECT, this::onShipment);
     host.answer(
         Send.class,

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.delivery;
 
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.delivery.Shipment.Receipt;
@@ -118,6 +119,10 @@ final class Inbox {
       rest = rest.after(page.getLast().key());
     }
   }
+
+  Occupancy occupancy() {
+return new Occupancy("channel_value_bytes", valueBytes, valueBytesMax);
+}
 
   private static long size(byte[] key, byte @Nullable [] value) {
     return value == null ? 0 : (long) key.length + value.length + StoreLimits.KEY_OVERHEAD_BYTES;

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.delivery;
 
+import dev.dcore.kernel.base.Occupancy;
 import static dev.dcore.kernel.delivery.OutboxKeys.DEAD;
 import static dev.dcore.kernel.delivery.OutboxKeys.UNSURE;
 import static dev.dcore.kernel.delivery.OutboxKeys.WAITING;
@@ -247,6 +248,12 @@ final class Outbox {
             ? ""
             : "; handlers have failed " + route.failures + " times";
     return status + failures + (route.lastError == null ? "" : "; last error: " + route.lastError);
+  }
+
+  /// Returns the usage of whichever is closer to its limit: the fullest route, or all dead letters.
+  Occupancy occupancy() {
+    long routeBytes = routes.values().stream().mapToLong(each -> each.deadBytes).max().orElse(0);
+    return new Occupancy("outbox_bytes", Math.max(bytes + routeBytes, dead.bytes() / DEAD_BYTES_FACTOR), bytesMax);
   }
 
   /// Lists the dead letters whose numbers are above `after`.

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.node;
 
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.EffectQueue;
 import dev.dcore.kernel.cluster.Member;
@@ -304,6 +305,10 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   /// [dev.dcore.kernel.runtime.AskTransfers].
   Map<NodeId, Long> transfers() {
     return replica == null ? new LinkedHashMap<>() : replica.transfers();
+  }
+
+  List<Occupancy> occupancy() {
+return replica == null ? List.of() : replica.occupancy();
   }
 
   /// Returns whether this node's store may have replicas on other nodes.

@@ -1,5 +1,8 @@
 package dev.dcore.kernel.node;
 
+import java.util.stream.Stream;
+import dev.dcore.kernel.runtime.AskOccupancy;
+import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.BuggifyPoint;
 import dev.dcore.kernel.base.Choices;
@@ -166,7 +169,7 @@ public final class NodeRuntime implements Loop {
     this.changes =
         new GroupChanges(services.host("changes"), group::toReplica, group.electionNanos());
     this.voters = new AutomaticVoters(services.host("voters"), group::toReplica);
-    services.host("transfers").answer(AskTransfers.class, (_, to) -> to.accept(group.transfers()));
+    answerMonitoring(services.host("transfers"));
     group.useEraExchange(
         new EraExchange(services.host("eras"), seeds::wasForcedToLeave, this::onSuperseded));
     services.add(factories);
@@ -264,6 +267,11 @@ public final class NodeRuntime implements Loop {
         parts.forEach(part -> part.onStreamClosed(to, reason));
       }
     }
+  }
+
+  private void answerMonitoring(Host host) {
+    host.answer(AskTransfers.class, (_, to) -> to.accept(group.transfers()));
+    host.answer(AskOccupancy.class, (_, to) -> to.accept(Stream.concat(swim.occupancy().stream(), group.occupancy().stream()).toList()));
   }
 
   private void onRequest(NodeId sender, RequestMessage message) {

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.replica;
 
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.consensus.Entry;
 import dev.dcore.kernel.consensus.RaftEffect;
@@ -584,6 +585,10 @@ final class GroupCallers {
   /// Called when a snapshot starts to replace the state. New watches are deferred until [#onOpen].
   void onReplacing() {
     open = false;
+  }
+
+  List<Occupancy> occupancy() {
+return companion.occupancy();
   }
 
   /// Lets the companion rebuild its view after a checkpoint or a snapshot was loaded.

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.replica;
 
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.base.Choices;
@@ -341,6 +342,11 @@ public final class GroupReplica {
   /// [Raft#transfers].
   public Map<NodeId, Long> transfers() {
     return driver.raft().transfers();
+  }
+
+  /// Returns how full the tables of watches are.
+  public List<Occupancy> occupancy() {
+return callers.occupancy();
   }
 
   /// A reader of the state machine's keys, valid until the next entry is applied.

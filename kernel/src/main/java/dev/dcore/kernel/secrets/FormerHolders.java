@@ -1,5 +1,6 @@
 package dev.dcore.kernel.secrets;
 
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.base.Mix;
 import java.util.BitSet;
 import java.util.Collection;
@@ -31,6 +32,9 @@ final class FormerHolders {
   private static final int HASHES = 10;
   private static final int SHAPE_CHARACTERS = 2;
 
+  /// With this many names, 1 in 100 other names of the same shape is a false positive.
+  private static final int NAMES_MAX = 100_000;
+
   private FormerHolders() {}
 
   static boolean isBlock(String entry) {
@@ -56,6 +60,18 @@ final class FormerHolders {
   /// @param blocks looks up an entry's value
   static boolean mayContain(String name, Function<String, byte @Nullable []> blocks) {
     return Probe.ofShape(name).isIn(blocks) && Probe.ofName(name).isIn(blocks);
+  }
+
+  /// Estimates the number of names from the share of bits that are still clear.
+  static Occupancy occupancy(Function<String, byte @Nullable []> blocks) {
+    double bits = (double) NAME_BLOCKS * BLOCK_BITS;
+    double clear = bits;
+    for (int i = 0; i < NAME_BLOCKS; i++) {
+      byte[] block = blocks.apply(PREFIX + i);
+      clear -= block == null ? 0 : BitSet.valueOf(block).cardinality();
+    }
+    long names = StrictMath.round(bits / HASHES * StrictMath.log(bits / Math.max(1, clear)));
+    return new Occupancy("former_holders", names, NAMES_MAX);
   }
 
   /// The positions of one item's bits.

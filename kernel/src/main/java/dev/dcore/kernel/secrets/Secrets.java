@@ -1,5 +1,6 @@
 package dev.dcore.kernel.secrets;
 
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Mix;
 import dev.dcore.kernel.identity.Crypto;
@@ -211,6 +212,11 @@ public final class Secrets {
 
   public byte[] encode() {
     return Encoded.CODEC.encode(new Encoded(List.copyOf(entries.values()), horizon));
+  }
+
+  /// Returns how full this map and its filter of former holders are.
+  public List<Occupancy> occupancy() {
+return List.of(new Occupancy("secret_bytes", bytes, BYTES_MAX), FormerHolders.occupancy(this::get));
   }
 
   /// The value of an entry, or null when there is none.

@@ -1,5 +1,7 @@
 package dev.dcore.kernel.store;
 
+import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.annotations.ExtensionPoint;
 import java.util.List;
 
@@ -82,6 +84,14 @@ public interface Companion {
   /// @throws UnknownQuery if the bytes are not a valid request
   default boolean amend(byte[] question, StateHistory state) throws UnknownQuery {
     return false;
+  }
+
+  /// Returns how full the tables of watches are.
+  ///
+  /// @hidden
+  @Internal
+default List<Occupancy> occupancy() {
+return List.of();
   }
 
   /// Ends a watch, if it exists.

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.store;
 
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.etcd.EtcdMessages;
 import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.etcd.EtcdResponse;
@@ -142,6 +143,11 @@ final class KvCompanion implements Companion {
   @Override
   public boolean amend(byte[] question, StateHistory state) throws UnknownQuery {
     return watches.amend(question, state);
+  }
+
+  @Override
+public List<Occupancy> occupancy() {
+return watches.occupancy();
   }
 
   @Override

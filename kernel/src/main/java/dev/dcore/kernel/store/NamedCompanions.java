@@ -1,5 +1,6 @@
 package dev.dcore.kernel.store;
 
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.store.NamedMachines.Request;
@@ -157,6 +158,13 @@ final class NamedCompanions implements Companion {
     return request == null
         ? keyValues.amend(question, state)
         : companionFor(request).amend(request.body(), state.of(request.keys()));
+  }
+
+  @Override
+public List<Occupancy> occupancy() {
+List<Occupancy> tables = new ArrayList<>(keyValues.occupancy());
+named.values().forEach(each -> tables.addAll(each.companion.occupancy()));
+return tables;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.store;
 
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.persistence.state.Entry;
@@ -94,6 +95,11 @@ public abstract class WakingCompanion implements Companion {
     clock = state.clock();
     watches.put(watch, new Watch(watched(new String(question, StandardCharsets.UTF_8))));
     return ""; // An empty reason accepts the watch.
+  }
+
+  @Override
+public List<Occupancy> occupancy() {
+return List.of(new Occupancy("awaited_names", watches.size(), WATCHES_MAX));
   }
 
   @Override

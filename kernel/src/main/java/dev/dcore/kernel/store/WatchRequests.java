@@ -1,5 +1,6 @@
 package dev.dcore.kernel.store;
 
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.Entry;
 import java.util.ArrayList;
@@ -21,6 +22,10 @@ final class WatchRequests {
   void applied(long position, List<Entry> written) {
     watches.applied(position, written);
     feeds.onRevisionAdvanced();
+  }
+
+  List<Occupancy> occupancy() {
+return watches.occupancy();
   }
 
   /// Called after the state has been replaced, for example by a snapshot.

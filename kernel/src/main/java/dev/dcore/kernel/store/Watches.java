@@ -1,5 +1,6 @@
 package dev.dcore.kernel.store;
 
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -185,6 +186,10 @@ public final class Watches {
 
   long revision() {
     return revision;
+  }
+
+  List<Occupancy> occupancy() {
+return List.of(new Occupancy("watches", owners.size(), limits.watchersMax()), new Occupancy("watched_key_bytes", rangeBytes, RANGE_BYTES_MAX));
   }
 
   /// Returns why [#add] has just refused a watcher.

@@ -1,5 +1,8 @@
 package dev.dcore.node.configuration;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.Setting;
@@ -11,6 +14,8 @@ import java.util.function.Consumer;
 public final class CachedSetting<T> extends Setting<T> {
   private final VersionedConfiguration configuration;
   private final SettingState<T> state;
+  private final Set<Subscription> subscriptions = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean released = new AtomicBoolean();
 
   CachedSetting(VersionedConfiguration configuration, SettingState<T> state) {
     this.configuration = configuration;
@@ -44,6 +49,22 @@ public final class CachedSetting<T> extends Setting<T> {
 
   @Override
   public Subscription onChange(Consumer<T> listener) {
-    return state.onChange(listener);
+    Subscription subscription = state.onChange(listener);
+    subscriptions.add(subscription);
+    if (released.get()) {
+      subscription.close();
+    }
+    return () -> {
+      subscriptions.remove(subscription);
+      subscription.close();
+    };
+  }
+
+  @Override
+  public void release() {
+    if (released.compareAndSet(false, true)) {
+      subscriptions.forEach(Subscription::close);
+      configuration.followed().release(state);
+    }
   }
 }

@@ -47,10 +47,11 @@ public final class ConfigurationApi {
           .refuses(404, NO_VALUE)
           .needs(Need.write(Kind.SETTINGS, Delete::key).confirmed());
 
-  public static final Endpoint<None, Keys> LIST =
+  public static final Endpoint<ListKeys, Keys> LIST =
       Endpoint.get("/v1/config/list", "Lists all keys and their current values.")
+.takes(ListKeys.class)
           .returns(Keys.class)
-          .needs(Need.<None>filtered(Kind.SETTINGS).confirmed());
+          .needs(Need.<ListKeys>filtered(Kind.SETTINGS).confirmed());
 
   public static final Endpoint<Key, History> HISTORY =
       Endpoint.get(
@@ -78,6 +79,8 @@ public final class ConfigurationApi {
   private ConfigurationApi() {}
 
   public record Key(String key) {}
+
+  public record ListKeys(@Param("Lists only the deleted keys that still take space.") boolean deleted) {}
 
   public record Put(
       String key,

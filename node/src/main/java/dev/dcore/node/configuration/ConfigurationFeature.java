@@ -1,5 +1,8 @@
 package dev.dcore.node.configuration;
 
+import java.util.concurrent.CompletableFuture;
+import dev.dcore.kernel.base.Occupancy;
+import java.util.List;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.node.Configuration;
 import dev.dcore.node.context.Feature;
@@ -16,9 +19,9 @@ public final class ConfigurationFeature implements Feature, Served {
   private final Scheduler scheduler;
   private final BooleanSupplier usesGossip;
 
-  // The session on which [#configuration] was created. Both fields are guarded by `this`.
+  // The session on which [#configuration] was created. Writes to both fields hold `this`.
   private @Nullable LinearizableStore session;
-  private @Nullable VersionedConfiguration configuration;
+  private volatile @Nullable VersionedConfiguration configuration;
 
   /// Creates the feature.
   ///
@@ -49,6 +52,11 @@ public final class ConfigurationFeature implements Feature, Served {
                   new ConfigurationSession(current, sessions.name(), scheduler));
     }
     return configuration;
+  }
+
+  @Override
+public CompletableFuture<List<Occupancy>> occupancy() {
+return configuration instanceof StoredConfiguration stored ? stored.occupancy() : CompletableFuture.completedFuture(List.of());
   }
 
   @Override

@@ -48,7 +48,7 @@ final class ConfigurationRoutes {
         ConfigurationApi.PUT,
         put -> changed(put.key(), writable().set(put.key(), put.value(), authorOf(put.by()))));
     server.serve(ConfigurationApi.DELETE, this::delete);
-    server.serve(ConfigurationApi.LIST, (_, request) -> list(request));
+    server.serve(ConfigurationApi.LIST, this::list);
     server.serve(ConfigurationApi.HISTORY, this::history);
     server.serve(ConfigurationApi.ROLLBACK, this::rollback);
     server.serve(ConfigurationApi.PURGE, this::purge);
@@ -93,11 +93,12 @@ final class ConfigurationRoutes {
         key, writable().delete(key, authorOf(params.by())).orElseThrow(() -> notFound(key)));
   }
 
-  private ConfigurationApi.Keys list(Request request)
+  private ConfigurationApi.Keys list(ConfigurationApi.ListKeys params, Request request)
       throws KvStoreFailed, RequestRefused, InterruptedException {
     request.expectAnswer(LIST_RESPONSE_BYTES);
-    List<Configuration.Version> allowed =
-        feature.configuration().list().stream()
+    VersionedConfiguration configuration = feature.versioned();
+List<Configuration.Version> all = params.deleted() ? configuration.deleted() : configuration.list();
+List<Configuration.Version> allowed = all.stream()
             .filter(each -> Pass.current().mayRead(Kind.SETTINGS, each.key()))
             .toList();
     return new ConfigurationApi.Keys(member, truncateToFit(allowed));

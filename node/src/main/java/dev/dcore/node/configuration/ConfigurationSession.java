@@ -1,5 +1,7 @@
 package dev.dcore.node.configuration;
 
+import dev.dcore.kernel.base.Occupancy;
+import java.util.List;
 import dev.dcore.io.coordinators.Control;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
@@ -48,7 +50,7 @@ public final class ConfigurationSession {
   private final Scheduler scheduler;
   private final ConfigurationDuty duty;
   private @Nullable Control startedControl;
-  private final Map<String, SettingGroup> followed = new ConcurrentHashMap<>();
+  private final FollowedKeys followed;
   private final Map<Long, CompletableFuture<Change>> pendingProposals = new ConcurrentHashMap<>();
 
   /// The keys that this program watches but cannot vote on, for example because it lacks write
@@ -63,6 +65,7 @@ public final class ConfigurationSession {
     this.member = member;
     this.scheduler = scheduler;
     this.duty = new ConfigurationDuty(member, new Listener());
+this.followed = new FollowedKeys(scheduler, this::follow, this::unfollow);
   }
 
   public LinearizableStore store() {
@@ -73,18 +76,30 @@ public final class ConfigurationSession {
     return member;
   }
 
-  /// Starts to follow a key, and waits briefly for its value.
-  public <T> SettingState<T> follow(
-      String key, Class<T> type, T initial, Function<T, String> validator) {
-    SettingGroup group = group(key);
-    SettingState<T> setting =
-        new SettingState<>(group::run, key, new SettingValues<>(type, initial), validator);
-    group.add(setting);
+  /// Returns the size of the configuration, which is known only while the duty runs.
+  synchronized CompletableFuture<List<Occupancy>> occupancy() {
+CompletableFuture<List<Occupancy>> tables = new CompletableFuture<>();
+if (startedControl == null || !startedControl.run(() -> tables.complete(List.of(duty.occupancy())))) {
+tables.complete(List.of());
+}
+return tables;
+  }
+
+  FollowedKeys followed() {
+    return followed;
+  }
+
+  private void follow(String key) {
     // Voting requires a store session, so open one if necessary.
     boolean _ = control().takePart();
     boolean _ = control().run(() -> duty.follow(key));
-    group.awaitInitialValue();
-    return setting;
+  }
+
+  private void unfollow(String key) {
+    boolean _ = control().run(() -> {
+      duty.unfollow(key);
+      nonVotingKeys.remove(key);
+    });
   }
 
   /// Proposes a change to a key whose current state is `state`, and waits for the decision.
@@ -190,18 +205,17 @@ public final class ConfigurationSession {
     return control;
   }
 
-  private SettingGroup group(String key) {
-    return followed.computeIfAbsent(key, _ -> new SettingGroup(key, scheduler));
-  }
-
   /// Called on the duty's thread.
   private final class Listener implements ConfigurationListener {
     /// Validates a proposed value, and casts this program's vote. A positive `changeId` means that
     /// the value may have been entered by hand.
     @Override
     public void judge(String key, long changeId, byte[] value) {
-      group(key)
-          .validateAsync(
+SettingGroup group = followed.get(key);
+if (group == null) {
+return; // The duty is about to resign from the vote.
+}
+group          .validateAsync(
               value,
               changeId > 0,
               refusal -> {
@@ -211,7 +225,10 @@ public final class ConfigurationSession {
 
     @Override
     public void changed(String key, Change change, byte[] value) {
-      group(key).apply(change.number(), change.hasValue() ? value : null);
+      SettingGroup group = followed.get(key);
+if (group != null) {
+group.apply(change.number(), change.hasValue() ? value : null);
+}
     }
 
     /// Records that this program cannot vote on the key. Also warns if the program may not read the

@@ -1,5 +1,6 @@
 package dev.dcore.node.configuration;
 
+import java.util.stream.Stream;
 import dev.dcore.io.coordinators.Control;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
@@ -66,7 +67,7 @@ public final class GossipConfiguration extends VersionedConfiguration {
   private final LinearizableStore session;
   private final KvStore keys;
   private final Scheduler scheduler;
-  private final Map<String, SettingGroup> settingsByKey = new ConcurrentHashMap<>();
+  private final FollowedKeys settingsByKey;
   private final Follower follower = new Follower();
 
   /// The state of each key that this program has set without being able to read its history.
@@ -83,17 +84,20 @@ public final class GossipConfiguration extends VersionedConfiguration {
     this.session = session;
     this.keys = session.store();
     this.scheduler = scheduler;
+this.settingsByKey = new FollowedKeys(scheduler, this::follow, this::unfollow);
   }
 
   @Override
-  <T> SettingState<T> follow(String key, Class<T> type, T initial, Function<T, String> validator) {
-    SettingGroup group = settingsByKey.computeIfAbsent(key, _ -> new SettingGroup(key, scheduler));
-    SettingState<T> setting =
-        new SettingState<>(group::run, key, new SettingValues<>(type, initial), validator);
-    group.add(setting);
+  FollowedKeys followed() {
+    return settingsByKey;
+  }
+
+  private void follow(String key) {
     boolean _ = control().run(() -> follower.changed.add(key));
-    group.awaitInitialValue();
-    return setting;
+  }
+
+  private void unfollow(String key) {
+    boolean _ = control().run(() -> follower.lastApplied.remove(key));
   }
 
   private synchronized Control control() {
@@ -110,9 +114,18 @@ public final class GossipConfiguration extends VersionedConfiguration {
 
   @Override
   public List<Version> list() throws KvStoreFailed, InterruptedException {
+    return newest().filter(each -> each.change().hasValue()).toList();
+  }
+
+  @Override
+  List<Version> deleted() throws KvStoreFailed, InterruptedException {
+    return newest().filter(each -> !each.change().hasValue()).toList();
+  }
+
+  private Stream<Version> newest() throws KvStoreFailed, InterruptedException {
     Map<String, Version> current = new TreeMap<>();
     read(Bytes.utf8(GossipStore.SETTINGS)).forEach(each -> current.put(each.key(), each));
-    return current.values().stream().filter(each -> each.change().hasValue()).toList();
+    return current.values().stream();
   }
 
   @Override
@@ -214,7 +227,7 @@ public final class GossipConfiguration extends VersionedConfiguration {
   /// Removes all but the newest change. That change stays even if it is a deletion, because it must
   /// override older changes that gossip has not delivered yet.
   @Override
-  int purge(String key) throws KvStoreFailed, InterruptedException {
+  public int purge(String key) throws KvStoreFailed, InterruptedException {
     return keepNewest(key, 1);
   }
 

@@ -1,5 +1,7 @@
 package dev.dcore.node.configuration;
 
+import java.util.HashMap;
+import java.util.Map;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.node.context.Scheduler;
@@ -32,6 +34,7 @@ final class SettingGroup {
   // Completes when the most recently queued task has run. This field and those below are guarded by
   // `this`.
   private CompletableFuture<Void> lastTask = CompletableFuture.completedFuture(null);
+  private final Map<SettingState<?>, Long> handles = new HashMap<>();
   private boolean known;
   private byte @Nullable [] value;
 
@@ -43,7 +46,29 @@ final class SettingGroup {
     this.key = key;
   }
 
-  synchronized void add(SettingState<?> setting) {
+  /// Counts a new handle, and returns its state. Handles with equal declarations share one state.
+  @SuppressWarnings("unchecked") // Equal declarations have the same type.
+  synchronized <T> SettingState<T> add(SettingState<T> declared) {
+    SettingState<?> setting =
+        settings.stream().filter(declared::isDeclaredLike).findFirst().orElse(declared);
+    if (handles.merge(setting, 1L, Long::sum) == 1) {
+      start(setting);
+    }
+    return (SettingState<T>) setting;
+  }
+
+  /// Undoes one [#add], and returns whether the group is now empty.
+  synchronized boolean release(SettingState<?> setting) {
+    if (handles.computeIfPresent(setting, (_, count) -> count == 1 ? null : count - 1) == null) {
+      settings.remove(setting);
+    }
+    if (settings.isEmpty()) {
+      notifyAll();
+    }
+    return settings.isEmpty();
+  }
+
+  private void start(SettingState<?> setting) {
     settings.add(setting);
     if (known) {
       run(
@@ -142,7 +167,7 @@ final class SettingGroup {
     if (Thread.currentThread().equals(callbackThread)) {
       return;
     }
-    if (!scheduler.await(this, maxWait.toNanos(), () -> applied >= change)) {
+    if (!scheduler.await(this, maxWait.toNanos(), () -> applied >= change || settings.isEmpty())) {
       LOG.warn(
           "change {} to \"{}\" is committed, but this program has not applied it yet", change, key);
     }

@@ -81,6 +81,13 @@ public final class SettingState<T> {
     return values.writeExactly(next);
   }
 
+  /// Returns whether both have the same type, default and validator.
+  boolean isDeclaredLike(SettingState<?> other) {
+    return values.type().equals(other.values.type())
+        && Objects.deepEquals(values.initial(), other.values.initial())
+        && validator.equals(other.validator);
+  }
+
   SettingValues<T> values() {
     return values;
   }

@@ -1,5 +1,7 @@
 package dev.dcore.node.configuration;
 
+import java.util.concurrent.CompletableFuture;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
@@ -46,8 +48,22 @@ public final class StoredConfiguration extends VersionedConfiguration {
   }
 
   @Override
-  <T> SettingState<T> follow(String key, Class<T> type, T initial, Function<T, String> validator) {
-    return session.follow(key, type, initial, validator);
+  FollowedKeys followed() {
+    return session.followed();
+  }
+
+  @Override
+  List<Version> deleted() throws KvStoreFailed, InterruptedException {
+    List<Version> deleted = new ArrayList<>();
+    for (KvItem item : StoreCalls.list(keys, ConfigurationKeys.ALL.from())) {
+      ConfigurationKeys stored = ConfigurationKeys.parse(item.key());
+      if (stored != null && stored.isState()) {
+        Change current = decode(KeyState.CODEC, item, KeyState.NONE).current();
+        deleted.add(new Version(stored.name(), current, new byte[0]));
+      }
+    }
+    deleted.removeIf(each -> each.change().hasValue());
+    return deleted;
   }
 
   @Override
@@ -156,7 +172,7 @@ public final class StoredConfiguration extends VersionedConfiguration {
   /// and no program uses it, its state record is removed too, so the numbering of its changes
   /// starts over.
   @Override
-  int purge(String key) throws KvStoreFailed, InterruptedException {
+  public int purge(String key) throws KvStoreFailed, InterruptedException {
     byte[] stateKey = ConfigurationKeys.state(check(key));
     Optional<KvItem> stored = StoreCalls.get(keys, stateKey);
     if (stored.isEmpty()) {
@@ -189,6 +205,10 @@ public final class StoredConfiguration extends VersionedConfiguration {
       throw new KvStoreFailed(ErrorCode.CONFLICT, "\"" + key + "\" is being changed; try again");
     }
     return changes;
+  }
+
+  CompletableFuture<List<Occupancy>> occupancy() {
+return session.occupancy();
   }
 
   @Override

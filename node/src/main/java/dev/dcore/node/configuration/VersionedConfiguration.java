@@ -1,5 +1,6 @@
 package dev.dcore.node.configuration;
 
+import java.util.List;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.configuration.Change;
 import dev.dcore.kernel.configuration.KeyState;
@@ -26,9 +27,10 @@ public abstract class VersionedConfiguration extends Configuration {
     this.valueBytesMax = valueBytesMax;
   }
 
-  /// Starts tracking a key's value. See [ConfigurationSession#follow].
-  abstract <T> SettingState<T> follow(
-      String key, Class<T> type, T initial, Function<T, String> validator);
+  abstract FollowedKeys followed();
+
+  /// Returns the keys that have no value, but still take space.
+  abstract List<Version> deleted() throws KvStoreFailed, InterruptedException;
 
   abstract KeyState state(String key) throws KvStoreFailed, InterruptedException;
 
@@ -58,11 +60,6 @@ public abstract class VersionedConfiguration extends Configuration {
       String by)
       throws KvStoreFailed, InterruptedException;
 
-  /// Removes a key's history, except for the change that is in effect.
-  ///
-  /// @return the number of removed changes
-  abstract int purge(String key) throws KvStoreFailed, InterruptedException;
-
   String member() {
     return member;
   }
@@ -70,7 +67,7 @@ public abstract class VersionedConfiguration extends Configuration {
   @Override
   public <T> Setting<T> setting(
       String key, Class<T> type, T initial, Function<T, String> validator) {
-    return new CachedSetting<>(this, follow(check(key), type, initial, validator));
+    return new CachedSetting<>(this, followed().follow(check(key), type, initial, validator));
   }
 
   @Override

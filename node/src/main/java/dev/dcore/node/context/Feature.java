@@ -1,5 +1,8 @@
 package dev.dcore.node.context;
 
+import java.util.concurrent.CompletableFuture;
+import dev.dcore.kernel.base.Occupancy;
+import java.util.List;
 import dev.dcore.node.NodeFailed;
 
 /// One part of a node, such as its queues or its resources. A node starts its features in order,
@@ -15,6 +18,11 @@ public interface Feature {
   /// Called once the node has read its data directory, which may be before it has joined the
   /// cluster. If this method throws, the node halts.
   default void start() throws NodeFailed, InterruptedException {}
+
+  /// Returns how full this feature's tables are, for the metrics. Must not block.
+  default CompletableFuture<List<Occupancy>> occupancy() {
+return CompletableFuture.completedFuture(List.of());
+  }
 
   /// Called at the start of the node's blocking `close`. May be called several times.
   default void closing() {}

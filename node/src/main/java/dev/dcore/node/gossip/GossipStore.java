@@ -1,5 +1,6 @@
 package dev.dcore.node.gossip;
 
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.StoreCalls;
@@ -636,4 +637,9 @@ public final class GossipStore implements KvStore {
       LOG.debug("cannot delete a stale health record; will retry with its next write", e);
     }
   }
+
+  /// Returns how many leases this agent keeps.
+  public Occupancy leaseOccupancy() {
+return leases.occupancy();
+}
 }

@@ -1,5 +1,6 @@
 package dev.dcore.node.gossip;
 
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -220,4 +221,8 @@ final class OwnLeases {
         .map(it -> new Lease(it.getKey(), it.getValue().ttlNanos, 0, it.getValue().keys.size()))
         .toList();
   }
+
+  synchronized Occupancy occupancy() {
+return new Occupancy("gossip_leases", leases.size(), LEASES_MAX);
+}
 }

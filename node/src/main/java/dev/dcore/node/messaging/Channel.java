@@ -1,5 +1,6 @@
 package dev.dcore.node.messaging;
 
+import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.kernel.delivery.Courier;
 import dev.dcore.kernel.delivery.Item;
 import dev.dcore.kernel.letters.Letter;
@@ -14,9 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
-/// The state that all handles of one reliable channel share: its handlers and its outgoing
-/// messages. Thread-safe.
-public final class Channel {
+/// The state that all handles of one reliable channel share: its handlers and their lock. Thread-safe.
+final class Channel {
   /// The registration of one handler.
   final class Registration<M> {
     final Class<M> type;
@@ -28,8 +28,8 @@ public final class Channel {
     private Registration(String kind, Class<M> type, ReliableHandler<? super M> handler) {
       this.type = type;
       this.handler = handler;
-      Subscription remove = () -> handlers.remove(kind, this);
-      this.run = new HandlerRun(bus.context().orderlyStop(), remove::close, remove);
+      Subscription remove = () -> { if (handlers.remove(kind, this)) { release.run(); } };
+      this.run = new HandlerRun(stop, remove::close, remove);
     }
   }
 
@@ -40,36 +40,25 @@ public final class Channel {
   /// and released on different threads.
   final Semaphore stateLock = new Semaphore(1, true);
 
-  private final MessageBus bus;
-  private final ReliableSends sends;
+  /// The number of handlers, and of batches being handled. Guarded by [Channels].
+  int users;
 
-  Channel(MessageBus bus, String name) {
-    this.bus = bus;
-    this.sends = new ReliableSends(bus, name);
+  private final OrderlyStop stop;
+  private final Runnable release;
+
+  /// @param release ends one use of this channel
+  Channel(OrderlyStop stop, Runnable release) {
+    this.stop = stop;
+    this.release = release;
   }
 
-  public <M> Subscription on(String kind, Class<M> type, ReliableHandler<? super M> handler) {
-    Letter.requireName(kind);
-    return WorkerGroup.open(() -> register(kind, type, handler));
-  }
-
-  private <M> HandlerRun register(String kind, Class<M> type, ReliableHandler<? super M> handler) {
+  /// Registers a handler, which takes over the caller's use of this channel.
+  <M> HandlerRun register(String kind, Class<M> type, ReliableHandler<? super M> handler) {
     var registration = new Registration<M>(kind, type, handler);
     if (handlers.putIfAbsent(kind, registration) != null) {
+      release.run();
       throw new IllegalArgumentException("a handler for \"" + kind + "\" is already registered");
     }
     return registration.run;
-  }
-
-  public CompletableFuture<Long> send(
-      String member, String kind, Object message, Duration timeout) {
-    byte[] body;
-    try {
-      Letter.requireName(kind);
-      body = bus.payloads().encode(message, Courier.BODY_BYTES_MAX);
-    } catch (IOException | IllegalArgumentException e) {
-      return CompletableFuture.failedFuture(Payloads.unsendable(kind, e));
-    }
-    return sends.send(member, MessageBus.nanos(timeout), new Item(0, kind, body));
   }
 }

@@ -1,5 +1,6 @@
 package dev.dcore.node.messaging;
 
+import dev.dcore.kernel.letters.Letter;
 import dev.dcore.kernel.delivery.Courier;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.Entry;
@@ -14,24 +15,23 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /// Implements the public [ReliableChannel] API, whose messages are delivered even if both ends
-/// crash. It delegates to the shared [Channel] of the same name, and adds a delivery timeout.
+/// crash. It delegates to the node's [Channels], and adds a delivery timeout.
 public final class DurableChannel extends ReliableChannel {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofDays(1);
 
   private final MessageBus bus;
   private final String name;
   private final Duration timeout;
-  private final Channel channel;
 
   DurableChannel(MessageBus bus, String name) {
     this(bus, name, DEFAULT_TIMEOUT);
   }
 
   private DurableChannel(MessageBus bus, String name, Duration timeout) {
+Letter.requireName(name);
     this.bus = bus;
     this.name = name;
     this.timeout = timeout;
-    this.channel = bus.channel(name);
   }
 
   @Override
@@ -44,12 +44,12 @@ public final class DurableChannel extends ReliableChannel {
 
   @Override
   public <M> Subscription on(String kind, Class<M> type, ReliableHandler<? super M> handler) {
-    return channel.on(kind, type, handler);
+    return bus.channels().on(name, kind, type, handler);
   }
 
   @Override
   public CompletableFuture<Long> send(String member, String kind, Object message) {
-    return channel.send(member, kind, message, timeout);
+    return bus.channels().send(name, member, kind, message, timeout);
   }
 
   @Override

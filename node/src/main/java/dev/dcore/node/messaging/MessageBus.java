@@ -42,7 +42,7 @@ public final class MessageBus {
 
   private final NodeContext context;
   private final Payloads payloads;
-  private final Map<String, Channel> channels = new ConcurrentHashMap<>();
+  private final Channels channels = new Channels(this);
   private final SendQueue sendQueue;
   private final InboundDispatcher inbound;
   private final SendCycles deadlockDetector;
@@ -53,7 +53,7 @@ public final class MessageBus {
     this.sendQueue = new SendQueue(this);
     this.inbound = new InboundDispatcher(this);
     this.deadlockDetector = new SendCycles(this);
-    var _ = channel(Messages.INBOX).on(Messages.INBOX, byte[].class, this::toInbox);
+    var _ = channels.on(Messages.INBOX, Messages.INBOX, byte[].class, this::toInbox);
     onUnordered(SendCycles.NAME, (sender, _) -> deadlockDetector.answerWaitQuery(sender));
     var _ = context.whenDown().whenComplete((_, failure) -> end(failure));
   }
@@ -217,16 +217,9 @@ public final class MessageBus {
     }
   }
 
-  public Channel channel(String name) {
-    Letter.requireName(name);
-    return channels.computeIfAbsent(name, _ -> new Channel(this, name));
-  }
-
-  /// Starts to handle a batch of reliable messages. Called on the event loop.
-  void receive(Courier.Arrival arrival) {
-    Channel channel = channels.computeIfAbsent(arrival.channel(), name -> new Channel(this, name));
-    scheduler().execute(new ArrivalWork(this, channel, arrival));
-  }
+  Channels channels() {
+ return channels;
+}
 
   public CompletableFuture<Integer> publish(String topic, Object message) {
     return post(Messenger.Outgoing.ALL, topic, true, message, members -> members);

@@ -1,5 +1,7 @@
 package dev.dcore.node.messaging;
 
+import java.util.concurrent.CompletableFuture;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.delivery.Courier;
 import dev.dcore.kernel.letters.Messenger;
@@ -36,6 +38,11 @@ public final class MessagingFeature implements Feature, Served {
   }
 
   @Override
+public CompletableFuture<List<Occupancy>> occupancy() {
+return bus.context().ask(new Courier.Measure());
+  }
+
+  @Override
   public void serve(Server server) {
     new MessagingRoutes(bus, messages).serve(server);
   }
@@ -44,7 +51,7 @@ public final class MessagingFeature implements Feature, Served {
   public List<Service.Factory> services() {
     return List.of(
         host -> new Messenger(host, bus.inbound()),
-        host -> new Courier(host, bus::receive, waitingBytesMax()));
+        host -> new Courier(host, bus.channels()::receive, waitingBytesMax()));
   }
 
   /// The limit for pending reliable messages: an eighth of the heap, but at least enough for a few

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Passes a [ReliableChannel]'s outgoing messages to the node's event loop. While the loop is busy,
-/// messages to the same member accumulate in one batch. Thread-safe.
+/// Passes the outgoing messages of all [ReliableChannel]s to the node's event loop. While the loop is busy,
+/// messages with the same channel and member accumulate in one batch. Thread-safe.
 final class ReliableSends {
   /// The maximum size of a batch, so that it fits in one disk write.
   private static final int BYTES_MAX = 64 << 10;
@@ -32,24 +32,25 @@ final class ReliableSends {
     }
   }
 
-  private final MessageBus bus;
-  private final String channel;
+  private record Route(String channel, String member) {}
 
-  /// Maps each receiver to its open batch, which accepts messages until the event loop takes it.
-  private final Map<String, Batch> openBatches = new HashMap<>();
+  private final MessageBus bus;
+
+  /// Maps each route to its open batch, which accepts messages until the event loop takes it.
+  private final Map<Route, Batch> openBatches = new HashMap<>();
 
   /// Whether the previous message addressed its receiver by id instead of by name.
   private boolean byId;
 
-  ReliableSends(MessageBus bus, String channel) {
+  ReliableSends(MessageBus bus) {
     this.bus = bus;
-    this.channel = channel;
   }
 
   /// Adds a message to the receiver's open batch, or starts a new batch.
   ///
   /// @return a future that completes with the message's sequence number once the message is durable
-  synchronized CompletableFuture<Long> send(String member, long timeoutNanos, Item message) {
+  synchronized CompletableFuture<Long> send(String channel, String member, long timeoutNanos, Item message) {
+Route route = new Route(channel, member);
     int bytes = MESSAGE_BYTES + message.body().length;
     if (byId != (NodeId.parse(member) != null)) {
       // Start new batches when switching between names and ids. Both may refer to the same member,
@@ -57,7 +58,7 @@ final class ReliableSends {
       byId = !byId;
       openBatches.clear();
     }
-    Batch batch = openBatches.get(member);
+    Batch batch = openBatches.get(route);
     boolean needsNewBatch =
         batch == null || batch.timeoutNanos != timeoutNanos || batch.bytes + bytes > BYTES_MAX;
     if (batch == null || needsNewBatch) {
@@ -68,15 +69,15 @@ final class ReliableSends {
     batch.numbers.add(number);
     batch.bytes += bytes;
     if (needsNewBatch) {
-      openBatches.put(member, batch);
-      submit(member, batch);
+      openBatches.put(route, batch);
+      submit(route, batch);
     }
     return number;
   }
 
-  private void submit(String member, Batch batch) {
+  private void submit(Route route, Batch batch) {
     var _ =
-        bus.write(new Courier.Send(channel, member, batch.timeoutNanos, () -> take(member, batch)))
+        bus.write(new Courier.Send(route.channel, route.member, batch.timeoutNanos, () -> take(route, batch)))
             .whenComplete(
                 (sent, failure) -> {
                   Throwable refusal =
@@ -86,7 +87,7 @@ final class ReliableSends {
                               ? null
                               : new MessageFailed(sent.code(), sent.refusal());
                   long firstNumber = refusal == null ? sent.number() : 0;
-                  int count = take(member, batch).size();
+                  int count = take(route, batch).size();
                   for (int i = 0; i < count; i++) {
                     complete(batch.numbers.get(i), firstNumber + i, refusal);
                   }
@@ -108,8 +109,8 @@ final class ReliableSends {
   }
 
   /// Closes the batch to new messages, and returns its contents.
-  private synchronized List<Item> take(String member, Batch batch) {
-    openBatches.remove(member, batch);
+  private synchronized List<Item> take(Route route, Batch batch) {
+    openBatches.remove(route, batch);
     return batch.items;
   }
 }

@@ -93,7 +93,9 @@ public final class RetryingRequests extends GuardedRequests {
       Member member = event.member();
       for (String name : new String[] {member.name(), member.id().toString()}) {
         Target target = targets.get(name);
-        if (target != null && member.alive()) {
+        if (event.kind() == MemberEvent.Kind.REAPED) {
+targets.remove(name);
+} else if (target != null && member.alive()) {
           target.recordOutcome(false);
         } else if (target != null) {
           target.trip();

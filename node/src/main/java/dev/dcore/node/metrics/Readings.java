@@ -1,5 +1,11 @@
 package dev.dcore.node.metrics;
 
+import dev.dcore.node.security.CredentialExpiries;
+import java.time.Instant;
+import dev.dcore.kernel.leaderless.Limits;
+import dev.dcore.kernel.store.QuotaMachine;
+import dev.dcore.kernel.runtime.AskOccupancy;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.io.platform.ClientMemory;
 import dev.dcore.kernel.aggregation.Aggregation;
 import dev.dcore.kernel.aggregation.Table;
@@ -74,6 +80,9 @@ final class Readings {
 
   private final Map<Metric, List<Row>> rows = new EnumMap<>(Metric.class);
 
+  /// The tables by name. Of several with the same name, only the fullest is reported.
+  private final Map<String, Occupancy> tables = new TreeMap<>();
+
   private Readings() {}
 
   static Readings of(Node node, List<Feature> features) {
@@ -98,6 +107,7 @@ final class Readings {
     List<Member> members = node.members();
     readings.members(members);
     readings.certificate(node, features);
+SecurityFeature.of(features).credentialExpiries().mostUrgent(Instant.now()).forEach(readings::credential);
     readings.add(Metric.RESOURCES, node.ownedResources());
     readings.crdts(awaitOrNull(node.ask(new Questions.AskStatus())), node.name());
     readings.aggregates(awaitOrNull(node.ask(new Aggregation.Read())));
@@ -110,10 +120,11 @@ final class Readings {
               // that, they would block.
               if (!readings.of(Metric.RAFT_ROLE).isEmpty()) {
                 readings.jobs(awaitOrNull(node.ownQueues()));
-                readings.quotas(features);
+                readings.storeLimits(features);
                 readings.history(awaitOrNull(group.history()));
               }
             });
+    readings.tables(node, features);
     return readings;
   }
 
@@ -145,6 +156,28 @@ final class Readings {
       Metric metric, E[] all, E chosen, Function<E, String> label) {
     for (E each : all) {
       add(metric, each == chosen ? 1 : 0, label.apply(each));
+    }
+  }
+
+  private void table(Occupancy table) {
+    tables.merge(table.table(), table, (one, other) -> one.used() > other.used() ? one : other);
+  }
+
+  private void awaitTables(CompletableFuture<List<Occupancy>> question) {
+    List<Occupancy> answer = awaitOrNull(question);
+    if (answer != null) {
+      answer.forEach(this::table);
+    }
+  }
+
+  /// Adds the rows of all tables, including those that the other readings have found.
+  private void tables(Node node, List<Feature> features) {
+    awaitTables(node.ask(new AskOccupancy()));
+    features.forEach(each -> awaitTables(each.occupancy()));
+    StoreFeature.gossipOf(features).map(GossipStore::leaseOccupancy).ifPresent(this::table);
+    for (Occupancy each : tables.values()) {
+      add(Metric.TABLE_USED, each.used(), each.table());
+      add(Metric.TABLE_LIMIT, each.limit(), each.table());
     }
   }
 
@@ -199,11 +232,19 @@ final class Readings {
     }
   }
 
-  private void quotas(List<Feature> features) {
+  private void storeLimits(List<Feature> features) {
     for (Feature feature : features) {
-      List<Quota> quotas =
-          feature instanceof StoreFeature store ? awaitOrNull(store.localQuotas()) : null;
-      for (Quota each : quotas == null ? List.<Quota>of() : quotas) {
+      if (feature instanceof StoreFeature store) {
+        quotas(awaitOrNull(store.localQuotas()));
+        awaitTables(store.replicaOccupancy());
+      }
+    }
+  }
+
+  private void quotas(@Nullable List<Quota> quotas) {
+    if (quotas != null) {
+      table(new Occupancy("quotas", quotas.size(), QuotaMachine.QUOTAS_MAX));
+      for (Quota each : quotas) {
         add(Metric.STORE_QUOTA_USED, each.usedBytes(), each.prefix());
         add(Metric.STORE_QUOTA_LIMIT, each.limitBytes(), each.prefix());
       }
@@ -267,6 +308,7 @@ final class Readings {
     add(Metric.CRDT_HELD, status.bytes());
     add(Metric.CRDT_LIMIT, CrdtFeature.bytesMax());
     add(Metric.CRDT_WRITERS, status.writers());
+table(new Occupancy("crdt_writers", status.writers(), Limits.WRITERS_MAX));
     long reachable = status.roster().stream().filter(Status.Peer::reachable).count();
     add(Metric.CRDT_REPLICAS, reachable, "reachable");
     add(Metric.CRDT_REPLICAS, status.roster().size() - reachable, "unreachable");
@@ -284,6 +326,7 @@ final class Readings {
   private void aggregates(@Nullable Table table) {
     if (table != null) {
       new Results(table).all().forEach(this::aggregate);
+table(new Occupancy("aggregates", table.series().size(), Table.NAMES_MAX));
     }
   }
 
@@ -316,6 +359,12 @@ final class Readings {
         add(Metric.AUTHORITY_ISSUERS, issuers);
       }
     }
+  }
+
+  private void credential(CredentialExpiries.Expiry expiry) {
+    long seconds = Duration.between(Instant.now(), expiry.ends()).toSeconds();
+    add(Metric.CREDENTIAL_REMAINING, seconds, expiry.kind(), expiry.holder());
+    add(Metric.CREDENTIAL_LIFETIME, expiry.lifetime().toSeconds(), expiry.kind(), expiry.holder());
   }
 
   private void memory(ClientMemory memory) {

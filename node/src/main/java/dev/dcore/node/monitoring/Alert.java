@@ -1,5 +1,7 @@
 package dev.dcore.node.monitoring;
 
+import java.util.function.UnaryOperator;
+import java.util.Comparator;
 import static dev.dcore.node.monitoring.Alert.Severity.CRITICAL;
 import static dev.dcore.node.monitoring.Alert.Severity.WARNING;
 
@@ -202,7 +204,13 @@ public enum Alert {
       0,
       of(Metric.CRDT_LOSSES).above(0),
       "{agent} has had to discard updates of replicated data types",
-      "see its log for the affected updates; the alert clears when the agent restarts");
+      "see its log for the affected updates; the alert clears when the agent restarts"),
+  TABLE_FILLS(WARNING, 60, of(Metric.TABLE_USED).per(Metric.TABLE_LIMIT).above(0.75),
+      "the table {table} of {agent} is more than three quarters full",
+      "see docs/reference/metrics.md#tables for how to make room"),
+  CREDENTIAL_EXPIRES(WARNING, 0, of(Metric.CREDENTIAL_REMAINING).per(Metric.CREDENTIAL_LIFETIME).below(0.1),
+      "the {kind} of {holder} has less than a tenth of its lifetime left",
+      "replace a token with `dcore access grant`, or a certificate with `dcore certs client`");
 
   /// How urgent an alert is.
   public enum Severity {
@@ -261,12 +269,13 @@ public enum Alert {
               .orElse(Double.NaN);
     }
 
-    OptionalDouble worst(List<Sample> samples) {
+    List<Sample> breaches(List<Sample> samples) {
       return samples.stream()
           .filter(this::matches)
-          .mapToDouble(each -> each.value() / divisor(each, samples))
-          .filter(value -> above ? value > limit : value < limit)
-          .reduce(above ? Math::max : Math::min);
+          .map(each -> new Sample(series(), each.labels(), each.value() / divisor(each, samples)))
+          .filter(each -> above ? each.value() > limit : each.value() < limit)
+          .sorted(Comparator.comparingDouble(each -> above ? -each.value() : each.value()))
+          .toList();
     }
   }
 
@@ -323,7 +332,18 @@ public enum Alert {
   /// @param agent the agent's name, or a placeholder
   /// @param value the value from [#worst], or a placeholder
   public String problem(String agent, String value) {
-    return problem.replace("{agent}", agent).replace("{value}", value);
+    return problem(agent, value, label -> label.toUpperCase(Locale.ROOT));
+  }
+
+  /// Describes the problem of one sample.
+  ///
+  /// @param labels returns a label's value, or a placeholder
+  public String problem(String agent, String value, UnaryOperator<String> labels) {
+    String text = problem.replace("{agent}", agent).replace("{value}", value);
+    for (String label : condition.metric.labels()) {
+      text = text.replace("{" + label + "}", labels.apply(label));
+    }
+    return text;
   }
 
   /// Returns what to do about the problem.
@@ -333,6 +353,11 @@ public enum Alert {
 
   /// Returns the value that is furthest beyond the threshold, or empty if no value crosses it.
   public OptionalDouble worst(List<Sample> samples) {
-    return condition.worst(samples);
+    return breaches(samples).stream().mapToDouble(Sample::value).findFirst();
+  }
+
+  /// Returns the values or ratios that cross the threshold, the worst first.
+  public List<Sample> breaches(List<Sample> samples) {
+    return condition.breaches(samples);
   }
 }

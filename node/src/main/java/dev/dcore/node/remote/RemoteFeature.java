@@ -1,5 +1,6 @@
 package dev.dcore.node.remote;
 
+import dev.dcore.kernel.base.Occupancy;
 import static dev.dcore.node.admin.Routes.await;
 
 import dev.dcore.io.http.Answer;
@@ -72,6 +73,12 @@ public final class RemoteFeature implements Feature, Served {
     this.context = context;
     this.store = store;
     this.calls = new StoreCalls(store, context.scheduler());
+  }
+
+  @Override
+public CompletableFuture<List<Occupancy>> occupancy() {
+int open = STREAMS_MAX - freeStreams.availablePermits();
+return CompletableFuture.completedFuture(List.of(new Occupancy("java_clients", open, STREAMS_MAX)));
   }
 
   @Override

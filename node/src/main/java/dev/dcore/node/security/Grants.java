@@ -1,5 +1,6 @@
 package dev.dcore.node.security;
 
+import dev.dcore.kernel.base.Occupancy;
 import static dev.dcore.node.admin.Routes.await;
 
 import dev.dcore.io.http.RequestRefused;
@@ -82,6 +83,13 @@ final class Grants {
     var _ = requireSecured();
     var _ = await(passes.ready());
     return passes.grants();
+  }
+
+  /// Expired grants do not count, because they make room for new ones.
+  Occupancy occupancy() {
+    Instant now = context.scheduler().now();
+    long valid = passes.grants().stream().filter(each -> !each.hasExpired(now)).count();
+    return new Occupancy("grants", valid, GRANTS_MAX);
   }
 
   /// Stores a grant, replacing the holder's previous one.

@@ -1,5 +1,7 @@
 package dev.dcore.node.security;
 
+import dev.dcore.node.security.CredentialExpiries.Expiry;
+import java.time.Instant;
 import dev.dcore.io.identity.JoinToken;
 import dev.dcore.kernel.access.AccessMachine.Premise;
 import dev.dcore.kernel.access.Rights;
@@ -148,6 +150,17 @@ public final class Passes {
   /// Returns all valid grants, sorted by name.
   List<Grant> grants() {
     return activeGrants().map(ActiveGrant::grant).toList();
+  }
+
+  /// Returns the validity of the tokens that expire. A grant's version is the time of its creation.
+  /// Older releases used a counter, so their tokens appear to have a long lifetime.
+  Stream<Expiry> expiries() {
+    return activeGrants()
+        .filter(active -> !active.grant.isForDashboard())
+        .flatMap(active -> {
+          Instant begins = Instant.ofEpochMilli(active.premises.getLast().version());
+          return Stream.ofNullable(active.grant.ends()).map(ends -> new Expiry("token", active.grant.name(), begins, ends));
+        });
   }
 
   private Stream<ActiveGrant> activeGrants() {

@@ -1,5 +1,7 @@
 package dev.dcore.node.security;
 
+import java.util.stream.Stream;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.io.identity.Tls;
 import dev.dcore.io.runtime.NodeLoop;
 import dev.dcore.kernel.secrets.Protection;
@@ -40,6 +42,7 @@ public final class SecurityFeature implements Feature, Served {
   private final StoreFeature store;
   private final Passes passes;
   private final Grants grants;
+  private final CredentialExpiries expiries;
 
   public SecurityFeature(
       NodeContext context,
@@ -52,6 +55,7 @@ public final class SecurityFeature implements Feature, Served {
     this.context = context;
     this.store = store;
     passes = new Passes(context, store.sharesMachines());
+expiries = new CredentialExpiries(passes::expiries);
     directory = options.credentials();
     if (directory == null) {
       secured = null;
@@ -91,6 +95,11 @@ public final class SecurityFeature implements Feature, Served {
       secured.upkeep().start();
       new MarkFolding(context, store).start();
     }
+  }
+
+  @Override
+public CompletableFuture<List<Occupancy>> occupancy() {
+return secured == null ? CompletableFuture.completedFuture(List.of()) : context.ask(new SecretSharing.Read()).thenApply(secrets -> Stream.concat(secrets.occupancy().stream(), Stream.of(grants.occupancy())).toList());
   }
 
   @Override
@@ -135,6 +144,10 @@ public final class SecurityFeature implements Feature, Served {
   public Optional<String> rejection() {
     return secured == null ? Optional.empty() : secured.rejection();
   }
+
+  public CredentialExpiries credentialExpiries() {
+return expiries;
+}
 
   public Passes passes() {
     return passes;

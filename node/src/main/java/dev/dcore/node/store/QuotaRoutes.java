@@ -81,7 +81,7 @@ public record QuotaRoutes(StoreFeature store) {
   private List<Allowance> allowances(List<String> holders) throws RequestRefused {
     Map<String, String> names = new TreeMap<>();
     holders.forEach(each -> names.put(LeaseUsage.nativeOwner(Rights.firstLeaseOf(each)), each));
-    LeaseUsage usage = await(leaseUsage());
+    LeaseUsage usage = await(leaseUsage(ReadLevel.FOLLOWER));
     Pass caller = Pass.current();
     List<Allowance> visible = new ArrayList<>();
     for (LeaseUsage.Owner each : usage.owners()) {
@@ -97,10 +97,10 @@ public record QuotaRoutes(StoreFeature store) {
   /// Reads the space that each owner's leases use. The result is empty if the query reaches a
   /// replica of release 0.4, which does not support it. That can happen if this agent has no
   /// replica of its own.
-  private CompletableFuture<LeaseUsage> leaseUsage() {
+  CompletableFuture<LeaseUsage> leaseUsage(ReadLevel level) {
     return store
         .port()
-        .ask(QuotaMachine.NAME, LeaseUsage.query(), ReadLevel.FOLLOWER)
+        .ask(QuotaMachine.NAME, LeaseUsage.query(), level)
         .thenApply(answer -> LeaseUsage.CODEC.decodeOwn(answer, "the usage of leases"))
         .exceptionallyCompose(
             failure ->

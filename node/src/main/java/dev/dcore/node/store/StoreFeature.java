@@ -1,5 +1,8 @@
 package dev.dcore.node.store;
 
+import dev.dcore.kernel.etcd.LeaseUsage;
+import dev.dcore.kernel.access.AccessMachine;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.runtime.NodeLoop;
 import dev.dcore.io.runtime.SeedSources;
@@ -217,6 +220,23 @@ public final class StoreFeature implements Feature, Served {
     return hasQuotas()
         ? new QuotaRoutes(this).read(ReadLevel.LOCAL)
         : CompletableFuture.completedFuture(List.of());
+  }
+
+  /// Returns how full the tables in this node's replica are. Unlike [#occupancy], the future waits
+  /// for the store to bootstrap.
+  public CompletableFuture<List<Occupancy>> replicaOccupancy() {
+    if (!hasQuotas() || !sharesMachines()) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    return port().ask(AccessMachine.NAME, AccessMachine.readAccounts(), ReadLevel.LOCAL)
+        .thenCombine(new QuotaRoutes(this).leaseUsage(ReadLevel.LOCAL), StoreFeature::tables);
+  }
+
+  private static List<Occupancy> tables(byte[] accounts, LeaseUsage leases) {
+    long largest = leases.owners().isEmpty() ? 0 : leases.owners().getFirst().usedBytes();
+    return List.of(
+        new Occupancy("etcd_account_bytes", accounts.length, AccessMachine.ACCOUNTS_BYTES_MAX),
+        new Occupancy("lease_bytes", largest, leases.limitBytes()));
   }
 
   /// Writes a complete backup, with the trailer that etcd's tools expect. Blocks until it is

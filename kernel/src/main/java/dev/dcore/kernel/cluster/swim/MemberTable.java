@@ -1,5 +1,6 @@
 package dev.dcore.kernel.cluster.swim;
 
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.Member;
@@ -95,6 +96,10 @@ final class MemberTable {
   /// @param ownName the name of the local node, which has no row
   MemberTable(String ownName) {
     this.ownName = ownName;
+  }
+
+  List<Occupancy> occupancy() {
+return List.of(new Occupancy("members", size(), MEMBERS_MAX), new Occupancy("member_bytes", bytes, BYTES_MAX));
   }
 
   /// Returns the number of members in any state.

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.cluster.swim;
 
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
@@ -247,6 +248,11 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   /// Returns whether this node has asked to join, and will switch to whichever cluster welcomes it.
   public boolean followsWelcome() {
     return antiEntropy.followsWelcome();
+  }
+
+  /// Returns how full the member table is.
+  public List<Occupancy> occupancy() {
+return view.table().occupancy();
   }
 
   /// Returns the number of live members, including this node.
