@@ -1,6 +1,5 @@
 package dev.dcore.cli;
 
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +14,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -223,7 +223,9 @@ class TopicCommandsTest {
     }
     run("topic", "delete", "", "--all-with-prefix").is(2, "must not be empty");
     assertEquals("deleted 2\n", succeeds("topic", "delete", "run-", "--all-with-prefix"));
-    assertEquals("deleted 2\n", succeeds("topic", "delete", "runs", "--subscriber", "pod-", "--all-with-prefix"));
+    assertEquals(
+        "deleted 2\n",
+        succeeds("topic", "delete", "runs", "--subscriber", "pod-", "--all-with-prefix"));
     run("topic", "delete", "runs", "--subscriber", "pod-2").is(1, "has no subscriber");
     succeeds("topic", "delete", "runs", "--subscriber", "reports");
     assertEquals("deleted 1\n", succeeds("topic", "delete", "run", "--all-with-prefix"));

@@ -1,10 +1,8 @@
 package dev.dcore.etcd;
 
-import javax.net.ssl.SSLPeerUnverifiedException;
-import java.security.cert.X509Certificate;
-import dev.dcore.node.security.CredentialExpiries;
 import dev.dcore.io.identity.Tls;
 import dev.dcore.io.transport.LoopThread;
+import dev.dcore.node.security.CredentialExpiries;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -17,11 +15,13 @@ import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.security.MessageDigest;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -208,8 +208,9 @@ final class Connection extends ByteToMessageDecoder {
         boolean member = tls.distrust(session).isEmpty();
         caller =
             new Caller(member ? Caller.Proof.MEMBER : Caller.Proof.CLIENT, name, caller.address());
-certificateStart = ((X509Certificate) session.getPeerCertificates()[0]).getNotBefore().toInstant();
-reportCertificate(Instant.now());
+        certificateStart =
+            ((X509Certificate) session.getPeerCertificates()[0]).getNotBefore().toInstant();
+        reportCertificate(Instant.now());
       }
       refusal = null;
     } catch (CertificateException | SSLPeerUnverifiedException e) {
@@ -222,14 +223,17 @@ reportCertificate(Instant.now());
     String name = caller.certificate();
     if (name != null && caller.proof() == Caller.Proof.CLIENT && now.isAfter(reportDue)) {
       reportDue = now.plus(CredentialExpiries.REPORT_PERIOD);
-      port.routes().identities().expiries().onCertificate(name, certificateStart, certificateExpiry, now);
+      port.routes()
+          .identities()
+          .expiries()
+          .onCertificate(name, certificateStart, certificateExpiry, now);
     }
   }
 
   /// Closes the connection if its certificate has been revoked or has expired.
   @SuppressWarnings("ReferenceEquality") // Tls is replaced when revocations change.
   void recheck(Tls tls, Instant now) {
-reportCertificate(now);
+    reportCertificate(now);
     if (isAdmitted() && (tls != lastCheckedTls || now.isAfter(certificateExpiry))) {
       check(tls);
       if (refusal != null) {

@@ -176,7 +176,8 @@ public final class EtcdDoor implements AutoCloseable {
     EtcdAccounts accounts = newService.accounts(port::review);
     Passwords passwords = new Passwords();
     closers = List.of(passes.onChange(port::review)::close, accounts::close, passwords::close);
-    Identities identities = new Identities(newService, accounts, passes, security(servedNode).credentialExpiries());
+    Identities identities =
+        new Identities(newService, accounts, passes, security(servedNode).credentialExpiries());
     port.serve(
         new Routes(newService, new Readiness(servedNode), metrics, audit, identities, passwords),
         options,

@@ -1,6 +1,5 @@
 package dev.dcore.etcd;
 
-import dev.dcore.node.security.CredentialExpiries;
 import dev.dcore.kernel.access.AccessMachine.Premise;
 import dev.dcore.kernel.access.AccessMachine.Stored;
 import dev.dcore.kernel.access.Accounts;
@@ -11,6 +10,7 @@ import dev.dcore.node.context.Pass;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.etcd.EtcdAccounts;
 import dev.dcore.node.etcd.EtcdService;
+import dev.dcore.node.security.CredentialExpiries;
 import dev.dcore.node.security.Passes;
 import java.util.List;
 import java.util.Optional;
@@ -50,11 +50,12 @@ final class Identities {
   private final CredentialExpiries expiries;
   private final Tokens tokens = new Tokens();
 
-  Identities(EtcdService service, EtcdAccounts accounts, Passes passes, CredentialExpiries expiries) {
+  Identities(
+      EtcdService service, EtcdAccounts accounts, Passes passes, CredentialExpiries expiries) {
     this.service = service;
     this.accounts = accounts;
     this.passes = passes;
-this.expiries = expiries;
+    this.expiries = expiries;
   }
 
   EtcdAccounts accounts() {
@@ -62,8 +63,8 @@ this.expiries = expiries;
   }
 
   CredentialExpiries expiries() {
-return expiries;
-}
+    return expiries;
+  }
 
   Passes passes() {
     return passes;

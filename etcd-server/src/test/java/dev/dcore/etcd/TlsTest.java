@@ -22,6 +22,8 @@ import dev.dcore.io.identity.Tls;
 import dev.dcore.io.persistence.BackupFile;
 import dev.dcore.kernel.secrets.Secrets;
 import dev.dcore.node.Node;
+import dev.dcore.node.assembly.MemberNode;
+import dev.dcore.node.security.SecurityFeature;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -38,6 +40,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -128,6 +131,21 @@ class TlsTest {
     }
     assertEquals(Optional.empty(), node.keyValues().get("guarded"));
     assertEquals("OK ", write(connect(issue("app")), "guarded"));
+  }
+
+  @Test
+  void theExpiryOfAClientsCertificateIsMonitoredUnlessItIsShortLived() throws Exception {
+    for (int days : new int[] {1, 90}) {
+      var own = issue(authority, new Client(CLUSTER, "days" + days), Duration.ofDays(days));
+      assertEquals("OK ", write(connect(own), "monitored"));
+    }
+    var expiries = SecurityFeature.of(MemberNode.of(node).features()).credentialExpiries();
+    assertEquals(
+        List.of("days90"),
+        expiries.mostUrgent(Instant.now()).stream()
+            .map(each -> each.holder())
+            .filter(name -> name.startsWith("days"))
+            .toList());
   }
 
   private static EtcdDoor open(EtcdOptions options) throws IOException {

@@ -1,12 +1,9 @@
 package dev.dcore.cli.doctor;
 
-import dev.dcore.kernel.base.ShownText;
-import java.util.function.UnaryOperator;
-import java.util.HashSet;
-import java.util.Locale;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.monitoring.MetricsCommand;
 import dev.dcore.cli.monitoring.MetricsTable;
+import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.MemberReport;
 import dev.dcore.node.Overview;
 import dev.dcore.node.admin.AdminClient;
@@ -21,12 +18,15 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /// The part of `dcore doctor` that checks for the same problems as the Prometheus alerts. It
@@ -122,7 +122,8 @@ final class AlertChecks {
   private void raiseAll(Alert alert, String check, String agentLabel, List<Sample> samples) {
     Set<String> subjects = new HashSet<>();
     for (Sample breach : alert.breaches(samples)) {
-      UnaryOperator<String> labels = name -> ShownText.of(breach.labels().getOrDefault(name, name.toUpperCase(Locale.ROOT)));
+      UnaryOperator<String> labels =
+          name -> ShownText.of(breach.labels().getOrDefault(name, name.toUpperCase(Locale.ROOT)));
       if (subjects.add(alert.problem(agentLabel, "", labels))) {
         String problem = alert.problem(agentLabel, MetricsTable.number(breach.value()), labels);
         raise(alert, check, problem + ": " + alert.remedy());

@@ -1,7 +1,5 @@
 package dev.dcore.cli.messages;
 
-import java.util.TreeSet;
-import java.util.Set;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.agents.NextPage;
 import dev.dcore.cli.command.CommandFailed;
@@ -13,6 +11,8 @@ import dev.dcore.node.topics.TopicApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -180,7 +180,10 @@ public final class TopicCommand extends CommandGroup {
         description = "Deletes only this subscriber.")
     private @Nullable String subscriber;
 
-    @Option(names = "--all-with-prefix", description = "Treats TOPIC, or NAME if it is given, as a prefix, and deletes all that match.")
+    @Option(
+        names = "--all-with-prefix",
+        description =
+            "Treats TOPIC, or NAME if it is given, as a prefix, and deletes all that match.")
     private boolean byPrefix;
 
     record DeletedNames(List<String> names) {}
@@ -202,12 +205,16 @@ public final class TopicCommand extends CommandGroup {
         int before = deleted.size();
         for (String name : names(page)) {
           if (name.startsWith(prefix) && deleted.add(name)) {
-            var request = subscriber == null ? new TopicApi.Delete(name, null) : new TopicApi.Delete(topic, name);
+            var request =
+                subscriber == null
+                    ? new TopicApi.Delete(name, null)
+                    : new TopicApi.Delete(topic, name);
             var _ = agents.callStore(TopicApi.DELETE, request);
           }
         }
         if (!page.more()) {
-          return output.line(new DeletedNames(List.copyOf(deleted)), _ -> "deleted " + deleted.size());
+          return output.line(
+              new DeletedNames(List.copyOf(deleted)), _ -> "deleted " + deleted.size());
         }
         // After deletions, the same page may show subscribers that were cut off.
         after = deleted.size() > before ? after : page.topics().getLast().topic();
@@ -217,8 +224,11 @@ public final class TopicCommand extends CommandGroup {
     private List<String> names(TopicApi.TopicPage page) {
       return subscriber == null
           ? page.topics().stream().map(TopicApi.Listed::topic).toList()
-          : page.topics().stream().filter(each -> each.topic().equals(topic))
-              .flatMap(each -> each.subscribers().stream()).map(TopicApi.Subscriber::subscriber).toList();
+          : page.topics().stream()
+              .filter(each -> each.topic().equals(topic))
+              .flatMap(each -> each.subscribers().stream())
+              .map(TopicApi.Subscriber::subscriber)
+              .toList();
     }
 
     private int deleteOne() throws CommandFailed, InterruptedException {

@@ -57,7 +57,11 @@ final class PrometheusRules {
                   each.expression(),
                   each.lasts().toSeconds(),
                   each.severity().label(),
-                  Output.json(each.problem("{{ $labels.instance }}", "{{ $value | humanize }}", label -> "{{ $labels." + label + " }}")),
+                  Output.json(
+                      each.problem(
+                          "{{ $labels.instance }}",
+                          "{{ $value | humanize }}",
+                          label -> "{{ $labels." + label + " }}")),
                   Output.json(each.remedy())));
     }
     return yaml.toString();

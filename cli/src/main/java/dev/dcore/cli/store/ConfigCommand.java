@@ -1,6 +1,5 @@
 package dev.dcore.cli.store;
 
-import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.CommandGroup;
@@ -8,12 +7,12 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.cli.command.Terminal;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.base.Texts;
 import dev.dcore.node.configuration.ConfigurationApi;
 import dev.dcore.node.configuration.ConfigurationApi.ChangeInfo;
 import dev.dcore.node.configuration.ConfigurationApi.Listed;
 import dev.dcore.node.endpoints.Endpoint;
-import dev.dcore.node.endpoints.None;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -159,7 +158,8 @@ public final class ConfigCommand extends CommandGroup {
   static final class ListKeys extends Subcommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return output.lines(ask(ConfigurationApi.LIST, new ConfigurationApi.ListKeys(false)), ListKeys::text);
+      return output.lines(
+          ask(ConfigurationApi.LIST, new ConfigurationApi.ListKeys(false)), ListKeys::text);
     }
 
     private static String text(ConfigurationApi.Keys listed) {
@@ -275,7 +275,11 @@ public final class ConfigCommand extends CommandGroup {
   static final class Purge extends Subcommand {
     record PurgedKeys(List<String> keys) {}
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The configuration key, up to 200 characters.")
+    @Parameters(
+        index = "0",
+        arity = "0..1",
+        paramLabel = "KEY",
+        description = "The configuration key, up to 200 characters.")
     private @Nullable String key;
 
     @Option(names = "--deleted", description = "Purges all keys that have no value.")
@@ -292,7 +296,8 @@ public final class ConfigCommand extends CommandGroup {
     private int purgeDeleted() throws CommandFailed, InterruptedException {
       List<Listed> listed = ask(ConfigurationApi.LIST, new ConfigurationApi.ListKeys(true)).keys();
       if (listed.stream().anyMatch(each -> each.version().value() != null)) {
-        throw new CommandFailed(ErrorCode.UNSUPPORTED, "--deleted needs an agent of release 0.6 or later");
+        throw new CommandFailed(
+            ErrorCode.UNSUPPORTED, "--deleted needs an agent of release 0.6 or later");
       }
       List<String> purged = new ArrayList<>();
       for (Listed each : listed) {
@@ -308,7 +313,9 @@ public final class ConfigCommand extends CommandGroup {
           }
         }
       }
-      return output.line(new PurgedKeys(purged), _ -> "purged " + purged.size() + (purged.size() == 1 ? " key" : " keys"));
+      return output.line(
+          new PurgedKeys(purged),
+          _ -> "purged " + purged.size() + (purged.size() == 1 ? " key" : " keys"));
     }
 
     private int purge(String key) throws CommandFailed, InterruptedException {

@@ -43,10 +43,19 @@ class AlertChecksTest {
   void doctorNamesEachTableThatFills() {
     AlertChecks checks = new AlertChecks();
     String table = "dcore_table_used{table=\"%1$s\"} %2$s\ndcore_table_limit{table=\"%1$s\"} 100\n";
-    checks.evaluate("a", "a", Sample.parse(table.formatted("grants", 80) + table.formatted("quotas", 10) + table.formatted("members", 90)));
+    checks.evaluate(
+        "a",
+        "a",
+        Sample.parse(
+            table.formatted("grants", 80)
+                + table.formatted("quotas", 10)
+                + table.formatted("members", 90)));
 
-    assertEquals(List.of("the table members", "the table grants"),
-        checks.findings(Set.of(), List.of()).stream().map(each -> each.sentence().split(" of a ", -1)[0]).toList());
+    assertEquals(
+        List.of("the table members", "the table grants"),
+        checks.findings(Set.of(), List.of()).stream()
+            .map(each -> each.sentence().split(" of a ", -1)[0])
+            .toList());
   }
 
   @Test

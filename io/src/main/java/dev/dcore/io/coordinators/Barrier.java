@@ -19,11 +19,12 @@ public abstract class Barrier {
   /// Closes the barrier if it is open.
   public abstract void reset() throws KvStoreFailed, InterruptedException;
 
-  /// Deletes the barrier from the store, after the programs that it has let through have noticed.
-  /// A later [#await] finds a new, closed barrier.
+  /// Deletes the barrier from the store, after the programs that it has let through have noticed. A
+  /// later [#await] finds a new, closed barrier.
   ///
   /// @throws KvStoreFailed with the code `FAILED_PRECONDITION` if programs are waiting at it
   public void delete() throws KvStoreFailed, InterruptedException {
-    throw new UnsupportedOperationException(getClass().getName() + " does not override this method");
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not override this method");
   }
 }

@@ -32,6 +32,7 @@ public abstract class Counter {
 
   /// Deletes the counter from the store, so that it reads 0 again.
   public void delete() throws KvStoreFailed, InterruptedException {
-    throw new UnsupportedOperationException(getClass().getName() + " does not override this method");
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not override this method");
   }
 }

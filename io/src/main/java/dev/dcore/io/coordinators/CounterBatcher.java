@@ -147,7 +147,8 @@ final class CounterBatcher {
       throws KvStoreFailed, InterruptedException {
     KvCompare unchanged =
         item == null ? KvCompare.absent(key) : KvCompare.revisionIs(key, item.revision());
-    KvOp write = number == 0 ? KvOp.Delete.of(key) : new KvOp.Put(key, Bytes.utf8(Long.toString(number)));
+    KvOp write =
+        number == 0 ? KvOp.Delete.of(key) : new KvOp.Put(key, Bytes.utf8(Long.toString(number)));
     KvMutation change = new KvMutation.Txn(List.of(unchanged), List.of(write), List.of());
     return StoreCalls.await(store.execute(change), KvAnswer.Decided.class).succeeded();
   }

@@ -163,7 +163,7 @@ final class StoreBarrier extends Barrier {
     try {
       KvStore.Notices notices = StoreCalls.await(StoreCalls.awaitDone(watch, deadline));
       Optional<KvItem> found = readState(deadline);
-while (round(found) == round) {
+      while (round(found) == round) {
         var next = notices.next();
         if (!loop.awaitDone(CompletableFuture.anyOf(next, arrival.ended()), deadline)) {
           throw new NotGranted(
@@ -173,7 +173,7 @@ while (round(found) == round) {
           return false;
         }
         var _ = StoreCalls.await(next);
-found = readState(deadline);
+        found = readState(deadline);
       }
       return found.isPresent();
     } finally {
@@ -200,7 +200,8 @@ found = readState(deadline);
       if (System.nanoTime() >= deadline
           || present.stream().anyMatch(it -> Names.text(it.key()).startsWith(roundPrefix(round)))) {
         throw new KvStoreFailed(
-            ErrorCode.FAILED_PRECONDITION, "the barrier cannot be deleted while programs wait at it");
+            ErrorCode.FAILED_PRECONDITION,
+            "the barrier cannot be deleted while programs wait at it");
       }
       Thread.sleep(backoff.next());
     }

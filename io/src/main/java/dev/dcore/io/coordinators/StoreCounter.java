@@ -1,9 +1,9 @@
 package dev.dcore.io.coordinators;
 
-import dev.dcore.kernel.store.KvAnswer;
-import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.KvOp;
 
 /// A [Counter] whose value is stored as decimal text in one key. Concurrent updates are never lost,
 /// because each is either a single command or a compare-and-set on the key's revision.
@@ -44,6 +44,7 @@ final class StoreCounter extends Counter {
 
   @Override
   public void delete() throws KvStoreFailed, InterruptedException {
-    var _ = StoreCalls.await(store.execute(KvOp.Delete.of(Bytes.utf8(key))), KvAnswer.Deleted.class);
+    var _ =
+        StoreCalls.await(store.execute(KvOp.Delete.of(Bytes.utf8(key))), KvAnswer.Deleted.class);
   }
 }

@@ -1,7 +1,5 @@
 package dev.dcore.io.coordinators;
 
-import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.concurrent.locks.ReadWriteLock;
 import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.identity.Metadata;
@@ -19,6 +17,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,9 +52,9 @@ final class StoreRegistry implements Registry {
   /// Creates a registry for the group with this key prefix.
   ///
   /// @param announcers a map that all of this program's registries share. For each group prefix, it
-  ///   holds one registry, the group's *announcer*. All announcements for the group go
-  ///   through that registry. Otherwise, after a lost session, each registry would republish its
-  ///   own tags and could overwrite newer ones
+  ///   holds one registry, the group's *announcer*. All announcements for the group go through that
+  ///   registry. Otherwise, after a lost session, each registry would republish its own tags and
+  ///   could overwrite newer ones
   StoreRegistry(
       SessionLoop loop, String prefix, String name, Map<String, StoreRegistry> announcers) {
     this.announcers = announcers;
@@ -88,7 +88,8 @@ final class StoreRegistry implements Registry {
     announcer.writes.writeLock().lockInterruptibly();
     try {
       if (!announcer.withdrawn.isDone()) {
-        var _ = StoreCalls.await(loop.store().execute(KvOp.Delete.of(key())), KvAnswer.Deleted.class);
+        var _ =
+            StoreCalls.await(loop.store().execute(KvOp.Delete.of(key())), KvAnswer.Deleted.class);
         announcers.remove(prefix);
         announcer.withdrawn.complete(true);
       }
@@ -132,12 +133,13 @@ final class StoreRegistry implements Registry {
   /// Announces the tags again if the session is lost.
   private void republishOnLoss(SessionLoop.ClientSession session) {
     var _ =
-        CompletableFuture.anyOf(session.runner.ended, withdrawn).thenRun(
-            () -> {
-              if (!withdrawn.isDone() && session.runner.ended.join().isPresent()) {
-                Thread.ofVirtual().name("dcore-registry").start(this::republish);
-              }
-            });
+        CompletableFuture.anyOf(session.runner.ended, withdrawn)
+            .thenRun(
+                () -> {
+                  if (!withdrawn.isDone() && session.runner.ended.join().isPresent()) {
+                    Thread.ofVirtual().name("dcore-registry").start(this::republish);
+                  }
+                });
   }
 
   private void republish() {
@@ -147,7 +149,7 @@ final class StoreRegistry implements Registry {
         writes.readLock().lockInterruptibly();
         try {
           if (!withdrawn.isDone()) {
-          republishOnLoss(put());
+            republishOnLoss(put());
           }
           return;
         } catch (KvStoreFailed _) {
@@ -155,7 +157,7 @@ final class StoreRegistry implements Registry {
         } finally {
           writes.readLock().unlock();
         }
-          Thread.sleep(backoff.next());
+        Thread.sleep(backoff.next());
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
@@ -211,7 +213,7 @@ final class StoreRegistry implements Registry {
         try {
           var opening = loop.store().watch(watch);
           try {
-KvStore.Notices notices = StoreCalls.await(opening);
+            KvStore.Notices notices = StoreCalls.await(opening);
             while (!loop.isClosed()) {
               List<Participant> participants = participants();
               if (subscribed.get()) {
@@ -229,7 +231,7 @@ KvStore.Notices notices = StoreCalls.await(opening);
             }
           } finally {
             // The subscription may be cancelled before the watch has opened.
-var _ = opening.thenAccept(KvStore.Notices::end);
+            var _ = opening.thenAccept(KvStore.Notices::end);
           }
         } catch (KvStoreFailed | IllegalStateException _) {
           // Retried below.

@@ -16,7 +16,9 @@ import dev.dcore.kernel.store.WakingCompanion;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.kernel.transport.RecordCodec;
+import java.util.Collection;
 import java.util.List;
+import java.util.TreeSet;
 
 /// The state machine that makes revoking access linearizable. It stores etcd's [Accounts], and the
 /// latest version of each *subject*: a named set of rights.
@@ -35,6 +37,7 @@ import java.util.List;
 /// v SUBJECT   the latest version, 8 bytes
 /// v ^SUBJECT  the floor, times 256; see [#raiseFloor]
 /// a           the Accounts
+/// f, f BLOCK  what remains of deleted subjects; see [FoldedSubjects]
 /// ```
 ///
 /// Only the agent's own code may send requests to this state machine. Clients must never reach it.
@@ -50,12 +53,12 @@ public final class AccessMachine implements StateMachine {
 
   public static final String WITHDRAWN = "the caller's rights were changed or withdrawn";
 
-  private static final String FLOOR_PREFIX = "^";
+  static final String FLOOR_PREFIX = "^";
 
   /// Floors are stored shifted left by this many bits. A floor is raised with an `Advance` command,
   /// which always adds at least 1 to the stored number. If several replicas raise a floor to the
   /// same value, the extra increments end up in the low bits, so the floor itself stays the same.
-  private static final int FLOOR_SHIFT = 8;
+  static final int FLOOR_SHIFT = 8;
 
   private static final byte VERSION = 'v';
   private static final byte[] ACCOUNTS_KEY = {'a'};
@@ -82,6 +85,10 @@ public final class AccessMachine implements StateMachine {
 
   private record Replace(long expected, Accounts accounts) implements Command {}
 
+  private record Subject(String name) {}
+
+  private record Fold(long upTo, List<Subject> kept, byte[] after) implements Command {}
+
   private sealed interface Query {}
 
   private record Outdated(List<Premise> premises) implements Query {}
@@ -92,6 +99,7 @@ public final class AccessMachine implements StateMachine {
       new MessageTable.Builder<Command>()
           .plain(1, "advance", Advance.class)
           .plain(2, "replace", Replace.class, Accounts.CODEC)
+          .plain(3, "fold", Fold.class)
           .typed();
 
   private static final MessageTable.Typed<Query> QUERIES =
@@ -133,6 +141,16 @@ public final class AccessMachine implements StateMachine {
     return COMMANDS.encode(new Replace(expected, accounts));
   }
 
+  /// Returns the command that frees the space of one page of former holders. Every premise that the
+  /// store refused before stays refused. The answer is the next `after`, or empty at the end.
+  ///
+  /// @param upTo subjects with a higher version are kept
+  /// @param kept the subjects that are still in use
+  /// @param after empty for the first page
+  public static byte[] fold(long upTo, Collection<String> kept, byte[] after) {
+    return COMMANDS.encode(new Fold(upTo, kept.stream().map(Subject::new).toList(), after));
+  }
+
   /// Returns the query that reads the accounts. Its answer is an encoded [Stored].
   public static byte[] readAccounts() {
     return QUERIES.encode(new ReadAccounts());
@@ -149,6 +167,9 @@ public final class AccessMachine implements StateMachine {
     return switch (COMMANDS.decodeOrThrow(
         command, "an access control command", UnknownCommand::new)) {
       case Advance(String subject, long atLeast) -> advance(state, subject, atLeast);
+      case Fold(long upTo, List<Subject> kept, byte[] after) ->
+          FoldedSubjects.fold(
+              state, upTo, new TreeSet<>(kept.stream().map(Subject::name).toList()), after);
       case Replace(long expected, Accounts accounts) -> {
         if (expected != version(state, ACCOUNTS)) {
           yield NOTHING;
@@ -207,8 +228,9 @@ public final class AccessMachine implements StateMachine {
           "users and roles can have at most " + ACCOUNTS_BYTES_MAX + " bytes: delete some");
     }
     try {
-      var _ = COMMANDS.decode(command);
-      return Refusal.NONE;
+      return COMMANDS.decode(command) instanceof Fold && !NamedMachines.replicasAreAfter05(state)
+          ? new Refusal(ErrorCode.UNSUPPORTED, "not all replicas run release 0.6 or later")
+          : Refusal.NONE;
     } catch (MalformedFrame e) {
       return new Refusal(
           ErrorCode.UNSUPPORTED, "an access control command cannot be read: " + e.reason());
@@ -234,10 +256,10 @@ public final class AccessMachine implements StateMachine {
 
   private static long version(StateReader state, String subject) {
     byte[] version = state.get(key(subject));
-    return version == null ? 0 : Bytes.getLong(version, 0);
+    return version == null ? FoldedSubjects.version(state, subject) : Bytes.getLong(version, 0);
   }
 
-  private static byte[] key(String subject) {
+  static byte[] key(String subject) {
     return Bytes.prefixed(VERSION, Bytes.utf8(subject));
   }
 }

@@ -1,7 +1,7 @@
 package dev.dcore.kernel.configuration;
 
-import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.coordinators.Duty;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvItem;
@@ -84,9 +84,7 @@ public final class ConfigurationDuty implements Duty {
   ///   [dev.dcore.kernel.store.KvEra]
   public void propose(Proposal proposal, long era) {
     int addedBytes = proposal.deletes() ? 0 : proposal.value().length;
-    if (addedBytes > SMALL_BYTES
-        && addedBytes + occupancy().used()
-            > BYTES_MAX) {
+    if (addedBytes > SMALL_BYTES && addedBytes + occupancy().used() > BYTES_MAX) {
       listener.failed(
           proposal,
           ErrorCode.STORE_FULL,
@@ -140,6 +138,6 @@ public final class ConfigurationDuty implements Duty {
   @Override
   public void review(long nowNanos, Writes writes) {
     keys.values().forEach(key -> key.review(nowNanos, writes));
-keys.values().removeIf(ConfigurationKey::isUnused);
+    keys.values().removeIf(ConfigurationKey::isUnused);
   }
 }

@@ -159,7 +159,12 @@ final class ConfigurationKey {
 
   /// Returns whether neither the store nor this program has anything of the key.
   boolean isUnused() {
-    return !follows && proposals.isEmpty() && revision == 0 && verdicts.isEmpty() && past.isEmpty() && valueSizes.isEmpty();
+    return !follows
+        && proposals.isEmpty()
+        && revision == 0
+        && verdicts.isEmpty()
+        && past.isEmpty()
+        && valueSizes.isEmpty();
   }
 
   void observe() {
@@ -283,7 +288,8 @@ final class ConfigurationKey {
     resignedRevision = verdictRevision;
     byte[] key = ConfigurationKeys.judge(name, writes.lease());
     List<KvCompare> unchanged = List.of(KvCompare.revisionIs(key, verdictRevision));
-    writes.write(name + JUDGE, new KvMutation.Txn(unchanged, List.of(KvOp.Delete.of(key)), List.of()));
+    writes.write(
+        name + JUDGE, new KvMutation.Txn(unchanged, List.of(KvOp.Delete.of(key)), List.of()));
   }
 
   /// Writes this program's verdict with a compare-and-set.

@@ -1,7 +1,7 @@
 package dev.dcore.kernel.delivery;
 
-import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -155,7 +155,9 @@ public final class Courier implements Service {
     this.keys = host.keys("messages");
     this.outbox = new Outbox(host, keys, bytesMax);
     this.inbox = new Inbox(host, keys, application, bytesMax);
-host.answer(Measure.class, (_, answer) -> answer.accept(List.of(outbox.occupancy(), inbox.occupancy())));
+    host.answer(
+        Measure.class,
+        (_, answer) -> answer.accept(List.of(outbox.occupancy(), inbox.occupancy())));
     host.serve(SUBJECT, this::onShipment);
     host.answer(
         Send.class,

@@ -1,7 +1,7 @@
 package dev.dcore.kernel.delivery;
 
-import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.delivery.Shipment.Receipt;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -121,8 +121,8 @@ final class Inbox {
   }
 
   Occupancy occupancy() {
-return new Occupancy("channel_value_bytes", valueBytes, valueBytesMax);
-}
+    return new Occupancy("channel_value_bytes", valueBytes, valueBytesMax);
+  }
 
   private static long size(byte[] key, byte @Nullable [] value) {
     return value == null ? 0 : (long) key.length + value.length + StoreLimits.KEY_OVERHEAD_BYTES;

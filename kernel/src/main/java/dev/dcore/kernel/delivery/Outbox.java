@@ -1,6 +1,5 @@
 package dev.dcore.kernel.delivery;
 
-import dev.dcore.kernel.base.Occupancy;
 import static dev.dcore.kernel.delivery.OutboxKeys.DEAD;
 import static dev.dcore.kernel.delivery.OutboxKeys.UNSURE;
 import static dev.dcore.kernel.delivery.OutboxKeys.WAITING;
@@ -8,6 +7,7 @@ import static dev.dcore.kernel.delivery.OutboxKeys.WAITING;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberName;
 import dev.dcore.kernel.delivery.Route.Batch;
@@ -253,7 +253,8 @@ final class Outbox {
   /// Returns the usage of whichever is closer to its limit: the fullest route, or all dead letters.
   Occupancy occupancy() {
     long routeBytes = routes.values().stream().mapToLong(each -> each.deadBytes).max().orElse(0);
-    return new Occupancy("outbox_bytes", Math.max(bytes + routeBytes, dead.bytes() / DEAD_BYTES_FACTOR), bytesMax);
+    return new Occupancy(
+        "outbox_bytes", Math.max(bytes + routeBytes, dead.bytes() / DEAD_BYTES_FACTOR), bytesMax);
   }
 
   /// Lists the dead letters whose numbers are above `after`.

@@ -1,8 +1,8 @@
 package dev.dcore.kernel.node;
 
-import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.EffectQueue;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
@@ -308,7 +308,7 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   }
 
   List<Occupancy> occupancy() {
-return replica == null ? List.of() : replica.occupancy();
+    return replica == null ? List.of() : replica.occupancy();
   }
 
   /// Returns whether this node's store may have replicas on other nodes.

@@ -1,8 +1,5 @@
 package dev.dcore.kernel.node;
 
-import java.util.stream.Stream;
-import dev.dcore.kernel.runtime.AskOccupancy;
-import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.BuggifyPoint;
 import dev.dcore.kernel.base.Choices;
@@ -28,6 +25,7 @@ import dev.dcore.kernel.persistence.SharedDisk;
 import dev.dcore.kernel.replica.EraExchange;
 import dev.dcore.kernel.replica.Steps;
 import dev.dcore.kernel.restore.Era;
+import dev.dcore.kernel.runtime.AskOccupancy;
 import dev.dcore.kernel.runtime.AskTransfers;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
@@ -35,10 +33,12 @@ import dev.dcore.kernel.runtime.NodeConfig;
 import dev.dcore.kernel.runtime.Ports;
 import dev.dcore.kernel.runtime.RuntimeInput;
 import dev.dcore.kernel.runtime.RuntimeTrace;
+import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.TransportEvent;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The runtime of one node. It creates the node's protocols, and routes each input to them. It is
@@ -271,7 +271,11 @@ public final class NodeRuntime implements Loop {
 
   private void answerMonitoring(Host host) {
     host.answer(AskTransfers.class, (_, to) -> to.accept(group.transfers()));
-    host.answer(AskOccupancy.class, (_, to) -> to.accept(Stream.concat(swim.occupancy().stream(), group.occupancy().stream()).toList()));
+    host.answer(
+        AskOccupancy.class,
+        (_, to) ->
+            to.accept(
+                Stream.concat(swim.occupancy().stream(), group.occupancy().stream()).toList()));
   }
 
   private void onRequest(NodeId sender, RequestMessage message) {

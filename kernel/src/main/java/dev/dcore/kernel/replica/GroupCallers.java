@@ -1,7 +1,7 @@
 package dev.dcore.kernel.replica;
 
-import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.base.Abilities;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.consensus.Entry;
 import dev.dcore.kernel.consensus.RaftEffect;
 import dev.dcore.kernel.consensus.RaftInput;
@@ -588,7 +588,7 @@ final class GroupCallers {
   }
 
   List<Occupancy> occupancy() {
-return companion.occupancy();
+    return companion.occupancy();
   }
 
   /// Lets the companion rebuild its view after a checkpoint or a snapshot was loaded.

@@ -1,11 +1,11 @@
 package dev.dcore.kernel.replica;
 
-import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.EffectQueue;
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.base.TimerQueue;
 import dev.dcore.kernel.consensus.Ballot;
 import dev.dcore.kernel.consensus.Boundary;
@@ -346,7 +346,7 @@ public final class GroupReplica {
 
   /// Returns how full the tables of watches are.
   public List<Occupancy> occupancy() {
-return callers.occupancy();
+    return callers.occupancy();
   }
 
   /// A reader of the state machine's keys, valid until the next entry is applied.

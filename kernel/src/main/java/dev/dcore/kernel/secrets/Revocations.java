@@ -1,5 +1,6 @@
 package dev.dcore.kernel.secrets;
 
+import dev.dcore.kernel.access.FormerHolders;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.identity.NodeId;

@@ -109,7 +109,7 @@ public final class SecretSharing implements Service {
   /// @param compacts whether the sender supports tombstone compaction. Release 0.2 does not, and
   ///   may write versions that others treat as already compacted
   /// @param after03 whether the sender runs a release after 0.3
-  /// @param folds whether the sender reads [FormerHolders], as releases after 0.5 do
+  /// @param folds whether the sender reads the filter of former holders, as releases after 0.5 do
   private record SyncMessage(
       long digest, byte[] secrets, boolean compacts, boolean after03, boolean folds) {
     private static final byte[] NONE = {};

@@ -1,8 +1,9 @@
 package dev.dcore.kernel.secrets;
 
-import dev.dcore.kernel.base.Occupancy;
+import dev.dcore.kernel.access.FormerHolders;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.identity.Crypto;
 import dev.dcore.kernel.identity.Keyring;
 import dev.dcore.kernel.identity.NodeId;
@@ -216,7 +217,8 @@ public final class Secrets {
 
   /// Returns how full this map and its filter of former holders are.
   public List<Occupancy> occupancy() {
-return List.of(new Occupancy("secret_bytes", bytes, BYTES_MAX), FormerHolders.occupancy(this::get));
+    return List.of(
+        new Occupancy("secret_bytes", bytes, BYTES_MAX), FormerHolders.occupancy(this::get));
   }
 
   /// The value of an entry, or null when there is none.
@@ -461,6 +463,11 @@ return List.of(new Occupancy("secret_bytes", bytes, BYTES_MAX), FormerHolders.oc
         .filter(Entry::isTransient)
         .mapToLong(Entry::version)
         .reduce(horizon, Math::max);
+  }
+
+  /// Returns the version up to which a missing `access/` entry is known to have been removed.
+  public long horizon() {
+    return horizon;
   }
 
   /// The number of tombstones that a compaction would drop.

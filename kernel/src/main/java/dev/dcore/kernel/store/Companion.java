@@ -1,8 +1,8 @@
 package dev.dcore.kernel.store;
 
+import dev.dcore.kernel.annotations.ExtensionPoint;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Occupancy;
-import dev.dcore.kernel.annotations.ExtensionPoint;
 import java.util.List;
 
 /// The local, unreplicated part of a state machine. It tracks what only a leader can know, such as
@@ -90,8 +90,8 @@ public interface Companion {
   ///
   /// @hidden
   @Internal
-default List<Occupancy> occupancy() {
-return List.of();
+  default List<Occupancy> occupancy() {
+    return List.of();
   }
 
   /// Ends a watch, if it exists.

@@ -146,8 +146,8 @@ final class KvCompanion implements Companion {
   }
 
   @Override
-public List<Occupancy> occupancy() {
-return watches.occupancy();
+  public List<Occupancy> occupancy() {
+    return watches.occupancy();
   }
 
   @Override

@@ -289,7 +289,7 @@ public final class KvMachine implements StateMachine {
 
   @Override
   public int version() {
-    return 6;
+    return 7;
   }
 
   /// Returns the lowest command version that the store needs in order to work. [KvAddition] came

@@ -161,10 +161,10 @@ final class NamedCompanions implements Companion {
   }
 
   @Override
-public List<Occupancy> occupancy() {
-List<Occupancy> tables = new ArrayList<>(keyValues.occupancy());
-named.values().forEach(each -> tables.addAll(each.companion.occupancy()));
-return tables;
+  public List<Occupancy> occupancy() {
+    List<Occupancy> tables = new ArrayList<>(keyValues.occupancy());
+    named.values().forEach(each -> tables.addAll(each.companion.occupancy()));
+    return tables;
   }
 
   @Override

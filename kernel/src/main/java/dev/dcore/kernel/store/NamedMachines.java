@@ -264,6 +264,12 @@ public final class NamedMachines implements StateMachine {
     return state.before().storeVersion() >= 6;
   }
 
+  /// Returns whether every replica runs a release later than 0.5, as shown by command version 7.
+  /// See [#replicasAreUpgraded].
+  public static boolean replicasAreAfter05(StateReader state) {
+    return state instanceof StateHistory history && history.storeVersion() >= 7;
+  }
+
   private static String feature(String name, int version) {
     return name + "/" + version;
   }

@@ -1,8 +1,8 @@
 package dev.dcore.kernel.store;
 
-import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.persistence.state.Entry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -98,8 +98,8 @@ public abstract class WakingCompanion implements Companion {
   }
 
   @Override
-public List<Occupancy> occupancy() {
-return List.of(new Occupancy("awaited_names", watches.size(), WATCHES_MAX));
+  public List<Occupancy> occupancy() {
+    return List.of(new Occupancy("awaited_names", watches.size(), WATCHES_MAX));
   }
 
   @Override

@@ -25,7 +25,7 @@ final class WatchRequests {
   }
 
   List<Occupancy> occupancy() {
-return watches.occupancy();
+    return watches.occupancy();
   }
 
   /// Called after the state has been replaced, for example by a snapshot.

@@ -1,8 +1,8 @@
 package dev.dcore.kernel.store;
 
-import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.Entry;
@@ -189,7 +189,9 @@ public final class Watches {
   }
 
   List<Occupancy> occupancy() {
-return List.of(new Occupancy("watches", owners.size(), limits.watchersMax()), new Occupancy("watched_key_bytes", rangeBytes, RANGE_BYTES_MAX));
+    return List.of(
+        new Occupancy("watches", owners.size(), limits.watchersMax()),
+        new Occupancy("watched_key_bytes", rangeBytes, RANGE_BYTES_MAX));
   }
 
   /// Returns why [#add] has just refused a watcher.

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.access.FormerHolders;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.List;

@@ -1,13 +1,13 @@
 package dev.dcore.node.configuration;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.Setting;
 import dev.dcore.node.Subscription;
 import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /// A setting whose value is cached in a [SettingState].

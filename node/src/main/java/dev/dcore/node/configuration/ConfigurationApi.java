@@ -4,7 +4,6 @@ import dev.dcore.kernel.access.Kind;
 import dev.dcore.node.base.Field;
 import dev.dcore.node.endpoints.Endpoint;
 import dev.dcore.node.endpoints.Need;
-import dev.dcore.node.endpoints.None;
 import dev.dcore.node.endpoints.Param;
 import java.time.Instant;
 import java.util.List;
@@ -49,7 +48,7 @@ public final class ConfigurationApi {
 
   public static final Endpoint<ListKeys, Keys> LIST =
       Endpoint.get("/v1/config/list", "Lists all keys and their current values.")
-.takes(ListKeys.class)
+          .takes(ListKeys.class)
           .returns(Keys.class)
           .needs(Need.<ListKeys>filtered(Kind.SETTINGS).confirmed());
 
@@ -80,7 +79,8 @@ public final class ConfigurationApi {
 
   public record Key(String key) {}
 
-  public record ListKeys(@Param("Lists only the deleted keys that still take space.") boolean deleted) {}
+  public record ListKeys(
+      @Param("Lists only the deleted keys that still take space.") boolean deleted) {}
 
   public record Put(
       String key,

@@ -1,15 +1,15 @@
 package dev.dcore.node.configuration;
 
-import java.util.concurrent.CompletableFuture;
-import dev.dcore.kernel.base.Occupancy;
-import java.util.List;
 import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.node.Configuration;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.coordination.Sessions;
 import dev.dcore.node.endpoints.Served;
 import dev.dcore.node.endpoints.Server;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +55,10 @@ public final class ConfigurationFeature implements Feature, Served {
   }
 
   @Override
-public CompletableFuture<List<Occupancy>> occupancy() {
-return configuration instanceof StoredConfiguration stored ? stored.occupancy() : CompletableFuture.completedFuture(List.of());
+  public CompletableFuture<List<Occupancy>> occupancy() {
+    return configuration instanceof StoredConfiguration stored
+        ? stored.occupancy()
+        : CompletableFuture.completedFuture(List.of());
   }
 
   @Override

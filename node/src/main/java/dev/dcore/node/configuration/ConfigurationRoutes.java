@@ -97,10 +97,10 @@ final class ConfigurationRoutes {
       throws KvStoreFailed, RequestRefused, InterruptedException {
     request.expectAnswer(LIST_RESPONSE_BYTES);
     VersionedConfiguration configuration = feature.versioned();
-List<Configuration.Version> all = params.deleted() ? configuration.deleted() : configuration.list();
-List<Configuration.Version> allowed = all.stream()
-            .filter(each -> Pass.current().mayRead(Kind.SETTINGS, each.key()))
-            .toList();
+    List<Configuration.Version> all =
+        params.deleted() ? configuration.deleted() : configuration.list();
+    List<Configuration.Version> allowed =
+        all.stream().filter(each -> Pass.current().mayRead(Kind.SETTINGS, each.key())).toList();
     return new ConfigurationApi.Keys(member, truncateToFit(allowed));
   }
 

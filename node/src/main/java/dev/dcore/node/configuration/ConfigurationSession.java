@@ -1,11 +1,10 @@
 package dev.dcore.node.configuration;
 
-import dev.dcore.kernel.base.Occupancy;
-import java.util.List;
 import dev.dcore.io.coordinators.Control;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.StoreCalls;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.configuration.Change;
 import dev.dcore.kernel.configuration.ConfigurationDuty;
 import dev.dcore.kernel.configuration.ConfigurationKeys;
@@ -22,12 +21,12 @@ import dev.dcore.node.ChangeRefused;
 import dev.dcore.node.Configuration;
 import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -65,7 +64,7 @@ public final class ConfigurationSession {
     this.member = member;
     this.scheduler = scheduler;
     this.duty = new ConfigurationDuty(member, new Listener());
-this.followed = new FollowedKeys(scheduler, this::follow, this::unfollow);
+    this.followed = new FollowedKeys(scheduler, this::follow, this::unfollow);
   }
 
   public LinearizableStore store() {
@@ -78,11 +77,12 @@ this.followed = new FollowedKeys(scheduler, this::follow, this::unfollow);
 
   /// Returns the size of the configuration, which is known only while the duty runs.
   synchronized CompletableFuture<List<Occupancy>> occupancy() {
-CompletableFuture<List<Occupancy>> tables = new CompletableFuture<>();
-if (startedControl == null || !startedControl.run(() -> tables.complete(List.of(duty.occupancy())))) {
-tables.complete(List.of());
-}
-return tables;
+    CompletableFuture<List<Occupancy>> tables = new CompletableFuture<>();
+    if (startedControl == null
+        || !startedControl.run(() -> tables.complete(List.of(duty.occupancy())))) {
+      tables.complete(List.of());
+    }
+    return tables;
   }
 
   FollowedKeys followed() {
@@ -96,10 +96,13 @@ return tables;
   }
 
   private void unfollow(String key) {
-    boolean _ = control().run(() -> {
-      duty.unfollow(key);
-      nonVotingKeys.remove(key);
-    });
+    boolean _ =
+        control()
+            .run(
+                () -> {
+                  duty.unfollow(key);
+                  nonVotingKeys.remove(key);
+                });
   }
 
   /// Proposes a change to a key whose current state is `state`, and waits for the decision.
@@ -211,24 +214,24 @@ return tables;
     /// the value may have been entered by hand.
     @Override
     public void judge(String key, long changeId, byte[] value) {
-SettingGroup group = followed.get(key);
-if (group == null) {
-return; // The duty is about to resign from the vote.
-}
-group          .validateAsync(
-              value,
-              changeId > 0,
-              refusal -> {
-                boolean _ = control().run(() -> duty.judged(key, changeId, refusal.sentence()));
-              });
+      SettingGroup group = followed.get(key);
+      if (group == null) {
+        return; // The duty is about to resign from the vote.
+      }
+      group.validateAsync(
+          value,
+          changeId > 0,
+          refusal -> {
+            boolean _ = control().run(() -> duty.judged(key, changeId, refusal.sentence()));
+          });
     }
 
     @Override
     public void changed(String key, Change change, byte[] value) {
       SettingGroup group = followed.get(key);
-if (group != null) {
-group.apply(change.number(), change.hasValue() ? value : null);
-}
+      if (group != null) {
+        group.apply(change.number(), change.hasValue() ? value : null);
+      }
     }
 
     /// Records that this program cannot vote on the key. Also warns if the program may not read the

@@ -31,7 +31,8 @@ final class FollowedKeys {
   /// Declares a setting, and waits briefly for its value.
   <T> SettingState<T> follow(String key, Class<T> type, T initial, Function<T, String> validator) {
     SettingState<T> setting =
-        new SettingState<>(task -> run(key, task), key, new SettingValues<>(type, initial), validator);
+        new SettingState<>(
+            task -> run(key, task), key, new SettingValues<>(type, initial), validator);
     SettingGroup group;
     synchronized (this) {
       boolean first = !groups.containsKey(key);

@@ -1,6 +1,5 @@
 package dev.dcore.node.configuration;
 
-import java.util.stream.Stream;
 import dev.dcore.io.coordinators.Control;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
@@ -33,7 +32,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The shared configuration in an eventually consistent (gossip) store. There is no voting: only
@@ -84,7 +83,7 @@ public final class GossipConfiguration extends VersionedConfiguration {
     this.session = session;
     this.keys = session.store();
     this.scheduler = scheduler;
-this.settingsByKey = new FollowedKeys(scheduler, this::follow, this::unfollow);
+    this.settingsByKey = new FollowedKeys(scheduler, this::follow, this::unfollow);
   }
 
   @Override

@@ -1,11 +1,10 @@
 package dev.dcore.node.configuration;
 
-import java.util.concurrent.CompletableFuture;
-import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.StoreCalls;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.configuration.Change;
 import dev.dcore.kernel.configuration.ConfigurationKeys;
 import dev.dcore.kernel.configuration.KeyState;
@@ -25,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /// The cluster's shared configuration, kept in a linearizable store and accessed through one
@@ -208,7 +207,7 @@ public final class StoredConfiguration extends VersionedConfiguration {
   }
 
   CompletableFuture<List<Occupancy>> occupancy() {
-return session.occupancy();
+    return session.occupancy();
   }
 
   @Override

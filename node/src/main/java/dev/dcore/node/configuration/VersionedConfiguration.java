@@ -1,6 +1,5 @@
 package dev.dcore.node.configuration;
 
-import java.util.List;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.configuration.Change;
 import dev.dcore.kernel.configuration.KeyState;
@@ -9,6 +8,7 @@ import dev.dcore.node.Configuration;
 import dev.dcore.node.Setting;
 import dev.dcore.node.base.Names;
 import dev.dcore.node.evolution.UnknownFields;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 

@@ -1,9 +1,9 @@
 package dev.dcore.node.context;
 
-import java.util.concurrent.CompletableFuture;
 import dev.dcore.kernel.base.Occupancy;
-import java.util.List;
 import dev.dcore.node.NodeFailed;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /// One part of a node, such as its queues or its resources. A node starts its features in order,
 /// and stops them in reverse order.
@@ -21,7 +21,7 @@ public interface Feature {
 
   /// Returns how full this feature's tables are, for the metrics. Must not block.
   default CompletableFuture<List<Occupancy>> occupancy() {
-return CompletableFuture.completedFuture(List.of());
+    return CompletableFuture.completedFuture(List.of());
   }
 
   /// Called at the start of the node's blocking `close`. May be called several times.

@@ -1,9 +1,9 @@
 package dev.dcore.node.gossip;
 
-import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.StoreCalls;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -640,6 +640,6 @@ public final class GossipStore implements KvStore {
 
   /// Returns how many leases this agent keeps.
   public Occupancy leaseOccupancy() {
-return leases.occupancy();
-}
+    return leases.occupancy();
+  }
 }

@@ -1,7 +1,7 @@
 package dev.dcore.node.gossip;
 
-import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.Lease;
@@ -223,6 +223,6 @@ final class OwnLeases {
   }
 
   synchronized Occupancy occupancy() {
-return new Occupancy("gossip_leases", leases.size(), LEASES_MAX);
-}
+    return new Occupancy("gossip_leases", leases.size(), LEASES_MAX);
+  }
 }

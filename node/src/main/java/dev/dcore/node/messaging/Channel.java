@@ -1,21 +1,15 @@
 package dev.dcore.node.messaging;
 
-import dev.dcore.node.context.OrderlyStop;
-import dev.dcore.kernel.delivery.Courier;
-import dev.dcore.kernel.delivery.Item;
-import dev.dcore.kernel.letters.Letter;
 import dev.dcore.node.ReliableHandler;
 import dev.dcore.node.Subscription;
-import dev.dcore.node.WorkerGroup;
 import dev.dcore.node.context.HandlerRun;
-import java.io.IOException;
-import java.time.Duration;
+import dev.dcore.node.context.OrderlyStop;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
-/// The state that all handles of one reliable channel share: its handlers and their lock. Thread-safe.
+/// The state that all handles of one reliable channel share: its handlers and their lock.
+/// Thread-safe.
 final class Channel {
   /// The registration of one handler.
   final class Registration<M> {
@@ -28,7 +22,12 @@ final class Channel {
     private Registration(String kind, Class<M> type, ReliableHandler<? super M> handler) {
       this.type = type;
       this.handler = handler;
-      Subscription remove = () -> { if (handlers.remove(kind, this)) { release.run(); } };
+      Subscription remove =
+          () -> {
+            if (handlers.remove(kind, this)) {
+              release.run();
+            }
+          };
       this.run = new HandlerRun(stop, remove::close, remove);
     }
   }

@@ -1,19 +1,16 @@
 package dev.dcore.node.messaging;
 
-import java.util.HashMap;
 import dev.dcore.kernel.delivery.Courier;
 import dev.dcore.kernel.delivery.Item;
 import dev.dcore.kernel.letters.Letter;
 import dev.dcore.node.ReliableHandler;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.WorkerGroup;
-import dev.dcore.node.context.HandlerRun;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 
 /// A node's reliable channels. A [Channel] exists only while it has a handler or handles messages,
 /// so that a name that is no longer used takes no memory here. Thread-safe.
@@ -32,7 +29,8 @@ final class Channels {
     return WorkerGroup.open(() -> acquire(name).register(kind, type, handler));
   }
 
-  CompletableFuture<Long> send(String name, String member, String kind, Object message, Duration timeout) {
+  CompletableFuture<Long> send(
+      String name, String member, String kind, Object message, Duration timeout) {
     byte[] body;
     try {
       Letter.requireName(kind);
@@ -46,18 +44,21 @@ final class Channels {
   /// Starts to handle a batch of messages. Called on the event loop.
   void receive(Courier.Arrival arrival) {
     ArrivalWork work = new ArrivalWork(bus, acquire(arrival.channel()), arrival);
-    bus.scheduler().execute(() -> {
-      try {
-        work.run();
-      } finally {
-        release(arrival.channel());
-      }
-    });
+    bus.scheduler()
+        .execute(
+            () -> {
+              try {
+                work.run();
+              } finally {
+                release(arrival.channel());
+              }
+            });
   }
 
   private synchronized Channel acquire(String name) {
     Channel channel =
-        inUse.computeIfAbsent(name, _ -> new Channel(bus.context().orderlyStop(), () -> release(name)));
+        inUse.computeIfAbsent(
+            name, _ -> new Channel(bus.context().orderlyStop(), () -> release(name)));
     channel.users++;
     return channel;
   }

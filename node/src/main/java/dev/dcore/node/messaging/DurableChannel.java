@@ -1,8 +1,8 @@
 package dev.dcore.node.messaging;
 
-import dev.dcore.kernel.letters.Letter;
 import dev.dcore.kernel.delivery.Courier;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.letters.Letter;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.node.MessageFailed;
 import dev.dcore.node.ReliableChannel;
@@ -28,7 +28,7 @@ public final class DurableChannel extends ReliableChannel {
   }
 
   private DurableChannel(MessageBus bus, String name, Duration timeout) {
-Letter.requireName(name);
+    Letter.requireName(name);
     this.bus = bus;
     this.name = name;
     this.timeout = timeout;

@@ -1,7 +1,6 @@
 package dev.dcore.node.messaging;
 
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.delivery.Courier;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.letters.Letter;
@@ -20,13 +19,11 @@ import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Scheduler;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -218,8 +215,8 @@ public final class MessageBus {
   }
 
   Channels channels() {
- return channels;
-}
+    return channels;
+  }
 
   public CompletableFuture<Integer> publish(String topic, Object message) {
     return post(Messenger.Outgoing.ALL, topic, true, message, members -> members);

@@ -1,8 +1,7 @@
 package dev.dcore.node.messaging;
 
-import java.util.concurrent.CompletableFuture;
-import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.io.platform.Platform;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.delivery.Courier;
 import dev.dcore.kernel.letters.Messenger;
 import dev.dcore.kernel.service.Service;
@@ -13,6 +12,7 @@ import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.endpoints.Served;
 import dev.dcore.node.endpoints.Server;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /// Provides a node with messaging between members. This object must be created before the node's
 /// event loop, because the loop runs the protocols that [#services] returns.
@@ -38,8 +38,8 @@ public final class MessagingFeature implements Feature, Served {
   }
 
   @Override
-public CompletableFuture<List<Occupancy>> occupancy() {
-return bus.context().ask(new Courier.Measure());
+  public CompletableFuture<List<Occupancy>> occupancy() {
+    return bus.context().ask(new Courier.Measure());
   }
 
   @Override

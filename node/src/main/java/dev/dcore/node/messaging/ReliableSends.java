@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Passes the outgoing messages of all [ReliableChannel]s to the node's event loop. While the loop is busy,
-/// messages with the same channel and member accumulate in one batch. Thread-safe.
+/// Passes the outgoing messages of all [ReliableChannel]s to the node's event loop. While the loop
+/// is busy, messages with the same channel and member accumulate in one batch. Thread-safe.
 final class ReliableSends {
   /// The maximum size of a batch, so that it fits in one disk write.
   private static final int BYTES_MAX = 64 << 10;
@@ -49,8 +49,9 @@ final class ReliableSends {
   /// Adds a message to the receiver's open batch, or starts a new batch.
   ///
   /// @return a future that completes with the message's sequence number once the message is durable
-  synchronized CompletableFuture<Long> send(String channel, String member, long timeoutNanos, Item message) {
-Route route = new Route(channel, member);
+  synchronized CompletableFuture<Long> send(
+      String channel, String member, long timeoutNanos, Item message) {
+    Route route = new Route(channel, member);
     int bytes = MESSAGE_BYTES + message.body().length;
     if (byId != (NodeId.parse(member) != null)) {
       // Start new batches when switching between names and ids. Both may refer to the same member,
@@ -77,7 +78,9 @@ Route route = new Route(channel, member);
 
   private void submit(Route route, Batch batch) {
     var _ =
-        bus.write(new Courier.Send(route.channel, route.member, batch.timeoutNanos, () -> take(route, batch)))
+        bus.write(
+                new Courier.Send(
+                    route.channel, route.member, batch.timeoutNanos, () -> take(route, batch)))
             .whenComplete(
                 (sent, failure) -> {
                   Throwable refusal =

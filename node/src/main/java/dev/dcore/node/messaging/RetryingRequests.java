@@ -94,8 +94,8 @@ public final class RetryingRequests extends GuardedRequests {
       for (String name : new String[] {member.name(), member.id().toString()}) {
         Target target = targets.get(name);
         if (event.kind() == MemberEvent.Kind.REAPED) {
-targets.remove(name);
-} else if (target != null && member.alive()) {
+          targets.remove(name);
+        } else if (target != null && member.alive()) {
           target.recordOutcome(false);
         } else if (target != null) {
           target.trip();

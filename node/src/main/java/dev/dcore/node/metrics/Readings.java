@@ -1,14 +1,9 @@
 package dev.dcore.node.metrics;
 
-import dev.dcore.node.security.CredentialExpiries;
-import java.time.Instant;
-import dev.dcore.kernel.leaderless.Limits;
-import dev.dcore.kernel.store.QuotaMachine;
-import dev.dcore.kernel.runtime.AskOccupancy;
-import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.io.platform.ClientMemory;
 import dev.dcore.kernel.aggregation.Aggregation;
 import dev.dcore.kernel.aggregation.Table;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
@@ -16,12 +11,15 @@ import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.consensus.Role;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.leaderless.Limits;
 import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.leaderless.Status;
 import dev.dcore.kernel.queue.QueueAnswer;
+import dev.dcore.kernel.runtime.AskOccupancy;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.store.HistoryUsage;
 import dev.dcore.kernel.store.Quota;
+import dev.dcore.kernel.store.QuotaMachine;
 import dev.dcore.node.Aggregate;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
@@ -34,6 +32,7 @@ import dev.dcore.node.gossip.GossipStore;
 import dev.dcore.node.monitoring.Health;
 import dev.dcore.node.monitoring.Metric;
 import dev.dcore.node.security.CertificateStatus;
+import dev.dcore.node.security.CredentialExpiries;
 import dev.dcore.node.security.SecurityFeature;
 import dev.dcore.node.store.LastBackup;
 import dev.dcore.node.store.StoreFeature;
@@ -41,6 +40,7 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -107,7 +107,10 @@ final class Readings {
     List<Member> members = node.members();
     readings.members(members);
     readings.certificate(node, features);
-SecurityFeature.of(features).credentialExpiries().mostUrgent(Instant.now()).forEach(readings::credential);
+    SecurityFeature.of(features)
+        .credentialExpiries()
+        .mostUrgent(Instant.now())
+        .forEach(readings::credential);
     readings.add(Metric.RESOURCES, node.ownedResources());
     readings.crdts(awaitOrNull(node.ask(new Questions.AskStatus())), node.name());
     readings.aggregates(awaitOrNull(node.ask(new Aggregation.Read())));
@@ -308,7 +311,7 @@ SecurityFeature.of(features).credentialExpiries().mostUrgent(Instant.now()).forE
     add(Metric.CRDT_HELD, status.bytes());
     add(Metric.CRDT_LIMIT, CrdtFeature.bytesMax());
     add(Metric.CRDT_WRITERS, status.writers());
-table(new Occupancy("crdt_writers", status.writers(), Limits.WRITERS_MAX));
+    table(new Occupancy("crdt_writers", status.writers(), Limits.WRITERS_MAX));
     long reachable = status.roster().stream().filter(Status.Peer::reachable).count();
     add(Metric.CRDT_REPLICAS, reachable, "reachable");
     add(Metric.CRDT_REPLICAS, status.roster().size() - reachable, "unreachable");
@@ -326,7 +329,7 @@ table(new Occupancy("crdt_writers", status.writers(), Limits.WRITERS_MAX));
   private void aggregates(@Nullable Table table) {
     if (table != null) {
       new Results(table).all().forEach(this::aggregate);
-table(new Occupancy("aggregates", table.series().size(), Table.NAMES_MAX));
+      table(new Occupancy("aggregates", table.series().size(), Table.NAMES_MAX));
     }
   }
 

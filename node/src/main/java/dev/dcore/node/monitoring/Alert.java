@@ -1,16 +1,16 @@
 package dev.dcore.node.monitoring;
 
-import java.util.function.UnaryOperator;
-import java.util.Comparator;
 import static dev.dcore.node.monitoring.Alert.Severity.CRITICAL;
 import static dev.dcore.node.monitoring.Alert.Severity.WARNING;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.node.base.Remedies;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -205,10 +205,16 @@ public enum Alert {
       of(Metric.CRDT_LOSSES).above(0),
       "{agent} has had to discard updates of replicated data types",
       "see its log for the affected updates; the alert clears when the agent restarts"),
-  TABLE_FILLS(WARNING, 60, of(Metric.TABLE_USED).per(Metric.TABLE_LIMIT).above(0.75),
+  TABLE_FILLS(
+      WARNING,
+      60,
+      of(Metric.TABLE_USED).per(Metric.TABLE_LIMIT).above(0.75),
       "the table {table} of {agent} is more than three quarters full",
       "see docs/reference/metrics.md#tables for how to make room"),
-  CREDENTIAL_EXPIRES(WARNING, 0, of(Metric.CREDENTIAL_REMAINING).per(Metric.CREDENTIAL_LIFETIME).below(0.1),
+  CREDENTIAL_EXPIRES(
+      WARNING,
+      0,
+      of(Metric.CREDENTIAL_REMAINING).per(Metric.CREDENTIAL_LIFETIME).below(0.1),
       "the {kind} of {holder} has less than a tenth of its lifetime left",
       "replace a token with `dcore access grant`, or a certificate with `dcore certs client`");
 

@@ -244,10 +244,27 @@ public enum Metric {
       "aggregate"),
   AGGREGATE_AGE(
       GAUGE, "dcore.aggregate.age", "seconds", "Age of an aggregate's oldest sample.", "aggregate"),
-  TABLE_USED(GAUGE, "dcore.table.used", "", "Entries or bytes in an internal table that has a limit.", "table"),
+  TABLE_USED(
+      GAUGE,
+      "dcore.table.used",
+      "",
+      "Entries or bytes in an internal table that has a limit.",
+      "table"),
   TABLE_LIMIT(GAUGE, "dcore.table.limit", "", "The limit of an internal table.", "table"),
-  CREDENTIAL_REMAINING(GAUGE, "dcore.credential.remaining", "seconds", "Time until a client's `token` or `certificate` expires.", "kind", "holder"),
-  CREDENTIAL_LIFETIME(GAUGE, "dcore.credential.lifetime", "seconds", "Total validity period of a client's token or certificate, at most a year.", "kind", "holder");
+  CREDENTIAL_REMAINING(
+      GAUGE,
+      "dcore.credential.remaining",
+      "seconds",
+      "Time until a client's `token` or `certificate` expires.",
+      "kind",
+      "holder"),
+  CREDENTIAL_LIFETIME(
+      GAUGE,
+      "dcore.credential.lifetime",
+      "seconds",
+      "Total validity period of a client's token or certificate, at most a year.",
+      "kind",
+      "holder");
 
   /// The type of a metric.
   public enum Type {

@@ -1,12 +1,12 @@
 package dev.dcore.node.remote;
 
-import dev.dcore.kernel.base.Occupancy;
 import static dev.dcore.node.admin.Routes.await;
 
 import dev.dcore.io.http.Answer;
 import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.access.Action;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.store.KvAddition;
@@ -76,9 +76,10 @@ public final class RemoteFeature implements Feature, Served {
   }
 
   @Override
-public CompletableFuture<List<Occupancy>> occupancy() {
-int open = STREAMS_MAX - freeStreams.availablePermits();
-return CompletableFuture.completedFuture(List.of(new Occupancy("java_clients", open, STREAMS_MAX)));
+  public CompletableFuture<List<Occupancy>> occupancy() {
+    int open = STREAMS_MAX - freeStreams.availablePermits();
+    return CompletableFuture.completedFuture(
+        List.of(new Occupancy("java_clients", open, STREAMS_MAX)));
   }
 
   @Override

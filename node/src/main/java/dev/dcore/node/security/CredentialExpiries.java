@@ -23,8 +23,9 @@ public final class CredentialExpiries {
   /// A certificate that has not been used for this long is forgotten. It covers weekly jobs.
   private static final Duration UNUSED_AFTER = Duration.ofDays(8);
 
-  /// Credentials with a shorter lifetime, such as those of builds, are meant to expire.
-  private static final Duration LIFETIME_MIN = Duration.ofHours(25);
+  /// Credentials with a shorter lifetime, such as those of builds, are meant to expire. It includes
+  /// the day by which a certificate is backdated.
+  private static final Duration LIFETIME_MIN = Duration.ofHours(49);
 
   /// Longer lifetimes count as this one, so that no warning comes many months early.
   private static final Duration LIFETIME_MAX = Duration.ofDays(365);
@@ -64,7 +65,9 @@ public final class CredentialExpiries {
   /// Records that a client uses a valid certificate.
   public synchronized void onCertificate(String holder, Instant begins, Instant ends, Instant now) {
     Use last = certificates.get(holder);
-    if (last == null || !ends.isAfter(last.expiry.ends) || now.isAfter(last.at.plus(REPLACED_AFTER))) {
+    if (last == null
+        || !ends.isAfter(last.expiry.ends)
+        || now.isAfter(last.at.plus(REPLACED_AFTER))) {
       certificates.put(holder, new Use(new Expiry("certificate", holder, begins, ends), now));
     }
     if (certificates.size() > 2 * HOLDERS_MAX) {
@@ -79,7 +82,9 @@ public final class CredentialExpiries {
   }
 
   private Stream<Expiry> certificatesInUse(Instant now) {
-    return certificates.values().stream().filter(use -> now.isBefore(use.at.plus(UNUSED_AFTER))).map(Use::expiry);
+    return certificates.values().stream()
+        .filter(use -> now.isBefore(use.at.plus(UNUSED_AFTER)))
+        .map(Use::expiry);
   }
 
   private static List<Expiry> select(Stream<Expiry> all, Instant now) {

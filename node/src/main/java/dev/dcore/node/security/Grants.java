@@ -1,12 +1,12 @@
 package dev.dcore.node.security;
 
-import dev.dcore.kernel.base.Occupancy;
 import static dev.dcore.node.admin.Routes.await;
 
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.access.AccessMachine;
 import dev.dcore.kernel.access.Rights;
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.kernel.secrets.Secrets;

@@ -3,6 +3,8 @@ package dev.dcore.node.security;
 import dev.dcore.kernel.access.AccessMachine;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.secrets.SecretSharing;
+import dev.dcore.kernel.secrets.Secrets;
+import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Pass;
@@ -11,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Decides when to free the space that former holders take in the cluster's secrets. See
+/// Decides when to free the space that former holders take in the cluster's secrets and store. See
 /// [SecretSharing.Fold].
 record MarkFolding(NodeContext context, StoreFeature store) {
   /// Timeout of each step. A grant may wait for both, and must answer before its client times out.
@@ -45,8 +47,30 @@ record MarkFolding(NodeContext context, StoreFeature store) {
                 secrets.isFoldDue() && context.phase() == Phase.UP
                     ? reachMajority()
                         .thenCompose(_ -> context.ask(new SecretSharing.Fold(), TIMEOUT))
+                        .thenApply(this::foldStore)
                     : CompletableFuture.completedFuture(secrets))
         .handle((secrets, failure) -> failure == null && !secrets.isFoldDue());
+  }
+
+  /// Starts to free the same names in the store. What it misses is covered by the next fold.
+  private Secrets foldStore(Secrets secrets) {
+    if (store.sharesMachines() && !secrets.isFoldDue()) {
+      foldPages(secrets, new byte[0]);
+    }
+    return secrets;
+  }
+
+  private void foldPages(Secrets secrets, byte[] after) {
+    byte[] fold = AccessMachine.fold(secrets.horizon(), secrets.accessVersions().keySet(), after);
+    byte[] command = NamedMachines.request(AccessMachine.NAME, fold);
+    var _ =
+        Pass.none(() -> store.homeReplica().submit(command, TIMEOUT))
+            .thenAccept(
+                next -> {
+                  if (next.length > 0) {
+                    foldPages(secrets, next);
+                  }
+                });
   }
 
   /// A node that has just started, or is cut off, sees no member of an older release even if there

@@ -1,7 +1,5 @@
 package dev.dcore.node.security;
 
-import dev.dcore.node.security.CredentialExpiries.Expiry;
-import java.time.Instant;
 import dev.dcore.io.identity.JoinToken;
 import dev.dcore.kernel.access.AccessMachine.Premise;
 import dev.dcore.kernel.access.Rights;
@@ -12,6 +10,8 @@ import dev.dcore.node.Subscription;
 import dev.dcore.node.base.Tokens;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Pass;
+import dev.dcore.node.security.CredentialExpiries.Expiry;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -157,10 +157,12 @@ public final class Passes {
   Stream<Expiry> expiries() {
     return activeGrants()
         .filter(active -> !active.grant.isForDashboard())
-        .flatMap(active -> {
-          Instant begins = Instant.ofEpochMilli(active.premises.getLast().version());
-          return Stream.ofNullable(active.grant.ends()).map(ends -> new Expiry("token", active.grant.name(), begins, ends));
-        });
+        .flatMap(
+            active -> {
+              Instant begins = Instant.ofEpochMilli(active.premises.getLast().version());
+              return Stream.ofNullable(active.grant.ends())
+                  .map(ends -> new Expiry("token", active.grant.name(), begins, ends));
+            });
   }
 
   private Stream<ActiveGrant> activeGrants() {

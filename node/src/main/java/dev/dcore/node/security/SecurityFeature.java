@@ -1,9 +1,8 @@
 package dev.dcore.node.security;
 
-import java.util.stream.Stream;
-import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.io.identity.Tls;
 import dev.dcore.io.runtime.NodeLoop;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.node.Messages;
@@ -19,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Manages a node's certificates, keys and access grants. On a node without credentials, only the
@@ -55,7 +55,7 @@ public final class SecurityFeature implements Feature, Served {
     this.context = context;
     this.store = store;
     passes = new Passes(context, store.sharesMachines());
-expiries = new CredentialExpiries(passes::expiries);
+    expiries = new CredentialExpiries(passes::expiries);
     directory = options.credentials();
     if (directory == null) {
       secured = null;
@@ -98,8 +98,15 @@ expiries = new CredentialExpiries(passes::expiries);
   }
 
   @Override
-public CompletableFuture<List<Occupancy>> occupancy() {
-return secured == null ? CompletableFuture.completedFuture(List.of()) : context.ask(new SecretSharing.Read()).thenApply(secrets -> Stream.concat(secrets.occupancy().stream(), Stream.of(grants.occupancy())).toList());
+  public CompletableFuture<List<Occupancy>> occupancy() {
+    return secured == null
+        ? CompletableFuture.completedFuture(List.of())
+        : context
+            .ask(new SecretSharing.Read())
+            .thenApply(
+                secrets ->
+                    Stream.concat(secrets.occupancy().stream(), Stream.of(grants.occupancy()))
+                        .toList());
   }
 
   @Override
@@ -146,8 +153,8 @@ return secured == null ? CompletableFuture.completedFuture(List.of()) : context.
   }
 
   public CredentialExpiries credentialExpiries() {
-return expiries;
-}
+    return expiries;
+  }
 
   public Passes passes() {
     return passes;

@@ -1,14 +1,14 @@
 package dev.dcore.node.store;
 
-import dev.dcore.kernel.etcd.LeaseUsage;
-import dev.dcore.kernel.access.AccessMachine;
-import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.runtime.NodeLoop;
 import dev.dcore.io.runtime.SeedSources;
+import dev.dcore.kernel.access.AccessMachine;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.etcd.LeaseUsage;
 import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.store.Quota;
@@ -228,7 +228,8 @@ public final class StoreFeature implements Feature, Served {
     if (!hasQuotas() || !sharesMachines()) {
       return CompletableFuture.completedFuture(List.of());
     }
-    return port().ask(AccessMachine.NAME, AccessMachine.readAccounts(), ReadLevel.LOCAL)
+    return port()
+        .ask(AccessMachine.NAME, AccessMachine.readAccounts(), ReadLevel.LOCAL)
         .thenCombine(new QuotaRoutes(this).leaseUsage(ReadLevel.LOCAL), StoreFeature::tables);
   }
 

@@ -1,6 +1,5 @@
 package dev.dcore.node.monitoring;
 
-import dev.dcore.node.admin.AdminClient;
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +13,7 @@ import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Awaited;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
+import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.agent.Agent;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -144,7 +144,9 @@ class MonitoringTest {
     var _ = group.checkpoint().join();
     byte[] quota = QuotaMachine.COMMANDS.encode(new QuotaMachine.SetLimit("team/", 1));
     var _ = group.submit(NamedMachines.request(QuotaMachine.NAME, quota)).join();
-    var _ = AdminClient.of(first.facts(), directory.resolve("n1")).post("/v1/access", "name", "alice", "role", "read", "expires", "864000000");
+    var _ =
+        AdminClient.of(first.facts(), directory.resolve("n1"))
+            .post("/v1/access", "name", "alice", "role", "read", "expires", "864000000");
     long _ = first.node().crdts().counter("visits").add(1);
     var _ = first.node().aggregates().publish("load", () -> 1);
     long until = System.nanoTime() + PATIENCE.toNanos();
@@ -165,7 +167,11 @@ class MonitoringTest {
 
     String manual = Files.readString(Path.of("../docs/reference/metrics.md"));
     assertEquals(
-        Pattern.compile("(?m)^\\| `(?!dcore_|gossip_)(\\w+)`").matcher(manual).results().map(row -> row.group(1)).collect(Collectors.toSet()),
+        Pattern.compile("(?m)^\\| `(?!dcore_|gossip_)(\\w+)`")
+            .matcher(manual)
+            .results()
+            .map(row -> row.group(1))
+            .collect(Collectors.toSet()),
         used.keySet());
     Map.of("members", 2.0, "grants", 1.0, "quotas", 1.0, "setting_bytes", 7.0)
         .forEach((table, count) -> assertEquals(count, used.get(table), table));
@@ -174,7 +180,8 @@ class MonitoringTest {
   @Test
   @Order(2)
   void aTokenIsReportedWithItsLifetime() throws Exception {
-    assertEquals(864_000, measured(Metric.CREDENTIAL_LIFETIME, "holder").getOrDefault("alice", 0.0), 3_600);
+    assertEquals(
+        864_000, measured(Metric.CREDENTIAL_LIFETIME, "holder").getOrDefault("alice", 0.0), 3_600);
   }
 
   private static Map<String, Double> measured(Metric metric, String label) throws Exception {

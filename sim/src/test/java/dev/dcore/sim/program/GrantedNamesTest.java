@@ -6,11 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.access.AccessMachine;
+import dev.dcore.kernel.access.AccessMachine.Premise;
 import dev.dcore.kernel.access.Rights;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.kernel.secrets.Secrets;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.testing.Soak;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
@@ -22,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,6 +50,11 @@ final class GrantedNamesTest {
       node.awaitUp(SETTLE).keyValues().put("first", "write");
       AdminClient owner = AdminClient.of(AgentFacts.read(home).orElseThrow(), home);
 
+      grant(owner, name(-1));
+      grant(owner, name(-2));
+      Premise lasting = premise(node, name(-1));
+      Premise revoked = premise(node, name(-2));
+      owner.delete("/v1/access", "name", name(-2));
       long firstNanos = build(owner, 0, 20);
       build(owner, 20, names);
       long lastNanos = build(owner, names, names + 20);
@@ -59,7 +68,28 @@ final class GrantedNamesTest {
         assertEquals(Rights.NONE, passes(node).ofCertificate(name(i)).orElseThrow().rights());
       }
       assertTrue(passes(node).ofCertificate("gateway").isEmpty());
+
+      long unfolded = secrets.all("access/").size();
+      long storeBytes = node.group().orElseThrow().usage().get().heldBytes();
+      assertTrue(storeBytes < (160 << 10) + 500 * unfolded, storeBytes + " bytes");
+      assertTrue(storeAccepts(node, lasting));
+      assertTrue(storeAccepts(node, Passes.unnamed("gateway")));
+      assertTrue(storeAccepts(node, new Premise("access/granted-by-0.3", 1)));
+      assertFalse(storeAccepts(node, revoked));
+      assertFalse(storeAccepts(node, Passes.unnamed(name(-2))));
+      grant(owner, name(-2));
+      assertTrue(storeAccepts(node, premise(node, name(-2))));
+      assertFalse(storeAccepts(node, revoked));
     }
+  }
+
+  private static Premise premise(Node node, String holder) throws Exception {
+    return new Premise("access/" + holder, secrets(node).version("access/" + holder));
+  }
+
+  private static boolean storeAccepts(Node node, Premise premise) throws Exception {
+    byte[] guard = AccessMachine.guard(List.of(premise));
+    return node.group().orElseThrow().ask(guard, ReadLevel.LINEARIZABLE).get().length == 0;
   }
 
   @Test
@@ -116,6 +146,7 @@ final class GrantedNamesTest {
       assertEquals(Rights.NONE, passes.ofCertificate("eve").orElseThrow().rights());
       assertNotEquals(Rights.NONE, passes.ofCertificate("alice").orElseThrow().rights());
       assertTrue(passes.ofCertificate("gateway").isEmpty());
+      assertTrue(storeAccepts(agents.node(agent), premise(agents.node(agent), "alice")));
       AdminClient eve = agents.http(agent, token);
       assertEquals(
           ErrorCode.UNAUTHENTICATED,

@@ -14,9 +14,9 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.runtime.AskOccupancy;
 import dev.dcore.node.ChangeRefused;
 import dev.dcore.node.Configuration;
+import dev.dcore.node.Coordinators;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
-import dev.dcore.node.Coordinators;
 import dev.dcore.node.Setting;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -73,7 +73,8 @@ final class UsedNamesTest {
     Barrier barrier = one.barrier("b", 2);
     Future<?> waiting = await(two.barrier("b", 2));
     Thread.sleep(SETTLE);
-    assertEquals(ErrorCode.FAILED_PRECONDITION, assertThrows(KvStoreFailed.class, barrier::delete).code());
+    assertEquals(
+        ErrorCode.FAILED_PRECONDITION, assertThrows(KvStoreFailed.class, barrier::delete).code());
 
     barrier.await(SETTLE);
     barrier.delete();
@@ -129,10 +130,11 @@ final class UsedNamesTest {
   void equalDeclarationsOfASettingShareOneValidatorUntilAllAreReleased() throws Exception {
     Configuration configuration = cluster.node(1).configuration();
     AtomicInteger sevens = new AtomicInteger();
-    Function<Integer, String> validator = value -> {
-      sevens.addAndGet(value == 7 ? 1 : 0);
-      return value < 0 ? "negative" : "";
-    };
+    Function<Integer, String> validator =
+        value -> {
+          sevens.addAndGet(value == 7 ? 1 : 0);
+          return value < 0 ? "negative" : "";
+        };
     Setting<Integer> first = configuration.setting("k", Integer.class, 1, validator);
     first.set(7);
     int callsForOne = sevens.getAndSet(0);
@@ -181,7 +183,12 @@ final class UsedNamesTest {
   }
 
   private static Future<?> await(Barrier barrier) {
-    var task = new FutureTask<>(() -> { barrier.await(Duration.ofSeconds(20)); return true; });
+    var task =
+        new FutureTask<>(
+            () -> {
+              barrier.await(Duration.ofSeconds(20));
+              return true;
+            });
     Thread.startVirtualThread(task);
     return task;
   }
@@ -189,12 +196,16 @@ final class UsedNamesTest {
   private long watches() throws Exception {
     Thread.sleep(SETTLE);
     return cluster.node(1).ask(new AskOccupancy()).get().stream()
-        .filter(each -> each.table().equals("watches")).findFirst().orElseThrow().used();
+        .filter(each -> each.table().equals("watches"))
+        .findFirst()
+        .orElseThrow()
+        .used();
   }
 
   private List<String> keys(String prefix) throws Exception {
     Thread.sleep(SETTLE);
     return StoreCalls.list(two.store(), Bytes.utf8(prefix)).stream()
-        .map(item -> new String(item.key(), StandardCharsets.UTF_8)).toList();
+        .map(item -> new String(item.key(), StandardCharsets.UTF_8))
+        .toList();
   }
 }

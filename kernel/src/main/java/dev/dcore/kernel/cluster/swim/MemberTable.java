@@ -1,8 +1,8 @@
 package dev.dcore.kernel.cluster.swim;
 
-import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
@@ -99,7 +99,9 @@ final class MemberTable {
   }
 
   List<Occupancy> occupancy() {
-return List.of(new Occupancy("members", size(), MEMBERS_MAX), new Occupancy("member_bytes", bytes, BYTES_MAX));
+    return List.of(
+        new Occupancy("members", size(), MEMBERS_MAX),
+        new Occupancy("member_bytes", bytes, BYTES_MAX));
   }
 
   /// Returns the number of members in any state.

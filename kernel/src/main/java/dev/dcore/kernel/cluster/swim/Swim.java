@@ -1,11 +1,11 @@
 package dev.dcore.kernel.cluster.swim;
 
-import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
@@ -252,7 +252,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
 
   /// Returns how full the member table is.
   public List<Occupancy> occupancy() {
-return view.table().occupancy();
+    return view.table().occupancy();
   }
 
   /// Returns the number of live members, including this node.

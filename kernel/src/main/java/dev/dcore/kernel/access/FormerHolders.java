@@ -1,7 +1,7 @@
-package dev.dcore.kernel.secrets;
+package dev.dcore.kernel.access;
 
-import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.base.Occupancy;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.SortedMap;
@@ -10,7 +10,8 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A Bloom filter of the names that once had a grant, stored in entries of [Secrets].
+/// A Bloom filter of the names that once had a grant. The cluster's secrets hold one in these
+/// entries, and the [AccessMachine] holds another.
 ///
 /// ```text
 /// revoked/holders/0 … 31   the names; each sets 10 bits in one of these blocks
@@ -24,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// forget a name. The filter has a fixed size and no false negatives. A false positive makes a
 /// certificate need a grant. Generated names have few shapes, so even when they have saturated the
 /// filter, names of other shapes are unaffected.
-final class FormerHolders {
-  private static final String PREFIX = Secrets.REVOKED + "holders/";
+public final class FormerHolders {
+  private static final String PREFIX = "revoked/holders/";
   private static final Pattern NUMBER = Pattern.compile("[12]?[0-9]|3[0-2]");
   private static final int NAME_BLOCKS = 32;
   private static final int BLOCK_BITS = 1 << 15;
@@ -37,12 +38,12 @@ final class FormerHolders {
 
   private FormerHolders() {}
 
-  static boolean isBlock(String entry) {
+  public static boolean isBlock(String entry) {
     return entry.startsWith(PREFIX) && NUMBER.matcher(entry.substring(PREFIX.length())).matches();
   }
 
   /// Returns the bits that the names set, by the entry name of their block.
-  static SortedMap<String, BitSet> bitsOf(Collection<String> names) {
+  public static SortedMap<String, BitSet> bitsOf(Collection<String> names) {
     SortedMap<String, BitSet> blocks = new TreeMap<>();
     for (String name : names) {
       for (Probe probe : new Probe[] {Probe.ofShape(name), Probe.ofName(name)}) {
@@ -58,12 +59,12 @@ final class FormerHolders {
   /// Returns true for every name that was added, and rarely for another.
   ///
   /// @param blocks looks up an entry's value
-  static boolean mayContain(String name, Function<String, byte @Nullable []> blocks) {
+  public static boolean mayContain(String name, Function<String, byte @Nullable []> blocks) {
     return Probe.ofShape(name).isIn(blocks) && Probe.ofName(name).isIn(blocks);
   }
 
   /// Estimates the number of names from the share of bits that are still clear.
-  static Occupancy occupancy(Function<String, byte @Nullable []> blocks) {
+  public static Occupancy occupancy(Function<String, byte @Nullable []> blocks) {
     double bits = (double) NAME_BLOCKS * BLOCK_BITS;
     double clear = bits;
     for (int i = 0; i < NAME_BLOCKS; i++) {
