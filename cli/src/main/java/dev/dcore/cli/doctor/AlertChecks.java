@@ -3,6 +3,7 @@ package dev.dcore.cli.doctor;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.monitoring.MetricsCommand;
 import dev.dcore.cli.monitoring.MetricsTable;
+import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.MemberReport;
 import dev.dcore.node.Overview;
 import dev.dcore.node.admin.AdminClient;
@@ -17,12 +18,15 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /// The part of `dcore doctor` that checks for the same problems as the Prometheus alerts. It
@@ -109,15 +113,20 @@ final class AlertChecks {
     for (Alert each : Alert.values()) {
       Alert worse = SUPPRESSED_BY.get(each);
       if (worse == null || worse.worst(samples).isEmpty()) {
-        each.worst(samples)
-            .ifPresent(
-                worst ->
-                    raise(
-                        each,
-                        check,
-                        each.problem(agentLabel, MetricsTable.number(worst))
-                            + ": "
-                            + each.remedy()));
+        raiseAll(each, check, agentLabel, samples);
+      }
+    }
+  }
+
+  /// Raises an alert once for each subject that its text names, such as a table.
+  private void raiseAll(Alert alert, String check, String agentLabel, List<Sample> samples) {
+    Set<String> subjects = new HashSet<>();
+    for (Sample breach : alert.breaches(samples)) {
+      UnaryOperator<String> labels =
+          name -> ShownText.of(breach.labels().getOrDefault(name, name.toUpperCase(Locale.ROOT)));
+      if (subjects.add(alert.problem(agentLabel, "", labels))) {
+        String problem = alert.problem(agentLabel, MetricsTable.number(breach.value()), labels);
+        raise(alert, check, problem + ": " + alert.remedy());
       }
     }
   }

@@ -1,6 +1,7 @@
 package dev.dcore.kernel.delivery;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -137,6 +138,9 @@ public final class Courier implements Service {
   /// sequence number, which is a new one after a retry. It is 0 if there is no such dead letter.
   public record Revive(long number, boolean again) implements Question<Long> {}
 
+  /// Asks how much space the pending messages and the channels' values take.
+  public record Measure() implements Question<List<Occupancy>> {}
+
   private final Host host;
   private final DurableKeys keys;
   private final Outbox outbox;
@@ -152,6 +156,9 @@ public final class Courier implements Service {
     this.keys = host.keys("messages");
     this.outbox = new Outbox(host, keys, bytesMax);
     this.inbox = new Inbox(host, keys, application, bytesMax);
+    host.answer(
+        Measure.class,
+        (_, answer) -> answer.accept(List.of(outbox.occupancy(), inbox.occupancy())));
     host.serve(SUBJECT, this::onShipment);
     host.answer(
         Send.class,

@@ -1,6 +1,7 @@
 package dev.dcore.kernel.delivery;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.delivery.Shipment.Receipt;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -117,6 +118,10 @@ final class Inbox {
       page.forEach(each -> valueBytes += size(each.key(), each.value()));
       rest = rest.after(page.getLast().key());
     }
+  }
+
+  Occupancy occupancy() {
+    return new Occupancy("channel_value_bytes", valueBytes, valueBytesMax);
   }
 
   private static long size(byte[] key, byte @Nullable [] value) {

@@ -7,6 +7,7 @@ import static dev.dcore.kernel.delivery.OutboxKeys.WAITING;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberName;
 import dev.dcore.kernel.delivery.Route.Batch;
@@ -267,6 +268,13 @@ final class Outbox {
             ? ""
             : "; handlers have failed " + route.failures + " times";
     return status + failures + (route.lastError == null ? "" : "; last error: " + route.lastError);
+  }
+
+  /// Returns the usage of whichever is closer to its limit: the fullest route, or all dead letters.
+  Occupancy occupancy() {
+    long routeBytes = routes.values().stream().mapToLong(each -> each.deadBytes).max().orElse(0);
+    return new Occupancy(
+        "outbox_bytes", Math.max(bytes + routeBytes, dead.bytes() / DEAD_BYTES_FACTOR), bytesMax);
   }
 
   /// Lists the dead letters whose numbers are above `after`.

@@ -27,6 +27,7 @@ import dev.dcore.kernel.persistence.SharedDisk;
 import dev.dcore.kernel.replica.EraExchange;
 import dev.dcore.kernel.replica.Steps;
 import dev.dcore.kernel.restore.Era;
+import dev.dcore.kernel.runtime.AskOccupancy;
 import dev.dcore.kernel.runtime.AskTransfers;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
@@ -34,10 +35,12 @@ import dev.dcore.kernel.runtime.NodeConfig;
 import dev.dcore.kernel.runtime.Ports;
 import dev.dcore.kernel.runtime.RuntimeInput;
 import dev.dcore.kernel.runtime.RuntimeTrace;
+import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.TransportEvent;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The runtime of one node. It creates the node's protocols, and routes each input to them. It is
@@ -168,7 +171,7 @@ public final class NodeRuntime implements Loop {
     this.changes =
         new GroupChanges(services.host("changes"), group::toReplica, group.electionNanos());
     this.voters = new AutomaticVoters(services.host("voters"), group::toReplica);
-    services.host("transfers").answer(AskTransfers.class, (_, to) -> to.accept(group.transfers()));
+    answerMonitoring(services.host("transfers"));
     group.useEraExchange(
         new EraExchange(services.host("eras"), seeds::wasForcedToLeave, this::onSuperseded));
     services.add(factories);
@@ -275,6 +278,15 @@ public final class NodeRuntime implements Loop {
         parts.forEach(part -> part.onStreamClosed(to, reason));
       }
     }
+  }
+
+  private void answerMonitoring(Host host) {
+    host.answer(AskTransfers.class, (_, to) -> to.accept(group.transfers()));
+    host.answer(
+        AskOccupancy.class,
+        (_, to) ->
+            to.accept(
+                Stream.concat(swim.occupancy().stream(), group.occupancy().stream()).toList()));
   }
 
   private void onRequest(NodeId sender, RequestMessage message) {

@@ -1,7 +1,9 @@
 package dev.dcore.kernel.secrets;
 
+import dev.dcore.kernel.access.FormerHolders;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.identity.Crypto;
 import dev.dcore.kernel.identity.Keyring;
 import dev.dcore.kernel.identity.NodeId;
@@ -211,6 +213,12 @@ public final class Secrets {
 
   public byte[] encode() {
     return Encoded.CODEC.encode(new Encoded(List.copyOf(entries.values()), horizon));
+  }
+
+  /// Returns how full this map and its filter of former holders are.
+  public List<Occupancy> occupancy() {
+    return List.of(
+        new Occupancy("secret_bytes", bytes, BYTES_MAX), FormerHolders.occupancy(this::get));
   }
 
   /// The value of an entry, or null when there is none.
@@ -455,6 +463,11 @@ public final class Secrets {
         .filter(Entry::isTransient)
         .mapToLong(Entry::version)
         .reduce(horizon, Math::max);
+  }
+
+  /// Returns the version up to which a missing `access/` entry is known to have been removed.
+  public long horizon() {
+    return horizon;
   }
 
   /// The number of tombstones that a compaction would drop.

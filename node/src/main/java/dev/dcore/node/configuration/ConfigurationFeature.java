@@ -1,12 +1,15 @@
 package dev.dcore.node.configuration;
 
 import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.node.Configuration;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.coordination.Sessions;
 import dev.dcore.node.endpoints.Served;
 import dev.dcore.node.endpoints.Server;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,9 +19,9 @@ public final class ConfigurationFeature implements Feature, Served {
   private final Scheduler scheduler;
   private final BooleanSupplier usesGossip;
 
-  // The session on which [#configuration] was created. Both fields are guarded by `this`.
+  // The session on which [#configuration] was created. Writes to both fields hold `this`.
   private @Nullable LinearizableStore session;
-  private @Nullable VersionedConfiguration configuration;
+  private volatile @Nullable VersionedConfiguration configuration;
 
   /// Creates the feature.
   ///
@@ -49,6 +52,13 @@ public final class ConfigurationFeature implements Feature, Served {
                   new ConfigurationSession(current, sessions.name(), scheduler));
     }
     return configuration;
+  }
+
+  @Override
+  public CompletableFuture<List<Occupancy>> occupancy() {
+    return configuration instanceof StoredConfiguration stored
+        ? stored.occupancy()
+        : CompletableFuture.completedFuture(List.of());
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.dcore.io.http.Answer;
 import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.access.Action;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.store.KvAddition;
@@ -72,6 +73,13 @@ public final class RemoteFeature implements Feature, Served {
     this.context = context;
     this.store = store;
     this.calls = new StoreCalls(store, context.scheduler());
+  }
+
+  @Override
+  public CompletableFuture<List<Occupancy>> occupancy() {
+    int open = STREAMS_MAX - freeStreams.availablePermits();
+    return CompletableFuture.completedFuture(
+        List.of(new Occupancy("java_clients", open, STREAMS_MAX)));
   }
 
   @Override

@@ -10,6 +10,8 @@ import dev.dcore.node.Subscription;
 import dev.dcore.node.base.Tokens;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Pass;
+import dev.dcore.node.security.CredentialExpiries.Expiry;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -148,6 +150,19 @@ public final class Passes {
   /// Returns all valid grants, sorted by name.
   List<Grant> grants() {
     return activeGrants().map(ActiveGrant::grant).toList();
+  }
+
+  /// Returns the validity of the tokens that expire. A grant's version is the time of its creation.
+  /// Older releases used a counter, so their tokens appear to have a long lifetime.
+  Stream<Expiry> expiries() {
+    return activeGrants()
+        .filter(active -> !active.grant.isForDashboard())
+        .flatMap(
+            active -> {
+              Instant begins = Instant.ofEpochMilli(active.premises.getLast().version());
+              return Stream.ofNullable(active.grant.ends())
+                  .map(ends -> new Expiry("token", active.grant.name(), begins, ends));
+            });
   }
 
   private Stream<ActiveGrant> activeGrants() {

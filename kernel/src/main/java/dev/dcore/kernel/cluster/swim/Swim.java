@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
@@ -262,6 +263,11 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   /// Returns whether this node has asked to join, and will switch to whichever cluster welcomes it.
   public boolean followsWelcome() {
     return antiEntropy.followsWelcome();
+  }
+
+  /// Returns how full the member table is.
+  public List<Occupancy> occupancy() {
+    return view.table().occupancy();
   }
 
   /// Returns the number of live members, including this node.
