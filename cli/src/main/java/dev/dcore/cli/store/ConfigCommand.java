@@ -300,6 +300,7 @@ public final class ConfigCommand extends CommandGroup {
             ErrorCode.UNSUPPORTED, "--deleted needs an agent of release 0.6 or later");
       }
       List<String> purged = new ArrayList<>();
+      CommandFailed denied = null;
       for (Listed each : listed) {
         String name = each.version().change().key();
         try {
@@ -307,11 +308,16 @@ public final class ConfigCommand extends CommandGroup {
             purged.add(name);
           }
         } catch (CommandFailed e) {
-          // A key that programs have declared, but never set, has no history.
-          if (e.code() != ErrorCode.NOT_FOUND) {
+          if (e.code() == ErrorCode.PERMISSION_DENIED) {
+            denied = e; // A team's own keys may follow.
+          } else if (e.code() != ErrorCode.NOT_FOUND) { // A key that was never set has no history.
             throw e;
           }
         }
+      }
+      if (denied != null) {
+        throw new CommandFailed(
+            "purged only " + purged.size() + " of the keys: " + denied.getMessage(), denied);
       }
       return output.line(
           new PurgedKeys(purged),

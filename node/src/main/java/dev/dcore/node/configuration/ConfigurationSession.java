@@ -89,6 +89,14 @@ public final class ConfigurationSession {
     return followed;
   }
 
+  /// Returns whether this is a verdict that this program is about to delete, because it has
+  /// released the key.
+  synchronized boolean isResigning(ConfigurationKeys verdict) {
+    return startedControl != null
+        && verdict.number() == startedControl.lease()
+        && followed.get(verdict.name()) == null;
+  }
+
   private void follow(String key) {
     // Voting requires a store session, so open one if necessary.
     boolean _ = control().takePart();

@@ -185,7 +185,8 @@ public final class StoredConfiguration extends VersionedConfiguration {
     boolean unused =
         !state.current().hasValue()
             && state.proposed().number() == 0
-            && subkeys.stream().allMatch(each -> each.isPast() || each.isValue());
+            && subkeys.stream()
+                .allMatch(each -> each.isPast() || each.isValue() || session.isResigning(each));
     List<KvOp> steps = new ArrayList<>();
     int changes = 0;
     for (ConfigurationKeys each : subkeys) {

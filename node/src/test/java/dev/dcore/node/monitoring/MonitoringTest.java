@@ -173,7 +173,7 @@ class MonitoringTest {
             .map(row -> row.group(1))
             .collect(Collectors.toSet()),
         used.keySet());
-    Map.of("members", 2.0, "grants", 1.0, "quotas", 1.0, "setting_bytes", 7.0)
+    Map.of("members", 1.0, "grants", 1.0, "quotas", 1.0, "setting_bytes", 7.0)
         .forEach((table, count) -> assertEquals(count, used.get(table), table));
   }
 

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.io.coordinators.StoreCalls;
 import dev.dcore.kernel.access.AccessMachine;
 import dev.dcore.kernel.access.AccessMachine.Premise;
 import dev.dcore.kernel.access.Rights;
@@ -19,9 +22,11 @@ import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.assembly.MemberNode;
+import dev.dcore.node.client.DcoreClient;
 import dev.dcore.node.security.Passes;
 import dev.dcore.node.security.SecurityFeature;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -89,7 +94,37 @@ final class GrantedNamesTest {
 
   private static boolean storeAccepts(Node node, Premise premise) throws Exception {
     byte[] guard = AccessMachine.guard(List.of(premise));
-    return node.group().orElseThrow().ask(guard, ReadLevel.LINEARIZABLE).get().length == 0;
+    return node.group().orElseThrow().query(guard, ReadLevel.LINEARIZABLE).get().length == 0;
+  }
+
+  @Test
+  void aBuildCanDeleteWhatItCreatedUnderItsPrefix() throws Exception {
+    SecuredAgents agents = started();
+    String token =
+        agents.owner("n1").post("/v1/access", "name", "ci", "write", "ci/").exact("token");
+    try (DcoreClient client = agents.client("n1", token)) {
+      LinearizableStore locks = client.locks();
+      locks.counter("ci/zero").add(0);
+      locks.counter("ci/deleted").add(1);
+      locks.counter("ci/deleted").delete();
+      locks.barrier("ci/b", 1).await(SETTLE);
+      locks.barrier("ci/b", 1).delete();
+      locks.group("ci/g").announce(Map.of());
+      locks.group("ci/g").withdraw();
+      client.configuration().setting("ci/s", Integer.class, 1).release();
+      client.configuration().purge("ci/s");
+      assertThrows(KvStoreFailed.class, () -> locks.counter("other").delete());
+      Thread.sleep(Duration.ofSeconds(1));
+
+      var stored = StoreCalls.list(agents.node("n2").locks().store(), Bytes.utf8("dcore/"));
+      assertEquals(
+          List.of(),
+          stored.stream()
+              .map(it -> new String(it.key(), StandardCharsets.UTF_8))
+              .filter(key -> key.contains("/ci"))
+              .toList());
+    }
+    agents.stop();
   }
 
   @Test
