@@ -5,6 +5,7 @@ import static dev.dcore.sim.sockets.SimSocket.UNAVAILABLE;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.SharedState;
 import dev.dcore.sim.threads.SimThread;
+import dev.dcore.sim.threads.Where;
 import dev.dcore.sim.threads.agent.Descriptors;
 import dev.dcore.sim.threads.agent.Memory;
 import dev.dcore.sim.threads.agent.Privates;
@@ -45,6 +46,7 @@ public final class SocketHooks {
   private static final String NET = "sun/nio/ch/Net.";
   private static final String UNIX = "sun/nio/ch/UnixDomainSockets.";
   private static final String FD = "Ljava/io/FileDescriptor;";
+  private static final String PRE_CLOSE = "sun/nio/ch/NativeDispatcher.preClose(" + FD;
   private static final String FAMILY = "Ljava/net/ProtocolFamily;";
   private static final String SOCKET = "sun/nio/ch/NioSocketImpl";
   private static final String STREAM = "sun/nio/ch/SocketChannelImpl";
@@ -71,7 +73,7 @@ public final class SocketHooks {
   }
 
   private static @Nullable SimSocket find(Carrier carrier, int number) {
-    return Descriptors.isSimulated(number) && carrier.hasHome()
+    return Descriptors.isSimulated(number) && carrier.where().isInProcess()
         ? SimTcp.of(carrier).network().descriptors.get(number)
         : null;
   }
@@ -127,7 +129,7 @@ public final class SocketHooks {
     return register(
         stream
             ? new TcpSocket(
-                owner, new SocketOptions(), carrier.isVisiting() ? null : carrier.home())
+                owner, new SocketOptions(), carrier.where() == Where.VISIT ? null : carrier.home())
             : new UdpSocket(owner, carrier.home()),
         new FileDescriptor());
   }
@@ -177,7 +179,7 @@ public final class SocketHooks {
   }
 
   /// Wakes the threads that wait for a socket that is about to be closed.
-  @Patch("sun/nio/ch/NativeDispatcher.preClose(" + FD + "JJ)")
+  @Patch(PRE_CLOSE + "JJ)" + Patch.OR + PRE_CLOSE + "Ljava/lang/Thread;Ljava/lang/Thread;)")
   public static @Nullable Object preClose(Carrier carrier, Object dispatcher, FileDescriptor fd) {
     SimSocket socket = find(carrier, fd);
     if (socket != null) {
@@ -475,7 +477,7 @@ public final class SocketHooks {
   /// itself.
   @Patch("sun/nio/ch/FileChannelImpl.transferToSocketChannel(JILsun/nio/ch/SocketChannelImpl;)")
   public static @Nullable Long sendFile(Carrier carrier) {
-    return carrier.hasHome() ? Long.valueOf(UNSUPPORTED_CASE) : null;
+    return carrier.where().isInProcess() ? Long.valueOf(UNSUPPORTED_CASE) : null;
   }
 
   // ------------------------------------------------------------------------------------- datagrams

@@ -1,6 +1,7 @@
 package dev.dcore.sim.threads;
 
 import dev.dcore.sim.threads.agent.Privates;
+import dev.dcore.sim.threads.patching.JdkMethods;
 import dev.dcore.sim.threads.patching.Patch;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -17,17 +18,17 @@ import org.jspecify.annotations.Nullable;
 /// `Carrier`, the real thread that runs the simulation, and returns null to let the JDK's method
 /// run as usual. See [Patch].
 ///
-/// Each simulated process (`Home`) has its own common pool; see [JdkStatics]. A pool that was
+/// Each simulated process (`Home`) has its own common pool; see `JdkStatics`. A pool that was
 /// created outside the run cannot have simulated workers. Its tasks and shutdown calls are
 /// therefore redirected to a *substitute* pool inside the run.
 // Hooks are called only by generated code, which passes arguments by position. Some hooks therefore
 // declare parameters that they do not use.
 @SuppressWarnings({"ReferenceEquality", "UnusedVariable", "FutureReturnValueIgnored"})
-final class ForkJoinHooks {
-  static final String POOL = "java/util/concurrent/ForkJoinPool";
-  static final String TASK = "java/util/concurrent/ForkJoinTask";
+public final class ForkJoinHooks {
+  public static final String POOL = "java/util/concurrent/ForkJoinPool";
+  public static final String TASK = "java/util/concurrent/ForkJoinTask";
   static final String WORKER = "java/util/concurrent/ForkJoinWorkerThread";
-  static final String COMMON_WORKER = WORKER + "$InnocuousForkJoinWorkerThread";
+  public static final String COMMON_WORKER = WORKER + "$InnocuousForkJoinWorkerThread";
   static final String DELAYS = "java/util/concurrent/DelayScheduler";
 
   private static final String TYPE = ForkJoinPool.class.getName();
@@ -56,7 +57,11 @@ final class ForkJoinHooks {
   private static final Method SCHEDULE = Privates.method(TYPE, "scheduleDelayedTask", 1);
   private static final Method TERMINATE = Privates.method(TYPE, "tryTerminate", 2);
   private static final Method POLL = Privates.method(TYPE, "pollScan", 1);
-  private static final Method SIGNAL = Privates.method(TYPE, "signalWork", 0);
+
+  /// Null on a JDK whose method has parameters. All workers are then regular ones.
+  private static final @Nullable Method SIGNAL =
+      JdkMethods.exists(POOL + ".signalWork()") ? Privates.method(TYPE, "signalWork", 0) : null;
+
   private static final Method DEREGISTER = Privates.method(TYPE, "deregisterWorker", 2);
   private static final Method EXECUTE = Privates.method(ForkJoinTask.class.getName(), "doExec", 0);
   private static final Field POOL_OF_DELAYED = Privates.field(DELAYED, "pool");
@@ -71,11 +76,11 @@ final class ForkJoinHooks {
 
   /// Creates a process's common pool, configured by that process's system properties. The test's
   /// own pool gets unlimited parallelism, because its tasks represent independent clients.
-  static Object newCommonPool(Home home) {
+  public static Object newCommonPool(Home home) {
     Object pool = Privates.create(COMMON, (byte) 0);
     Carrier carrier = Objects.requireNonNull(Carrier.current());
     carrier.pools.put(containerOf(pool), home);
-    if (carrier.isInMain()) {
+    if (carrier.home().equals(carrier.mainHome())) {
       Privates.set(PARALLELISM, pool, UNLIMITED);
     }
     return pool;
@@ -86,7 +91,8 @@ final class ForkJoinHooks {
   /// when it finds no task.
   @Patch(POOL + ".createWorker()")
   static @Nullable Boolean startExtraWorker(Carrier carrier, ForkJoinPool pool) {
-    if (pool.getPoolSize() <= QUEUES_MAX
+    if (SIGNAL == null
+        || pool.getPoolSize() <= QUEUES_MAX
         || !isTestPool(pool)
         || !SharedState.isSimulated(carrier)) {
       return null;
@@ -101,7 +107,8 @@ final class ForkJoinHooks {
   private static void drain(ForkJoinPool pool) {
     Object task = Privates.call(POLL, pool, false);
     if (task != null) {
-      var _ = Privates.call(SIGNAL, pool); // Wake another worker, in case this task blocks.
+      // Wake another worker, in case this task blocks.
+      var _ = Privates.call(Objects.requireNonNull(SIGNAL), pool);
     }
     for (; task != null; task = Privates.call(POLL, pool, false)) {
       var _ = Privates.call(EXECUTE, task);
@@ -114,12 +121,12 @@ final class ForkJoinHooks {
     return isCommon(pool) && Objects.equals(Privates.get(PARALLELISM, pool), UNLIMITED);
   }
 
-  static Object newCommonGroup() {
+  public static Object newCommonGroup() {
     ThreadGroup root = PlatformThreads.of(Objects.requireNonNull(Carrier.current())).system;
     return new ThreadGroup(root, "InnocuousForkJoinWorkerThreadGroup");
   }
 
-  static @Nullable Object asyncCommonPool() {
+  public static @Nullable Object asyncCommonPool() {
     return Privates.call(ASYNC, null);
   }
 
@@ -278,7 +285,7 @@ final class ForkJoinHooks {
     if (substitute != null) {
       return substitute.getParallelism();
     }
-    return isTestPool(pool) ? HostHooks.PROCESSORS - 1 : null;
+    return isTestPool(pool) ? Home.PROCESSORS - 1 : null;
   }
 
   @Patch(POOL + ".isQuiescent()")
