@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Reports the seeds (configured contact addresses) and former members that this node has not
@@ -57,6 +58,7 @@ final class SeedCheck {
 
   private final Loop loop;
   private final Swim swim;
+  private final Predicate<NodeId> isWrittenOff;
   private final FrameRouter router;
   private final Address ownAddress;
 
@@ -71,9 +73,15 @@ final class SeedCheck {
 
   private long nextProbeNanos = Long.MIN_VALUE;
 
-  SeedCheck(Loop loop, Swim swim, FrameRouter router, Address ownAddress) {
+  SeedCheck(
+      Loop loop,
+      Swim swim,
+      Predicate<NodeId> isWrittenOff,
+      FrameRouter router,
+      Address ownAddress) {
     this.loop = loop;
     this.swim = swim;
+    this.isWrittenOff = isWrittenOff;
     this.router = router;
     this.ownAddress = ownAddress;
   }
@@ -141,6 +149,7 @@ final class SeedCheck {
     missingMembers.removeIf(
         each ->
             swim.member(each.id()) != null
+                || isWrittenOff.test(each.id())
                 || swim.member(each.name()) != null
                 || memberAddresses.contains(each.address()));
 
@@ -159,6 +168,9 @@ final class SeedCheck {
   }
 
   boolean wasForcedToLeave(NodeId id) {
+    if (isWrittenOff.test(id)) {
+      return true;
+    }
     Evidence evidence = swim.evidence(loop.nowNanos(), id.toString());
     return evidence != null
         && evidence.state() == MemberState.LEFT
