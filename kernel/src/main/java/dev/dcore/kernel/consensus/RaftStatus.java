@@ -54,7 +54,7 @@ public record RaftStatus(
   /// The leader's view of a follower or learner.
   ///
   /// @param votes whether the peer is a voter
-  /// @param able whether the peer supports every feature that a voter needs
+  /// @param able whether the peer supports every feature and command that a voter needs
   /// @param mode how the leader replicates to the peer: `probe`, `replicate` or `snapshot`
   /// @param match the peer's match index
   /// @param heardAgoNanos the time since the peer's last reply

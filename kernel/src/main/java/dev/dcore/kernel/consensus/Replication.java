@@ -695,13 +695,14 @@ final class Replication {
 
   List<RaftStatus.Follower> followers() {
     List<String> needed = neededFeatures();
+    int version = abilitiesOfAll().version();
     List<RaftStatus.Follower> followers = new ArrayList<>();
     for (Progress peer : peers.values()) {
       followers.add(
           new RaftStatus.Follower(
               peer.id,
               replica.log.configuration().votes(peer.id),
-              peer.abilities().lacking(needed).isEmpty(),
+              peer.abilities().lacking(needed).isEmpty() && peer.abilities().version() >= version,
               peer.mode().name().toLowerCase(Locale.ROOT),
               peer.match(),
               replica.now() - peer.heardNanos()));

@@ -236,6 +236,12 @@ public final class Founding implements Service {
           AcceptorState.CODEC.decodeOwn(disk.get(), "service-founding").expecting(state.expected());
       saved = state;
     }
+    Member local = host.member(self);
+    if (local != null && local.temporary()) {
+      // No release proposes a node that expects nobody as a voter. It still learns the decision.
+      state = state.expecting(0);
+      saved = state;
+    }
     Era decided = restoring == null ? Era.NONE : restoring.decided();
     if (!decided.isNone() && state.voters().isEmpty()) {
       persist(state.decide(decided.voters(), decided), () -> {});
@@ -438,7 +444,7 @@ public final class Founding implements Service {
       if (candidates.size() == state.expected()) {
         proposeIfFirst(candidates, states);
       }
-    } else if (census.offers().isEmpty()) {
+    } else if (census.offers().isEmpty() && state.expected() > 0) {
       Set<NodeId> candidates = candidates(states);
       if (candidates.size() >= state.expected()) {
         proposeIfFirst(candidates.stream().limit(state.expected()).toList(), states);

@@ -1,48 +1,43 @@
 package dev.dcore.kernel.node;
 
-import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.consensus.Role;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.founding.VotePolicy;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.persistence.SharedDisk;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.runtime.RuntimeTrace;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Timers;
+import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.kernel.voters.Autopilot;
+import dev.dcore.kernel.voters.Autopilot.Change;
+import dev.dcore.kernel.voters.Roster;
+import dev.dcore.kernel.voters.Seniority;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Manages the Raft voters according to the [VotePolicy]. It is used if the store's initial voters
-/// were discovered rather than configured. The leader promotes and demotes voters periodically. A
-/// node that is about to leave first *resigns*: it asks the leader to demote it.
+/// Carries out the decisions of the [Autopilot]. It is started if the store's initial voters were
+/// discovered rather than configured. The leader changes the voters periodically, and when a node
+/// resigns ([Departures]). It sends the [Seniority] to the voters, any of which may lead next.
 ///
-/// Invariant: only the leader decides on resignations, so concurrent ones are serialized. A leaving
-/// node waits at most [#RESIGN_NANOS] for the decision.
+/// Invariant: only the leader decides on resignations, and none while a change is in progress. So
+/// no node is allowed to leave while a change depends on it.
 final class AutomaticVoters {
-  /// The message type of a resignation request. The node retries the request until the leader
-  /// allows it to leave.
-  private static final String RESIGN = "resign";
+  private static final String SENIORITY = "dcore-seniority";
+  private static final Outcome OK = new Outcome.Ok(new byte[0]);
+  private static final Outcome ASK_AGAIN = new Outcome.Rejected(ErrorCode.UNAVAILABLE, "ask again");
 
-  /// The message type with which a node tells the voters that it is leaving, whether or not it was
-  /// demoted.
-  private static final String LEAVING = "resign-kept";
-
-  /// How long a leaving node waits to be demoted: enough for an election and for concurrent
-  /// resignations.
-  private static final long RESIGN_NANOS = Duration.ofSeconds(3).toNanos();
-
-  private static final long RETRY_NANOS = Duration.ofMillis(40).toNanos();
-
-  /// After a former voter restarts, the policy runs at this shorter interval for the next
+  /// After a former voter restarts, the autopilot runs at this shorter interval for the next
   /// [#EAGER_NANOS]. The aim is that during a rolling restart, each node becomes a voter again
   /// before the next one stops.
   private static final long EAGER_PERIOD_NANOS = Duration.ofMillis(500).toNanos();
@@ -50,43 +45,56 @@ final class AutomaticVoters {
   private static final long EAGER_NANOS = Duration.ofSeconds(30).toNanos();
 
   private enum Timer {
-    CHOOSE,
-    RESIGN,
-    RESIGN_TIMEOUT
+    CHOOSE
   }
 
   private final Host host;
-  private final BiConsumer<GroupRequest, Consumer<GroupAnswer>> replica;
+  private final GroupPart group;
+  private final SharedDisk disk;
+  private final Departures departures;
   private final Timers<Timer> timers;
 
-  /// Members that are about to leave. The policy no longer counts them as present.
-  private final Set<NodeId> leaving = new TreeSet<>();
+  /// The voters that have been sent the current seniority in [#informedTerm].
+  private final Set<NodeId> informed = new TreeSet<>();
 
-  private @Nullable VotePolicy policy;
-  private NodeId self = NodeId.NONE;
+  private long informedTerm;
+  private @Nullable SeniorityFile file;
+
+  /// Null unless this node manages the voters, and has loaded the seniority.
+  private @Nullable Autopilot autopilot;
+
   private long eagerUntilNanos = Long.MIN_VALUE;
-  private boolean resigning;
 
-  AutomaticVoters(Host host, BiConsumer<GroupRequest, Consumer<GroupAnswer>> replica) {
+  /// Whether a change that this node has proposed is in progress.
+  private boolean changing;
+
+  AutomaticVoters(Host host, GroupPart group, SharedDisk disk, Departures departures) {
     this.host = host;
-    this.replica = replica;
-    this.timers = host.timers(this::onTimer);
-    host.serve(RESIGN, (from, _, answer) -> onResignRequest(from, answer));
-    host.serve(LEAVING, (from, _, _) -> onLeaving(from));
+    this.group = group;
+    this.disk = disk;
+    this.departures = departures;
+    this.timers = host.timers(_ -> choose());
+    host.serve(Departures.RESIGN, (from, body, answer) -> onResign(from, body.length > 0, answer));
+    host.serve(SENIORITY, (from, body, answer) -> answer.accept(onSeniority(from, body)));
   }
 
-  void start(NodeId id, List<NodeId> initialVoters) {
-    self = id;
-    policy = new VotePolicy(initialVoters);
-    timers.set(Timer.CHOOSE, 0);
+  void start(List<NodeId> initialVoters) {
+    Autopilot pilot = new Autopilot(initialVoters);
+    departures.use(pilot);
+    Consumer<Seniority> onLoaded =
+        saved -> {
+          pilot.adopt(saved);
+          autopilot = pilot;
+          timers.set(Timer.CHOOSE, 0);
+        };
+    file = new SeniorityFile(host, disk, pilot.seniority(), onLoaded);
+    file.load();
   }
 
   void onMember(MemberEvent event) {
-    switch (event.kind()) {
-      case JOINED, DIED, LEFT, RESTARTED -> leaving.remove(event.member().id());
-      case SUSPECTED, REFUTED, REVIVED, UPDATED, REAPED, REPLACED -> {}
-    }
-    if (policy != null && policy.isBack(event.member())) {
+    NodeId id = event.member().id();
+    informed.remove(id);
+    if (autopilot != null && event.member().alive() && autopilot.seniority().hasClaim(id)) {
       if (host.nowNanos() >= eagerUntilNanos) {
         timers.set(Timer.CHOOSE, EAGER_PERIOD_NANOS);
       }
@@ -94,115 +102,112 @@ final class AutomaticVoters {
     }
   }
 
-  /// Begins to resign. The node may leave once [#resigning] is false.
-  void resign() {
-    if (policy != null && !resigning) {
-      resigning = true;
-      timers.set(Timer.RESIGN_TIMEOUT, RESIGN_NANOS);
-      onTimer(Timer.RESIGN);
+  private void choose() {
+    boolean eager = host.nowNanos() < eagerUntilNanos;
+    timers.set(Timer.CHOOSE, eager ? EAGER_PERIOD_NANOS : Autopilot.PERIOD_NANOS);
+    Autopilot pilot = autopilot;
+    RaftStatus raft = group.runningRaft();
+    if (pilot != null && raft != null && !changing) {
+      Optional<Change> change = pilot.next(host.nowNanos(), departures.roster(raft));
+      share(pilot.seniority(), raft);
+      change.ifPresent(next -> propose(next, _ -> {}));
     }
   }
 
-  boolean resigning() {
-    return resigning;
-  }
-
-  private void onTimer(Timer timer) {
-    VotePolicy votePolicy = policy;
-    if (votePolicy == null || timer == Timer.RESIGN_TIMEOUT) {
-      resigning = false;
+  /// @param expectsSuccessor whether the node knows of a learner that the leader may not know yet
+  private void onResign(NodeId from, boolean expectsSuccessor, Consumer<Outcome> answer) {
+    departures.onStopping(from);
+    Consumer<Boolean> mayLeave =
+        allowed -> {
+          if (allowed) {
+            departures.onLeaving(from);
+          }
+          answer.accept(allowed ? OK : ASK_AGAIN);
+        };
+    Autopilot pilot = autopilot;
+    RaftStatus raft = group.runningRaft();
+    if (raft == null || !isSettledLeader(raft)) {
+      mayLeave.accept(false);
       return;
     }
-    replica.accept(
-        new GroupRequest.AskStatus(),
-        answer -> {
-          if (!(answer instanceof GroupAnswer.Status status)) {
-            resigning = false; // This node has no replica.
-          } else if (timer == Timer.CHOOSE) {
-            applyPolicy(votePolicy, status.raft());
-          } else if (resigning) {
-            resign(votePolicy, status.raft());
-          }
-        });
-  }
-
-  private void applyPolicy(VotePolicy votePolicy, RaftStatus raft) {
-    boolean eager = host.nowNanos() < eagerUntilNanos;
-    timers.set(Timer.CHOOSE, eager ? EAGER_PERIOD_NANOS : VotePolicy.PERIOD_NANOS);
-    VotePolicy.Change change = votePolicy.next(host.nowNanos(), raft, host.members());
-    if (change != null) {
-      host.trace(
-          new RuntimeTrace.VotersChosen(change.add().toString(), change.remove().toString()));
-      replica.accept(new GroupRequest.ChangeVoters(change.add(), change.remove()), _ -> {});
-    }
-  }
-
-  private void resign(VotePolicy votePolicy, RaftStatus raft) {
-    NodeId leader = raft.leader();
-    if (!votePolicy.mayResign(self, raft.configuration(), this::isPresent)) {
-      resigning = false;
-    } else if (leader == null) {
-      timers.set(Timer.RESIGN, RETRY_NANOS);
-    } else {
-      host.call(leader, RESIGN, new byte[0], RESIGN_NANOS, outcome -> onResignReply(raft, outcome));
-    }
-  }
-
-  private void onResignReply(RaftStatus raft, Outcome outcome) {
-    if (outcome instanceof Outcome.Ok) {
-      // Tell all voters that this node is leaving. Otherwise a new leader could still count it as
-      // present when deciding on another node's resignation.
-      raft.configuration().all().forEach(voter -> host.tell(voter, LEAVING, new byte[0]));
-      resigning = false;
-    } else if (outcome instanceof Outcome.Rejected rejected
-        && rejected.code() == ErrorCode.UNSUPPORTED) {
-      resigning = false; // The leader runs release 0.2, which has no resignations.
-    } else {
-      timers.set(Timer.RESIGN, RETRY_NANOS);
-    }
-  }
-
-  private void onResignRequest(NodeId from, Consumer<Outcome> answer) {
-    Consumer<Boolean> mayLeave =
-        allowed ->
-            answer.accept(
-                allowed
-                    ? new Outcome.Ok(new byte[0])
-                    : new Outcome.Rejected(ErrorCode.UNAVAILABLE, "ask again"));
-    replica.accept(
-        new GroupRequest.AskStatus(),
-        ownStatus -> {
-          if (ownStatus instanceof GroupAnswer.Status status
-              && status.raft().role() == Role.LEADER
-              && !status.raft().configuration().joint()) {
-            decide(from, status.raft(), mayLeave);
-          } else {
-            mayLeave.accept(false);
-          }
-        });
-  }
-
-  private void decide(NodeId from, RaftStatus raft, Consumer<Boolean> mayLeave) {
-    List<NodeId> removed =
-        policy == null ? List.of() : policy.resigning(from, raft.configuration(), this::isPresent);
-    if (removed.isEmpty()) {
-      onLeaving(from);
+    if (pilot == null || !raft.configuration().votes(from)) {
       mayLeave.accept(true);
-    } else {
-      replica.accept(
-          new GroupRequest.ChangeVoters(List.of(), removed),
-          answer -> mayLeave.accept(answer instanceof GroupAnswer.Done));
+      return;
+    }
+    Roster roster = departures.roster(raft);
+    boolean waits = expectsSuccessor || roster.shouldAwaitSuccessor(from);
+    Optional<Change> change = pilot.handOver(from, roster).or(() -> pilot.demote(from, roster));
+    share(pilot.seniority(), raft);
+    change.ifPresentOrElse(next -> propose(next, mayLeave), () -> mayLeave.accept(!waits));
+  }
+
+  private boolean isSettledLeader(RaftStatus raft) {
+    NodeId leader = raft.leader();
+    return raft.role() == Role.LEADER
+        && !changing
+        && !raft.configuration().joint()
+        && leader != null
+        && raft.configuration().votes(leader);
+  }
+
+  private void propose(Change change, Consumer<Boolean> onEnded) {
+    host.trace(new RuntimeTrace.VotersChosen(change.add().toString(), change.remove().toString()));
+    changing = true;
+    group.toReplica(
+        new GroupRequest.ChangeVoters(change.add(), change.remove()),
+        answer -> {
+          changing = false;
+          boolean done = answer instanceof GroupAnswer.Done;
+          if (done) {
+            timers.set(Timer.CHOOSE, 0);
+          }
+          onEnded.accept(done);
+        });
+  }
+
+  /// Saves the seniority. A leader also sends it to the current and proposed voters that lack it.
+  private void share(Seniority seniority, RaftStatus raft) {
+    if ((file != null && file.save(seniority)) || raft.term() != informedTerm) {
+      informed.clear();
+      informedTerm = raft.term();
+    }
+    if (raft.role() == Role.LEADER) {
+      Stream.concat(seniority.voters().stream(), seniority.proposed().stream())
+          .filter(voter -> !voter.equals(raft.leader()) && departures.isPresent(voter))
+          .forEach(voter -> inform(voter, seniority));
     }
   }
 
-  private void onLeaving(NodeId member) {
-    if (isPresent(member)) {
-      leaving.add(member);
+  private void inform(NodeId voter, Seniority seniority) {
+    if (informed.add(voter)) {
+      host.call(
+          voter,
+          SENIORITY,
+          Seniority.CODEC.encode(seniority),
+          Autopilot.PERIOD_NANOS,
+          outcome -> {
+            if (!Departures.isFinal(outcome)) {
+              informed.remove(voter);
+            }
+          });
     }
   }
 
-  private boolean isPresent(NodeId id) {
-    Member member = host.member(id);
-    return member != null && member.alive() && !leaving.contains(id);
+  private Outcome onSeniority(NodeId from, byte[] body) {
+    if (file == null || body.length > SeniorityFile.VALUE_BYTES_MAX) {
+      return new Outcome.Rejected(ErrorCode.UNSUPPORTED, "this node cannot keep the seniority");
+    }
+    Autopilot pilot = autopilot;
+    RaftStatus raft = group.runningRaft();
+    if (pilot == null || raft == null || !from.equals(raft.leader())) {
+      return ASK_AGAIN;
+    }
+    try {
+      pilot.adopt(Seniority.CODEC.decode(body));
+      share(pilot.seniority(), raft);
+      return OK;
+    } catch (MalformedFrame e) {
+      return new Outcome.Rejected(ErrorCode.UNSUPPORTED, e.reason());
+    }
   }
 }

@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Routes administrative changes (voters, quorum policy and leadership transfers) to the Raft
 /// leader. It forwards them if another node leads, and waits through an election.
@@ -155,9 +156,27 @@ final class GroupChanges {
     replica.accept(new GroupRequest.AskStatus(), status -> route(change, status));
   }
 
+  /// Returns a temporary member to which the request would give a vote, or null.
+  private @Nullable Member temporaryVoter(GroupRequest request, RaftStatus raft) {
+    ChangeMessage change = forwarded(request, 0);
+    for (NodeId id : change.kind() == TRANSFER ? List.<NodeId>of() : change.add()) {
+      Member member = host.member(id);
+      if (member != null && member.temporary() && !raft.configuration().votes(id)) {
+        return member;
+      }
+    }
+    return null;
+  }
+
   private void route(Change change, GroupAnswer local) {
     if (local instanceof GroupAnswer.Status status && status.stopped().isEmpty()) {
       RaftStatus raft = status.raft();
+      Member temporary = temporaryVoter(change.request(), raft);
+      if (temporary != null) {
+        String why = " is a temporary member, which never votes: restart it without that option";
+        change.answer().accept(GroupAnswer.rejected(ErrorCode.FAILED_PRECONDITION, temporary.name() + why));
+        return;
+      }
       if (raft.role() != Role.LEADER) {
         forward(change, raft.leader() == null ? NodeId.NONE : raft.leader());
         return;

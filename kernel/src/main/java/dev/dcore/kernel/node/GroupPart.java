@@ -11,6 +11,7 @@ import dev.dcore.kernel.consensus.RaftConfig;
 import dev.dcore.kernel.consensus.RaftEffect;
 import dev.dcore.kernel.consensus.RaftMessage;
 import dev.dcore.kernel.consensus.RaftMessages;
+import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.consensus.Role;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
@@ -373,8 +374,24 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
     }
   }
 
+  /// Returns the status of this node's replica of the shared store, or null if it has none or the
+  /// replica has stopped.
+  @Nullable RaftStatus runningRaft() {
+    List<GroupAnswer> answers = new ArrayList<>();
+    if (replica != null && isShared()) {
+      replica.request(now(), new GroupRequest.AskStatus(), answers::add); // Answered at once.
+    }
+    return !answers.isEmpty() && answers.getFirst() instanceof GroupAnswer.Status status && status.stopped().isEmpty()
+        ? status.raft()
+        : null;
+  }
+
+  boolean isVoter(NodeId id) {
+    return replica != null && replica.voters().contains(id);
+  }
+
   /// Whether the replica still waits for its first voters.
-  private boolean awaitsBootstrap() {
+  boolean awaitsBootstrap() {
     GroupConfig group = config.group();
     return group != null && group.awaitsVoters() && replica == null;
   }
@@ -399,7 +416,7 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
         blockedReason != null
             ? blockedReason
             : "it waits until the expected number of nodes have found each other; all of them must"
-                + " expect the same number";
+                + " expect the same number, and temporary members do not count";
     return new Refusal(ErrorCode.UNAVAILABLE, "the replicated store has not begun: " + cause);
   }
 
@@ -599,7 +616,8 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
           replica.gone(now(), event.member().id());
         }
       }
-      case JOINED, SUSPECTED, REFUTED, REVIVED, UPDATED, REAPED, REPLACED -> {}
+      case REAPED -> calledAddresses.remove(event.member().id());
+      case JOINED, SUSPECTED, REFUTED, REVIVED, UPDATED, REPLACED -> {}
     }
   }
 

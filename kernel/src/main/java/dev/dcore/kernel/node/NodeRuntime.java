@@ -72,6 +72,7 @@ public final class NodeRuntime implements Loop {
   private final Explanations explanations;
   private final Surveys surveys;
   private final GroupChanges changes;
+  private final Departures departures;
   private final AutomaticVoters voters;
 
   /// The components ("parts") that build on membership, in the order in which they receive events.
@@ -167,7 +168,8 @@ public final class NodeRuntime implements Loop {
     this.surveys = new Surveys(services.host("peers"), swim, this);
     this.changes =
         new GroupChanges(services.host("changes"), group::toReplica, group.electionNanos());
-    this.voters = new AutomaticVoters(services.host("voters"), group::toReplica);
+    this.departures = new Departures(services.host("departures"), group);
+    this.voters = new AutomaticVoters(services.host("voters"), group, disk, departures);
     services.host("transfers").answer(AskTransfers.class, (_, to) -> to.accept(group.transfers()));
     group.useEraExchange(
         new EraExchange(services.host("eras"), seeds::wasForcedToLeave, this::onSuperseded));
@@ -290,7 +292,7 @@ public final class NodeRuntime implements Loop {
         if (started) {
           leaving = true;
           group.close();
-          voters.resign();
+          departures.resign();
           leaveIfReady();
         } else {
           halt("the node was asked to leave before it had started");
@@ -335,7 +337,7 @@ public final class NodeRuntime implements Loop {
   }
 
   private void leaveIfReady() {
-    if (leaving && group.closed() && !voters.resigning()) {
+    if (leaving && group.closed() && !departures.resigning()) {
       leaving = false;
       membership.toSwim(new SwimInput.Leave());
     }
@@ -362,6 +364,7 @@ public final class NodeRuntime implements Loop {
       NodeIdentity nodeIdentity = savedIdentity.identity();
       started = true;
       services.setIdentity(nodeIdentity);
+      departures.start(nodeIdentity.id());
       membership.prepare(nodeIdentity);
       // Start the parts before membership. If one of them fails to start, the node never joins the
       // cluster.
@@ -378,7 +381,7 @@ public final class NodeRuntime implements Loop {
           new Founding.AskVoters(),
           first -> {
             group.useVoters(first);
-            voters.start(nodeIdentity.id(), first);
+            voters.start(first);
           });
       router.open(() -> halted);
     }
@@ -403,6 +406,7 @@ public final class NodeRuntime implements Loop {
     former.onMember(event);
     deliver(new Delivery.MemberChanged(event));
     parts.forEach(part -> part.onMember(event));
+    departures.onMember(event);
     voters.onMember(event);
   }
 

@@ -474,7 +474,7 @@ public final class MemberBuilder extends NodeBuilder {
     StateKind kind = stateKind(directory);
     GroupSetup groupSetup =
         new GroupSetup(voters, replica, expectedVoters, machine, machines, history, timing);
-    GroupSetup.Start store = groupSetup.start(directory, kind, hasSeeds());
+    GroupSetup.Start store = groupSetup.start(directory, kind, hasSeeds(), temporaryGrace != null);
 
     RealLoop bridge = new RealLoop();
     NodeContext context =

@@ -2,6 +2,7 @@ package dev.dcore.node.context;
 
 import dev.dcore.io.retry.Uninterruptibly;
 import dev.dcore.kernel.runtime.Command;
+import dev.dcore.kernel.voters.AnnounceStop;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.Subscription;
 import java.time.Duration;
@@ -19,9 +20,9 @@ public final class Lifecycle {
   /// takes longer is unusable.
   private static final Duration BOOT_TIMEOUT = Duration.ofSeconds(10);
 
-  /// How long [#close] waits for the node to leave. The protocols allow three seconds to step down
-  /// as a voter, and one second to notify the other members.
-  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
+  /// How long [#close] waits for the node to leave. The protocols allow 20 seconds to hand over
+  /// a vote, and one second to notify the other members.
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(22);
 
   private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
 
@@ -86,6 +87,7 @@ public final class Lifecycle {
   /// Begins the graceful stop. The future completes when the node has stopped.
   public CompletableFuture<Void> leave() {
     if (leaving.compareAndSet(false, true)) {
+      var _ = context.ask(new AnnounceStop());
       stop.begin();
       context.scheduler().execute(this::stopInOrder);
     }

@@ -52,7 +52,8 @@ public record GroupSetup(
   /// Decides how the node starts, based on these settings and the contents of its data directory.
   ///
   /// @param hasSeeds whether the node was given seed addresses through which to join a cluster
-  public Start start(Path directory, StateKind kind, boolean hasSeeds) throws NodeFailed {
+  /// @param temporary whether the node is a temporary member
+  public Start start(Path directory, StateKind kind, boolean hasSeeds, boolean temporary) throws NodeFailed {
     if (machine != null && !machines.isEmpty()) {
       throw new IllegalArgumentException(
           "an unnamed state machine replaces the key-value store and cannot be combined with "
@@ -60,6 +61,9 @@ public record GroupSetup(
     }
     List<NodeId> storedVoters = votersIn(directory);
     StagedRestore staged = pendingRestore(directory, storedVoters, hasSeeds);
+    if (temporary && replica && storedVoters.isEmpty()) {
+      requireNoVote(directory, staged != null);
+    }
     if (staged != null) {
       // Prefer the directory's voters: the configured list may predate the restore.
       GroupConfig group = config(directory, kind, storedVoters);
@@ -101,6 +105,28 @@ public record GroupSetup(
         replica && !ids.isEmpty()
             ? Founding.of(group.voters(), expected > 0)
             : Founding.withoutReplica());
+  }
+
+  /// Refuses to start a temporary member as one of a store's initial voters.
+  private void requireNoVote(Path directory, boolean restored) throws NodeFailed {
+    if (restored) {
+      throw new NodeFailed(
+          directory + " was restored from a backup, but a temporary member never votes:"
+          + " restore the lasting members instead");
+    }
+    try {
+      boolean votes =
+          voters == null
+              ? expected == 0 && (machine != null || !machines.isEmpty())
+              : voters.isEmpty() || IdentityDirectory.find(directory).filter(voters::contains).isPresent();
+      if (votes) {
+        throw new IllegalArgumentException(
+            "a temporary member never votes, but this node would be an initial voter:"
+            + " set expect, or name other voters");
+      }
+    } catch (IOException e) {
+      throw new NodeFailed(String.valueOf(e.getMessage()), e);
+    }
   }
 
   /// Returns the pending restore in the directory, with its voters filled in from these settings.
