@@ -540,6 +540,37 @@ final class GroupCallers {
     }
   }
 
+  /// Delivers the result of a leader query. If the query renewed a long lease, the result is held
+  /// until the lease's checkpoint has committed, so that later leaders honour the renewal.
+  ///
+  /// @param blockedReason why the quorum policy blocks commits, or an empty string if it does not
+  void answerAsLeader(
+      long nowNanos,
+      byte[] question,
+      GroupAnswer result,
+      String blockedReason,
+      Consumer<GroupAnswer> answer) {
+    Operation checkpoint =
+        result instanceof GroupAnswer.Replied(ClientReply.Answered _)
+            ? state.checkpointDue(question, clock(nowNanos))
+            : null;
+    if (checkpoint == null) {
+      answer.accept(result);
+    } else if (blockedReason.isEmpty()) {
+      GroupAnswer retry = new GroupAnswer.Replied(notLeader("the renewal was not logged", null));
+      Caller caller = Caller.writer(outcome -> answer.accept(isExecuted(outcome) ? result : retry));
+      pending.add(new Proposal(caller, checkpoint, true, 0));
+      added = true;
+    } else {
+      answer.accept(
+          GroupAnswer.rejected(ErrorCode.UNAVAILABLE, Client.WRITES_WAIT + blockedReason));
+    }
+  }
+
+  private static boolean isExecuted(GroupAnswer outcome) {
+    return outcome instanceof GroupAnswer.Replied(ClientReply.Written(Applied.Executed _));
+  }
+
   /// Fails all waiting callers. Requests that are still inside Raft are failed later, when Raft
   /// returns them.
   void stop(ClientReply.Stopped why) {

@@ -193,7 +193,11 @@ final class RequestServer {
       case ClientCall.AskLeader(byte[] question) -> {
         if (driver.raft().leads()) {
           Supplier<GroupAnswer> read = () -> callers.queryAsLeader(driver.nowNanos(), question);
-          requestReadIndex(nowNanos, new Caller(answer, guarded(guard, read)));
+          Consumer<GroupAnswer> deliver =
+              result ->
+                  callers.answerAsLeader(
+                      driver.nowNanos(), question, result, driver.raft().obstacle(), answer);
+          requestReadIndex(nowNanos, new Caller(deliver, guarded(guard, read)));
         } else {
           answer.accept(notLeader("this node is not the leader", driver.raft().leader()));
         }

@@ -295,7 +295,9 @@ final class EtcdCommands {
     long seconds = Math.max(grant.ttlSeconds(), EtcdRules.TTL_SECONDS_MIN);
     Lease lease = new Lease(id, Duration.ofSeconds(seconds).toNanos(), state.position(), 0);
     String owner = state.version() >= QuotaLedger.TEAMS_VERSION ? grant.owner() : null;
-    Entry _ = state.overwrite(LeaseKind.ETCD.lease(id), lease.encode(owner));
+    Entry _ =
+        state.overwrite(
+            LeaseKind.ETCD.lease(id), lease.encode(LeaseCheckpoint.atGrant(lease, state), owner));
     return new EtcdResponse.Lease(reads.revision(), id, seconds);
   }
 

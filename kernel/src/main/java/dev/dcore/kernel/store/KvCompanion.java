@@ -4,9 +4,11 @@ import dev.dcore.kernel.etcd.EtcdMessages;
 import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.persistence.state.Entry;
+import dev.dcore.kernel.store.mvcc.KvLayout;
 import dev.dcore.kernel.store.mvcc.LeaseKind;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /// The part of the key-value store that is not replicated. It serves watches ([Watches]). On the
@@ -14,8 +16,9 @@ import java.util.List;
 ///
 /// These rules ensure that a lease may expire late, but never early:
 ///
-/// - Only the leader's clock times leases. Renewals are not in the log, so a new leader restarts
-///   every lease with its full time to live.
+/// - Only the leader's clock times leases. Renewals of a short lease are not in the log, so a new
+///   leader restarts it with its full time to live. A long lease continues from its
+///   [LeaseCheckpoint].
 /// - The replica confirms its leadership before a renewal, as for a linearizable read. Otherwise a
 ///   deposed leader could promise more time than its successor grants.
 /// - Expiry is one command ([KvMutation.ExpireLease]), which deletes all the lease's keys
@@ -27,10 +30,20 @@ final class KvCompanion implements Companion {
   /// An expiry that is not applied within this time is proposed again.
   static final long EXPIRY_RETRY_NANOS = 1_000_000_000L;
 
+  /// How far ahead [#awaitedNanos] lies. The exact expiry is not needed, because logical time only
+  /// has to advance, and a distant time asks for the fewest entries.
+  private static final long AWAITED_NANOS = Duration.ofHours(1).toNanos();
+
+  private static final byte[] INHERITED_KEY = KvLayout.leaseCheckpointKey();
+
   private final LeaseDeadlines leases = new LeaseDeadlines(LeaseKind.NATIVE);
   private final LeaseDeadlines etcdLeases = new LeaseDeadlines(LeaseKind.ETCD);
   private final WatchRequests watches;
   private boolean isLeader;
+
+  /// The earliest time at which to propose [LeaseCheckpoint#INHERITED], or [#NEVER] once it is in
+  /// the state. The replica drops the proposal until the command version allows it.
+  private long inheritNanos = NEVER;
 
   KvCompanion(WatchLimits limits) {
     this.watches = new WatchRequests(limits);
@@ -40,6 +53,7 @@ final class KvCompanion implements Companion {
   public void lead(long nowNanos, StateHistory state) {
     follow();
     isLeader = true;
+    inheritNanos = state.get(INHERITED_KEY) == null ? nowNanos : NEVER;
     leases.load(nowNanos, state);
     etcdLeases.load(nowNanos, state);
   }
@@ -59,6 +73,9 @@ final class KvCompanion implements Companion {
       for (Entry entry : written) {
         leases.onWritten(nowNanos, entry);
         etcdLeases.onWritten(nowNanos, entry);
+        if (Arrays.equals(entry.key(), INHERITED_KEY)) {
+          inheritNanos = NEVER;
+        }
       }
     }
     watches.applied(applied.position(), written);
@@ -71,14 +88,30 @@ final class KvCompanion implements Companion {
 
   @Override
   public long deadlineNanos() {
-    return Math.min(leases.deadlineNanos(), etcdLeases.deadlineNanos());
+    return Math.min(
+        inheritDueNanos(), Math.min(leases.deadlineNanos(), etcdLeases.deadlineNanos()));
+  }
+
+  private long inheritDueNanos() {
+    return leases.hasInheritedLeases() || etcdLeases.hasInheritedLeases() ? inheritNanos : NEVER;
+  }
+
+  @Override
+  public long awaitedNanos(StateHistory state) {
+    boolean ages = leases.hasLongLeases() || etcdLeases.hasLongLeases();
+    return ages && state.storeVersion() >= LeaseCheckpoint.VERSION
+        ? state.nowNanos() + AWAITED_NANOS
+        : NEVER;
   }
 
   @Override
   public List<byte[]> due(long nowNanos, int max) {
     List<byte[]> due = new ArrayList<>();
     while (due.size() < max && deadlineNanos() <= nowNanos && deadlineNanos() != NEVER) {
-      if (leases.deadlineNanos() <= etcdLeases.deadlineNanos()) {
+      if (inheritDueNanos() <= nowNanos) {
+        inheritNanos = nowNanos + EXPIRY_RETRY_NANOS;
+        due.add(LeaseCheckpoint.INHERITED.encode());
+      } else if (leases.deadlineNanos() <= etcdLeases.deadlineNanos()) {
         Lease lease = leases.expireFirst(nowNanos);
         due.add(
             KvMessages.MUTATIONS.encode(new KvMutation.ExpireLease(lease.id(), lease.granted())));

@@ -109,6 +109,10 @@ public final class KvMachine implements StateMachine {
       state.retain(KvRetention.decode(command));
       return KvMessages.ANSWERS.encode(new KvAnswer.Compacted(state.position()));
     }
+    if (LeaseCheckpoint.isIn(command)) {
+      LeaseCheckpoint.decode(command).apply(state);
+      return new byte[0];
+    }
     if (EtcdMessages.isRequest(command)) {
       return EtcdCommands.apply(command, state);
     }
@@ -289,7 +293,7 @@ public final class KvMachine implements StateMachine {
 
   @Override
   public int version() {
-    return 6;
+    return 7;
   }
 
   /// Returns the lowest command version that the store needs in order to work. [KvAddition] came
@@ -303,6 +307,9 @@ public final class KvMachine implements StateMachine {
   public int versionOf(byte[] command) {
     if (EtcdMessages.isRequest(command)) {
       return EtcdCommands.versionOf(command);
+    }
+    if (LeaseCheckpoint.isIn(command)) {
+      return LeaseCheckpoint.VERSION;
     }
     // The first byte is the type code, and each version added higher codes.
     return command[0] < KvMessages.VERSION_2_FROM ? 1 : command[0] < KvMessages.ADD ? 2 : 3;

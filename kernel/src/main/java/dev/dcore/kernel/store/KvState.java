@@ -312,6 +312,10 @@ final class KvState {
   private void write(LeaseKind kind, Lease lease) {
     byte[] key = kind.lease(lease.id());
     Entry existing = state.entry(key);
-    Entry _ = state.overwrite(key, lease.encode(existing == null ? null : Lease.ownerOf(existing)));
+    byte[] record =
+        existing == null
+            ? lease.encode(LeaseCheckpoint.atGrant(lease, state), null)
+            : lease.encode(Lease.checkpointOf(existing), Lease.ownerOf(existing));
+    Entry _ = state.overwrite(key, record);
   }
 }

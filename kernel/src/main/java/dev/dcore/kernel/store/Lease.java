@@ -14,10 +14,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```text
 /// offset  0     8         16     20
-///         +-----+---------+------+-------+
-///         | ttl | granted | keys | owner |      big endian
-///         +-----+---------+------+-------+
+///         +-----+---------+------+------------+-------+
+///         | ttl | granted | keys | checkpoint | owner |      big endian
+///         +-----+---------+------+------------+-------+
 /// ```
+///
+/// The `checkpoint` is a logical time of eight bytes ([LeaseCheckpoint]). It is present only if the
+/// highest bit of `keys` is set.
 ///
 /// The `owner` field is optional, and only leases created through etcd's API have it. It holds the
 /// owner's name in UTF-8, so that the lease can be charged to that owner's [LeaseAllowance].
@@ -34,6 +37,8 @@ public record Lease(long id, long ttlNanos, long granted, int keys) {
   public static final long OWNED_IDS = 1L << 62;
 
   private static final int BYTES = 20;
+  private static final int KEYS_OFFSET = 16;
+  private static final int HAS_CHECKPOINT = Integer.MIN_VALUE;
 
   static @Nullable Lease find(StateReader state, LeaseKind kind, long id) {
     Entry found = state.entry(kind.lease(id));
@@ -45,22 +50,35 @@ public record Lease(long id, long ttlNanos, long granted, int keys) {
   }
 
   byte[] encode() {
-    return ByteBuffer.allocate(BYTES).putLong(ttlNanos).putLong(granted).putInt(keys).array();
+    return encode(null, null);
   }
 
-  byte[] encode(@Nullable String owner) {
-    return owner == null ? encode() : Bytes.joined(encode(), Bytes.utf8(owner));
+  byte[] encode(@Nullable Long checkpoint, @Nullable String owner) {
+    ByteBuffer out = ByteBuffer.allocate(checkpoint == null ? BYTES : BYTES + Long.BYTES);
+    out.putLong(ttlNanos).putLong(granted);
+    if (checkpoint == null) {
+      out.putInt(keys);
+    } else {
+      out.putInt(keys | HAS_CHECKPOINT).putLong(checkpoint);
+    }
+    return owner == null ? out.array() : Bytes.joined(out.array(), Bytes.utf8(owner));
+  }
+
+  static @Nullable Long checkpointOf(Entry record) {
+    boolean present = (Bytes.getInt(record.value(), KEYS_OFFSET) & HAS_CHECKPOINT) != 0;
+    return present ? Bytes.getLong(record.value(), BYTES) : null;
   }
 
   static @Nullable String ownerOf(Entry record) {
-    int length = record.value().length - BYTES;
-    return length == 0 ? null : new String(record.value(), BYTES, length, StandardCharsets.UTF_8);
+    int offset = checkpointOf(record) == null ? BYTES : BYTES + Long.BYTES;
+    int length = record.value().length - offset;
+    return length == 0 ? null : new String(record.value(), offset, length, StandardCharsets.UTF_8);
   }
 
   static Lease decode(long id, byte[] bytes) {
     Invariant.check(bytes.length >= BYTES, "a lease record is truncated");
     ByteBuffer in = ByteBuffer.wrap(bytes);
-    return new Lease(id, in.getLong(), in.getLong(), in.getInt());
+    return new Lease(id, in.getLong(), in.getLong(), in.getInt() & ~HAS_CHECKPOINT);
   }
 
   Lease withKeys(int keys) {

@@ -29,6 +29,12 @@ final class LeaseDeadlines {
   /// granted before it cannot be renewed.
   private long era;
 
+  /// The number of [#leases] that need a [LeaseCheckpoint].
+  private int longLeases;
+
+  /// Whether this leader has seen a long lease without a checkpoint of its own.
+  private boolean inherited;
+
   /// The timer of one lease.
   ///
   /// @param expiring whether the expiry command has been proposed; the deadline is then the time to
@@ -43,21 +49,33 @@ final class LeaseDeadlines {
     this.kind = kind;
   }
 
-  /// Starts a countdown for every lease in the state. Each lease gets its full time to live.
+  /// Starts a countdown for every lease in the state. Each lease gets its full time to live, less
+  /// the age that its checkpoint proves.
   void load(long nowNanos, StateHistory state) {
     era = state.era();
     for (Entry entry : state.list(kind.leases(), Integer.MAX_VALUE, Order.ASCENDING)) {
-      renew(nowNanos, Lease.of(entry));
+      start(nowNanos, entry, LeaseCheckpoint.ageNanos(entry, state));
     }
   }
 
   void clear() {
     leases.clear();
     byDeadline.clear();
+    longLeases = 0;
+    inherited = false;
+  }
+
+  boolean hasLongLeases() {
+    return longLeases > 0;
+  }
+
+  /// Returns whether a lease may depend on [LeaseCheckpoint#INHERITED].
+  boolean hasInheritedLeases() {
+    return inherited && hasLongLeases();
   }
 
   /// Updates the countdowns when a lease is granted or revoked. A lease's record is also rewritten
-  /// when its number of keys changes, but that does not renew the lease.
+  /// when its number of keys or its checkpoint changes, but that does not renew the lease.
   ///
   /// @param entry a record that a command wrote. Records other than leases are ignored
   void onWritten(long nowNanos, Entry entry) {
@@ -72,7 +90,7 @@ final class LeaseDeadlines {
     Lease lease = Lease.of(entry);
     Countdown countdown = leases.get(id);
     if (countdown == null || countdown.lease().granted() != lease.granted()) {
-      renew(nowNanos, lease);
+      start(nowNanos, entry, 0);
     } else {
       set(new Countdown(lease, countdown.deadlineNanos(), countdown.expiring()));
     }
@@ -103,23 +121,29 @@ final class LeaseDeadlines {
         || countdown.lease().granted() < era) {
       return 0;
     }
-    renew(nowNanos, countdown.lease());
-    return countdown.lease().ttlNanos();
+    Lease lease = countdown.lease();
+    set(new Countdown(lease, deadlineAfter(nowNanos, lease.ttlNanos()), false));
+    return lease.ttlNanos();
   }
 
-  private void renew(long nowNanos, Lease lease) {
-    set(new Countdown(lease, deadlineAfter(nowNanos, lease.ttlNanos()), false));
+  private void start(long nowNanos, Entry record, long ageNanos) {
+    Lease lease = Lease.of(record);
+    inherited |= LeaseCheckpoint.isNeededBy(lease) && Lease.checkpointOf(record) == null;
+    long remainingNanos = Math.max(0, lease.ttlNanos() - ageNanos);
+    set(new Countdown(lease, deadlineAfter(nowNanos, remainingNanos), false));
   }
 
   private void set(Countdown countdown) {
     remove(countdown.lease().id());
     leases.put(countdown.lease().id(), countdown);
+    longLeases += LeaseCheckpoint.isNeededBy(countdown.lease()) ? 1 : 0;
     Invariant.check(byDeadline.add(countdown), "a lease must have only one deadline");
   }
 
   private void remove(long id) {
     Countdown removed = leases.remove(id);
     if (removed != null) {
+      longLeases -= LeaseCheckpoint.isNeededBy(removed.lease()) ? 1 : 0;
       Invariant.check(byDeadline.remove(removed), "a lease must be in both indexes");
     }
   }

@@ -211,6 +211,18 @@ public final class ReplicatedState {
     return due == null ? null : Operation.Execute.once(due.encode());
   }
 
+  /// Returns the [LeaseCheckpoint] that must commit before the leader answers a leader query, or
+  /// null if none is needed.
+  ///
+  /// @param nowNanos the logical time on the leader's clock
+  public @Nullable Operation checkpointDue(byte[] query, long nowNanos) {
+    LeaseCheckpoint due =
+        hasKeyValues() && version >= LeaseCheckpoint.VERSION
+            ? LeaseCheckpoint.dueFor(query, reader(), nowNanos)
+            : null;
+    return due == null ? null : Operation.Execute.once(due.encode());
+  }
+
   private boolean hasJournal() {
     return store.journalPrefix().length > 0;
   }

@@ -31,7 +31,7 @@ final class EtcdReplica {
     var _ = apply(new Operation.AllowVersion(version));
   }
 
-  private Applied apply(Operation operation) throws Exception {
+  Applied apply(Operation operation) throws Exception {
     Applied applied =
         state.apply(state.position() + 1, new ReplicatedEntry(nowNanos, operation).encode());
     companion.applied(nowNanos, applied);

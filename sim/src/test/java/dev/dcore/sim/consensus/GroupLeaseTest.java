@@ -12,17 +12,20 @@ import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.sim.persistence.DiskFaults;
 import dev.dcore.sim.runtime.SimProcess;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests leases in a replicated group, where only the leader tracks their expiry.
 final class GroupLeaseTest {
   private static final byte[] KEY = "session".getBytes(StandardCharsets.UTF_8);
 
-  private final SimulatedGroup group = new SimulatedGroup(11, 4, 3);
+  private SimulatedGroup group = new SimulatedGroup(11, 4, 3);
 
   @BeforeEach
   void start() {
@@ -44,7 +47,7 @@ final class GroupLeaseTest {
   }
 
   @Test
-  void newLeaderGivesALeaseItsFullTime() {
+  void newLeaderGivesAShortLeaseItsFullTime() {
     put(10);
     group.runFor(8);
     group.leader().kill();
@@ -73,6 +76,53 @@ final class GroupLeaseTest {
 
     KvAnswer gone = group.keepAlive(group.node(4), lease);
     assertEquals(KvFailure.NO_SUCH_LEASE, assertInstanceOf(KvAnswer.Failed.class, gone).failure());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aLongLeaseEndsAlthoughNoLeaderOutlivesIt(int voters) {
+    group = new SimulatedGroup(11, 4, voters);
+    start();
+    put(300);
+    for (int i = 0; i < 2; i++) {
+      group.runFor(140);
+      restartLeader();
+    }
+    assertTrue(isThere());
+    group.runFor(80);
+    assertFalse(isThere());
+  }
+
+  @Test
+  void theRenewalOfALongLeaseSurvivesItsLeader() {
+    long lease = put(300);
+    group.runFor(250);
+    assertInstanceOf(KvAnswer.Granted.class, group.keepAlive(group.node(4), lease));
+    restartLeader();
+    group.runFor(290);
+    assertTrue(isThere());
+    group.runFor(20);
+    assertFalse(isThere());
+  }
+
+  @Test
+  void theRenewalOfALongLeaseWaitsForTheDisks() {
+    long lease = put(300);
+    group.runFor(30);
+    group.voters().forEach(each -> each.disk().failWith(DiskFaults.NONE.withStalls(1)));
+
+    long commit = group.status(group.leader()).raft().commit();
+
+    assertInstanceOf(KvAnswer.Granted.class, group.keepAlive(group.node(4), lease));
+
+    assertTrue(group.status(group.leader()).raft().commit() > commit);
+  }
+
+  private void restartLeader() {
+    SimProcess leader = group.leader();
+    leader.losePower();
+    leader.start();
+    group.runFor(5);
   }
 
   /// A leader that is cut off from the majority cannot know whether a lease is still valid.

@@ -20,6 +20,7 @@ import java.util.Arrays;
 /// b lease:8 key   01 if ownsLease, else empty    attachment to an etcd lease
 /// c               revision:8                     last compaction through etcd's API
 /// i               id:8                           cluster id in etcd's API
+/// t               time:8                         checkpoint of the long leases of older releases
 /// ```
 ///
 /// An *attachment* lists a key under its lease, so that revoking the lease finds the key. A data
@@ -39,6 +40,10 @@ public final class KvLayout {
 
   public static byte[] clusterIdKey() {
     return new byte[] {'i'};
+  }
+
+  public static byte[] leaseCheckpointKey() {
+    return new byte[] {'t'};
   }
 
   /// Returns the key of the data record for a user's key.
