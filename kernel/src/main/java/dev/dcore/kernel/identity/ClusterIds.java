@@ -4,8 +4,9 @@ import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Mix;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.Set;
 
 /// Identifies the cluster that a node belongs to: the cluster's current random id, and its former
 /// ids. When two clusters merge, one of their ids becomes a former id. Such a merge also happens if
@@ -14,16 +15,21 @@ import java.util.TreeSet;
 /// The members converge on one current id, in whatever order they exchange their lists (see
 /// [#heard]). Two nodes belong to different clusters if neither lists the other's current id.
 ///
-/// @param all the current id, followed by the former ids in ascending order. The list never
-///   contains 0, and is empty while the node belongs to no cluster
+/// @param all the current id, followed by the mark of an [established][#isEstablished] cluster and
+///   the former ids, newest first. The list never contains 0, and is empty while the node belongs
+///   to no cluster
 @Internal
 public record ClusterIds(List<Long> all) {
-  /// Maximum number of ids. It is more than a cluster collects in practice, and the list still fits
-  /// in the disk sector that holds the node's identity.
+  /// Maximum number of ids. The list must fit in the disk sector that holds the node's identity, so
+  /// the oldest ids are dropped.
   public static final int IDS_MAX = 56;
 
   /// The value for a node that belongs to no cluster yet.
   public static final ClusterIds NONE = new ClusterIds(List.of());
+
+  /// Listed among the former ids of an established cluster. Real ids are odd. Older releases keep
+  /// the lowest ids, so they store this mark and pass it on.
+  private static final long ESTABLISHED = Long.MIN_VALUE;
 
   /// @throws IllegalArgumentException if there are too many ids, or one is 0
   public ClusterIds {
@@ -53,7 +59,24 @@ public record ClusterIds(List<Long> all) {
   /// Returns a copy in which `id` is the current id, for a node that switches to that cluster. The
   /// previous id becomes a former id.
   public ClusterIds follow(long id) {
-    return with(id, List.of());
+    return with(id, all, List.of());
+  }
+
+  /// Returns a copy with `id` as a former id. The members of that cluster switch to this one when
+  /// they [hear][#heard] of it.
+  public ClusterIds absorb(long id) {
+    return with(current(), List.of(id), all);
+  }
+
+  /// Returns whether the cluster has finished forming. A cluster that merges with an established
+  /// one is established too.
+  public boolean isEstablished() {
+    return knows(ESTABLISHED);
+  }
+
+  /// Returns a copy that is marked as established. The node must belong to a cluster.
+  public ClusterIds establish() {
+    return absorb(ESTABLISHED);
   }
 
   /// Merges the ids that a peer has announced into these ids.
@@ -71,16 +94,18 @@ public record ClusterIds(List<Long> all) {
     long next = weKnowTheirs ? current() : announced.current();
     return with(
         weKnowTheirs && theyKnowOurs ? Math.min(current(), announced.current()) : next,
+        all,
         announced.all);
   }
 
-  private ClusterIds with(long next, List<Long> more) {
-    TreeSet<Long> others = new TreeSet<>(all);
-    others.addAll(more);
-    others.remove(next);
-    List<Long> merged = new ArrayList<>(List.of(next));
-    others.stream().limit(IDS_MAX - 1).forEach(merged::add);
-    return new ClusterIds(merged);
+  private static ClusterIds with(long current, List<Long> newer, List<Long> older) {
+    Set<Long> merged = new LinkedHashSet<>(List.of(current));
+    if (newer.contains(ESTABLISHED) || older.contains(ESTABLISHED)) {
+      merged.add(ESTABLISHED);
+    }
+    merged.addAll(newer);
+    merged.addAll(older);
+    return new ClusterIds(merged.stream().limit(IDS_MAX).toList());
   }
 
   /// Encodes each id as eight bytes, big-endian.

@@ -2,6 +2,7 @@ package dev.dcore.kernel.node;
 
 import dev.dcore.kernel.cluster.ClusterMessages;
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.seeding.MembersSnapshot;
 import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.cluster.swim.SwimMessage;
@@ -12,8 +13,14 @@ import dev.dcore.kernel.identity.SavedIdentity;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.Frame;
 import dev.dcore.kernel.transport.MalformedFrame;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Tracks the id of this node's cluster, and drops the frames of other clusters.
 ///
@@ -21,15 +28,25 @@ import java.util.function.Consumer;
 /// admits another node. When its own join request is accepted, it adopts the id of the accepting
 /// node, even if it had already founded a cluster.
 ///
-/// Invariant: two clusters never merge by accident. A node moves to another cluster only while it
-/// bootstraps, or when an operator tells it to join. It then announces the new id to its former
-/// peers, which move too.
+/// In a *merge*, a node changes its id and announces that to its former peers, which move too. An
+/// operator can ask for any merge. A new node also offers one to the seeds that it has not met,
+/// because nodes that start together may have formed two clusters.
+///
+/// Invariants, unless an operator asks:
+///
+/// - Two *established* clusters never merge. A cluster is established once it has bootstrapped a
+///   store, or one of its members has been up for [#FORMING_NANOS].
+/// - A stranger that has taken over a member's address is not taken for that member.
 final class ClusterIdGuard {
   /// The number of peers to which a node announces a new cluster id. They spread it further.
   private static final int ANNOUNCE_FANOUT = 16;
 
+  /// How long nodes that are started together may take to find each other.
+  private static final long FORMING_NANOS = Duration.ofMinutes(10).toNanos();
+
   private final Swim swim;
   private final BiConsumer<Address, ClusterIds> send;
+  private final BiConsumer<Address, ClusterIds> stream;
   private final Consumer<ClusterIds> save;
   private ClusterIds ids = ClusterIds.NONE;
 
@@ -38,11 +55,24 @@ final class ClusterIdGuard {
 
   private NodeId self = NodeId.NONE;
 
+  /// When this node's cluster counts as established at the latest.
+  private long formedNanos = Long.MAX_VALUE;
+
+  /// The name of the member that was last seen at each seed's address. The member list does not
+  /// have it if that member has moved, or has been reaped.
+  private final Map<Address, String> metAtSeed = new LinkedHashMap<>();
+
   /// @param send sends the ids in a datagram
+  /// @param stream sends the ids on a stream, ahead of all later frames
   /// @param save writes the ids to the disk
-  ClusterIdGuard(Swim swim, BiConsumer<Address, ClusterIds> send, Consumer<ClusterIds> save) {
+  ClusterIdGuard(
+      Swim swim,
+      BiConsumer<Address, ClusterIds> send,
+      BiConsumer<Address, ClusterIds> stream,
+      Consumer<ClusterIds> save) {
     this.swim = swim;
     this.send = send;
+    this.stream = stream;
     this.save = save;
   }
 
@@ -72,8 +102,61 @@ final class ClusterIdGuard {
     }
   }
 
+  void onUp(long nowNanos) {
+    createClusterIfNone();
+    formedNanos = Math.min(formedNanos, nowNanos + FORMING_NANOS);
+  }
+
+  void onStoreBootstrapped(long nowNanos) {
+    formedNanos = nowNanos;
+    establishIfDue(nowNanos);
+  }
+
+  void establishIfDue(long nowNanos) {
+    if (nowNanos >= formedNanos && !hasNoCluster()) {
+      formedNanos = Long.MAX_VALUE;
+      if (!ids.isEstablished()) {
+        adopt(ids.establish());
+      }
+    }
+  }
+
+  void onMember(Member member) {
+    if (swim.seeds().contains(member.address())
+        && metAtSeed.put(member.address(), member.name()) == null) {
+      metAtSeed.keySet().retainAll(new LinkedHashSet<>(swim.seeds()));
+    }
+  }
+
+  /// Returns the introduction to send with a message, or null if it needs none.
+  @Nullable Introduction introduction(Address to, SwimMessage message) {
+    if (message instanceof SwimMessage.Welcome) {
+      return new Introduction(ids, Optional.empty());
+    }
+    if (!(message instanceof SwimMessage.Join join && join.comesOver())
+        || hasNoCluster()
+        || joinsAlone()
+        || swim.requestedJoins().contains(to)) {
+      return null;
+    }
+    Optional<String> met = Optional.ofNullable(metAtSeed.get(to)).or(() -> listedAt(to));
+    return ids.isEstablished() || met.isPresent() ? new Introduction(ids, met) : null;
+  }
+
+  private Optional<String> listedAt(Address address) {
+    return swim.members().stream()
+        .filter(each -> each.address().equals(address))
+        .map(Member::name)
+        .findFirst();
+  }
+
+  /// Returns whether this node is starting, and would take no other member into a seed's cluster.
+  private boolean joinsAlone() {
+    return swim.phase() == Phase.JOINING && swim.size() == 1;
+  }
+
   /// Founds a cluster if the node has none. Called when the node is up, or admits a joiner.
-  void createClusterIfNone() {
+  private void createClusterIfNone() {
     if (hasNoCluster()) {
       adopt(ClusterIds.foundedBy(self));
     }
@@ -97,21 +180,62 @@ final class ClusterIdGuard {
       case SwimMessage.Join join -> {
         // Accept a joiner from outside this cluster only if it is willing to switch to this
         // cluster.
-        if (join.comesOver()) {
+        boolean admits = join.comesOver() || meetsConditions(frame);
+        if (admits) {
           createClusterIfNone();
         }
-        yield join.comesOver();
+        yield admits;
       }
-      case SwimMessage.Welcome _ -> {
-        boolean switchesCluster = swim.followsWelcome() && frame.cluster() != 0;
-        if (switchesCluster) {
-          adopt(ids.follow(frame.cluster()));
-        }
-        yield switchesCluster;
-      }
+      case SwimMessage.Welcome welcome ->
+          swim.followsWelcome() && frame.cluster() != 0 && onWelcome(frame, welcome);
       case SwimMessage.JoinRefused _ -> true;
       default -> false;
     };
+  }
+
+  /// Returns whether a join request is a conditional offer that this node may accept.
+  private boolean meetsConditions(Frame join) throws MalformedFrame {
+    Introduction joiner = Introduction.CODEC.decode(join.body());
+    if (joiner.addressee().isEmpty()) {
+      return joiner.isPresent() && !areBothEstablished(joiner);
+    }
+    Member own = swim.member(self);
+    return own != null && own.name().equals(joiner.addressee().get()) && mayMerge(join, joiner);
+  }
+
+  /// If this node already lists the sender's id, a merge only completes an earlier one.
+  private boolean mayMerge(Frame frame, Introduction sender) {
+    return !areBothEstablished(sender) || swim.member(frame.sender()) != null;
+  }
+
+  private boolean areBothEstablished(Introduction other) {
+    return ids.isEstablished() && other.ids().isEstablished();
+  }
+
+  /// Merges with the cluster that has welcomed this node.
+  ///
+  /// @return false if the merge would be an accident, as when seeds of two clusters both answer
+  private boolean onWelcome(Frame frame, SwimMessage.Welcome welcome) throws MalformedFrame {
+    Introduction seed = Introduction.CODEC.decode(frame.body());
+    boolean requested = !swim.requestedJoins().isEmpty();
+    if (!requested && !joinsAlone() && !mayMerge(frame, seed)) {
+      return false;
+    }
+    Address from =
+        SwimMessages.PROFILE.decode(welcome.entries().getFirst().claim().body()).address();
+    // The larger cluster keeps its id, so that a member that is down still knows the id after any
+    // number of joins. While a cluster forms, many merges overlap, and the joiner always moves.
+    boolean keepsId =
+        (requested || ids.isEstablished())
+            && !hasNoCluster()
+            && seed.isPresent()
+            && welcome.entries().size() < swim.size();
+    ClusterIds merged = keepsId ? ids.absorb(frame.cluster()) : ids.follow(frame.cluster());
+    adopt(seed.ids().isEstablished() ? merged.establish() : merged);
+    if (keepsId || (seed.isPresent() && ids.isEstablished() != seed.ids().isEstablished())) {
+      stream.accept(from, ids);
+    }
+    return true;
   }
 
   /// Merges the cluster ids that a peer has announced.
@@ -135,11 +259,11 @@ final class ClusterIdGuard {
   }
 
   private void adopt(ClusterIds next) {
-    boolean moved = next.current() != current;
+    boolean isNews = next.current() != current || next.isEstablished() != ids.isEstablished();
     ids = next;
     current = next.current();
     save.accept(next);
-    if (moved) {
+    if (isNews) {
       swim.pickPeers(ANNOUNCE_FANOUT).forEach(peer -> send.accept(peer, next));
     }
   }

@@ -199,6 +199,14 @@ final class FrameRouter {
     transport.sendStream(to, ticket, frame(table.typeOf(message), body).toStreamFrame());
   }
 
+  /// Sends a message on a stream, followed by encoded fields that the message's decoder skips.
+  <M> void stream(Address to, MessageTable<M> table, M message, byte[] suffix) {
+    Slice body = table.encode(message, Frame.HEADER_BYTES, suffix.length);
+    System.arraycopy(suffix, 0, body.bytes(), body.end(), suffix.length);
+    Slice whole = new Slice(body.bytes(), Frame.HEADER_BYTES, body.length() + suffix.length);
+    transport.sendStream(to, 0, frame(table.typeOf(message), whole).toStreamFrame());
+  }
+
   /// Like [#stream], but uses the separate stream for bulk application data.
   <M> void data(Address to, long ticket, MessageTable<M> table, M message) {
     Slice body = table.encode(message, Frame.HEADER_BYTES, 0);

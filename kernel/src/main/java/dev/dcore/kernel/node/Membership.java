@@ -77,7 +77,8 @@ final class Membership {
     this.onMemberChanged = onMemberChanged;
     this.swim = new Swim(config.swim(), config.settings(), choices.of("swim"), claims);
     this.stable = new Stable(swim, choices.of("stable"), views);
-    this.clusterIdGuard = new ClusterIdGuard(swim, this::sendClusterIds, saveClusterIds);
+    this.clusterIdGuard =
+        new ClusterIdGuard(swim, this::sendClusterIds, this::streamClusterIds, saveClusterIds);
     this.router =
         new FrameRouter(
             config.cluster(),
@@ -105,7 +106,7 @@ final class Membership {
         new FrameRouter.Family<>(
             ClusterMessages.TABLE,
             _ -> true,
-            _ -> false,
+            _ -> true,
             (frame, _, ids) -> clusterIdGuard.onIdsReceived(frame.sender(), ids)));
   }
 
@@ -133,6 +134,10 @@ final class Membership {
     toSwim(new SwimInput.Start(savedIdentity.identity(), snapshot, settled));
   }
 
+  void onStoreBootstrapped() {
+    clusterIdGuard.onStoreBootstrapped(loop.nowNanos());
+  }
+
   long deadlineNanos() {
     return Math.min(swimTimers.nextDeadlineNanos(), stableTimers.nextDeadlineNanos());
   }
@@ -141,6 +146,7 @@ final class Membership {
   boolean fireNext() {
     TimerQueue.Due<SwimTimer> timer = swimTimers.poll(loop.nowNanos());
     if (timer != null) {
+      clusterIdGuard.establishIfDue(loop.nowNanos());
       toSwim(new SwimInput.TimerFired(timer.key(), timer.deadlineNanos()));
       return true;
     }
@@ -165,6 +171,23 @@ final class Membership {
     router.datagram(to, ClusterMessages.TABLE, ids);
   }
 
+  private void streamClusterIds(Address to, ClusterIds ids) {
+    router.stream(to, 0, ClusterMessages.TABLE, ids);
+  }
+
+  private void stream(Address to, SwimMessage message) {
+    Introduction introduction = clusterIdGuard.introduction(to, message);
+    if (introduction == null) {
+      router.stream(to, 0, SwimMessages.TABLE, message);
+    } else {
+      SwimMessage sent =
+          message instanceof SwimMessage.Join join
+              ? new SwimMessage.Join(join.claim(), false)
+              : message;
+      router.stream(to, SwimMessages.TABLE, sent, Introduction.CODEC.encode(introduction));
+    }
+  }
+
   /// Executes an effect, unless `stopsHere` reports that the node has halted. The calls to `steps`
   /// only trace the effect.
   private void execute(SwimEffect effect) {
@@ -178,7 +201,7 @@ final class Membership {
       }
       case SwimEffect.SendStream(Address to, SwimMessage message) -> {
         steps.effect(message, "Transport.sendStream");
-        router.stream(to, 0, SwimMessages.TABLE, message);
+        stream(to, message);
       }
       case SwimEffect.SetTimer(SwimTimer timer, long deadline) -> {
         steps.effect(timer, "TimerQueue.set");
@@ -193,6 +216,7 @@ final class Membership {
       case SwimEffect.PeerMarked(NodeId peer, int mark) ->
           toStable(new StableInput.PeerMarked(peer, mark));
       case SwimEffect.MemberChanged(MemberEvent event) -> {
+        clusterIdGuard.onMember(event.member());
         onMemberChanged.accept(event);
         toStable(new StableInput.MemberChanged(event));
       }
@@ -200,7 +224,7 @@ final class Membership {
       case SwimEffect.Replaced(String reason) -> loop.halt(reason);
       case SwimEffect.PhaseChanged(Phase phase, String detail) -> {
         if (phase == Phase.UP) {
-          clusterIdGuard.createClusterIfNone();
+          clusterIdGuard.onUp(loop.nowNanos());
         }
         toStable(new StableInput.PhaseChanged(phase));
         loop.deliver(new Delivery.PhaseChanged(phase, detail));

@@ -365,6 +365,7 @@ public final class NodeRuntime implements Loop {
       services.ask(
           new Founding.AskVoters(),
           first -> {
+            membership.onStoreBootstrapped();
             group.useVoters(first);
             voters.start(nodeIdentity.id(), first);
           });

@@ -29,6 +29,18 @@ class ClusterIdsTest {
     assertEquals(moved, moved.heard(A));
   }
 
+  @Test
+  void aFullListDropsItsOldestId() {
+    ClusterIds leader = A.establish();
+    ClusterIds peer = A;
+    for (long id = 100; id < 100 + 3 * ClusterIds.IDS_MAX; id++) {
+      leader = leader.follow(id);
+      peer = peer.heard(leader);
+      assertEquals(id, peer.current());
+      assertEquals(peer.establish(), peer);
+    }
+  }
+
   /// Each node in a ring switches to the next node's cluster. They then exchange ids in random
   /// order.
   @Test

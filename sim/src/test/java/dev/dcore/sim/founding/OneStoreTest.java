@@ -185,6 +185,20 @@ final class OneStoreTest {
   }
 
   @Test
+  void seedsOfTwoClustersDoNotMergeTheirStores() {
+    Nodes nodes = new Nodes(1);
+    nodes.start(1);
+    nodes.start(1);
+    nodes.runFor(5);
+
+    nodes.start(1, "n1", "n2");
+    nodes.runFor(60);
+
+    assertEquals(3, nodes.askAll(new Founding.AskVoters()).size());
+    assertEquals(List.of("", "", ""), nodes.askAll(new Founding.AskConflict()));
+  }
+
+  @Test
   void joinedClustersSayThatTheyHaveTwoStoresUntilOneIsGone() {
     Nodes nodes = new Nodes(1);
     SimProcess first = nodes.start(1);

@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 
 /// Runs the join handshake, and decides when and with whom to reconcile member lists (*views*).
@@ -29,7 +29,7 @@ import java.util.Set;
 /// A join request carries the node's *claim*, which is SWIM's Alive message. A seed answers with a
 /// *welcome*, which carries a sample of the members. A join can also move this node to the seed's
 /// cluster (a *merge*), at an operator's request or because two clusters formed from the same
-/// seeds.
+/// seeds. The node's `ClusterIdGuard` stops the merges that would be accidents.
 ///
 /// Invariant: once a node has caught up and all views agree, it sends only the periodic
 /// reconnection attempts.
@@ -65,10 +65,6 @@ final class AntiEntropy {
   /// died last. With fewer, the random choice soon covers them all.
   private static final int FEW_LOST = 2;
 
-  /// How long an operator's join still accepts a welcome after its last retry. Without a limit, one
-  /// mistyped address would leave this node open to other clusters' welcomes forever.
-  private static final long LATE_WELCOME_NANOS = Duration.ofMinutes(5).toNanos();
-
   private final SwimConfig config;
   private final Self self;
   private final View view;
@@ -78,8 +74,8 @@ final class AntiEntropy {
   /// Whether this node belonged to a cluster before it started.
   private boolean wasMemberAtStart;
 
-  /// The addresses that refused this node because they belong to another cluster.
-  private final Set<Address> foreign = new LinkedHashSet<>();
+  /// The addresses that refused this node because they belong to another cluster, oldest first.
+  private final SequencedSet<Address> foreign = new LinkedHashSet<>();
 
   private long startedNanos;
 
@@ -91,19 +87,10 @@ final class AntiEntropy {
 
   private final Admission admission;
 
-  /// The addresses that an operator has asked this node to join and that have not replied, each
-  /// with the time when its retries end. An entry outlasts its retries, because the member may have
-  /// admitted this node, and a late welcome must still be followed.
-  private final SequencedMap<Address, Long> requested = new LinkedHashMap<>();
+  private final PendingJoins pending = new PendingJoins();
 
   /// The addresses that have not replied to a join or reconnect, and since when.
   private final Map<Address, Long> awaitingReply = new LinkedHashMap<>();
-
-  /// The seeds to which this node has sent a join request that offers to switch clusters. A seed
-  /// adds this node to its member list as soon as it receives the offer. This node must therefore
-  /// switch when that seed's welcome arrives, even if another seed has admitted it in the meantime.
-  /// Otherwise two clusters would list each other's members.
-  private final Set<Address> offeredToSwitch = new LinkedHashSet<>();
 
   /// The last traced outcome per address, so that retries do not repeat it.
   private final Map<Address, String> lastOutcome = new LinkedHashMap<>();
@@ -112,9 +99,6 @@ final class AntiEntropy {
   private final Choice welcomeChoice;
   private final Choice deadChoice;
   private final Choice offset;
-
-  /// Whether this node has requested a merge with another cluster and awaits the welcome.
-  private boolean merging;
 
   /// One bit per recent digest from a ping or ack, set if it matched the local digest.
   private int agreements;
@@ -184,7 +168,7 @@ final class AntiEntropy {
     Address seed = seeds.next();
     if (seed != null) {
       onSilence(step, seed);
-      sendJoin(step, seed);
+      askToJoin(step, seed);
     }
     if (seeds.rounds() > 0) {
       MemberTable table = view.table();
@@ -193,52 +177,38 @@ final class AntiEntropy {
               1,
               partnerChoice,
               slot -> table.participates(slot) && !seeds.all().contains(table.address(slot)))) {
-        sendJoin(step, table.address(member));
+        askToJoin(step, table.address(member));
       }
     }
     step.timerIn(new SwimTimer.JoinRetry(), seeds.waitNanos(config.lifecycle().joinRetryNanos()));
   }
 
-  /// Sends one join request in order to merge with the member's cluster. This node may already be
-  /// up in another cluster.
-  private void join(Step step, Address member) {
-    merging = true;
-    sendJoin(step, member);
+  private void askToJoin(Step step, Address member) {
+    if (isOnFirstJoin()) {
+      pending.add(step.nowNanos(), member, PendingJoins.Cause.FIRST_START);
+    }
+    sendJoin(step, member, isOnFirstJoin());
   }
 
   /// Starts a merge that an operator has requested. The request is retried, because a member that
   /// many nodes contact at once may not complete all their TLS handshakes in time.
   void request(Step step, Address member) {
-    requested.putLast(member, step.nowNanos() + SwimInput.Join.RETRIED_FOR.toNanos());
-    if (requested.size() > SeedList.SEEDS_MAX) {
-      requested.pollFirstEntry();
-    }
-    join(step, member);
+    pending.add(step.nowNanos(), member, PendingJoins.Cause.OPERATOR);
+    sendJoin(step, member, true);
     step.timerIn(new SwimTimer.JoinRetry(), config.lifecycle().joinRetryNanos());
   }
 
   /// Resends each of the operator's join requests, until it is answered or its retries end.
   void retryRequests(Step step) {
-    if (requested.values().removeIf(end -> step.nowNanos() - end >= LATE_WELCOME_NANOS)) {
-      merging &= !requested.isEmpty();
-    }
-    requested.keySet().stream()
-        .filter(each -> isRetried(step, each))
-        .forEach(each -> join(step, each));
-    if (!requested.isEmpty()) {
+    pending.expire(step.nowNanos());
+    pending.retried(step.nowNanos()).forEach(each -> sendJoin(step, each, true));
+    if (!pending.requested().isEmpty()) {
       step.timerIn(new SwimTimer.JoinRetry(), config.lifecycle().joinRetryNanos());
     }
   }
 
-  private boolean isRetried(Step step, Address member) {
-    return step.nowNanos() < requested.getOrDefault(member, Long.MIN_VALUE);
-  }
-
-  /// Returns and clears [#merging].
-  boolean takeMerging() {
-    boolean wanted = merging;
-    merging = false;
-    return wanted;
+  PendingJoins pending() {
+    return pending;
   }
 
   /// Reports a seed that stays silent. A seed replies on a new stream to this node's advertised
@@ -264,24 +234,19 @@ final class AntiEntropy {
     }
   }
 
-  private void sendJoin(Step step, Address member) {
+  private void sendJoin(Step step, Address member, boolean comesOver) {
     awaitingReply.putIfAbsent(member, step.nowNanos());
     step.trace(new SwimTrace.ReconciliationSent(member, "join", 0));
-    if (switchesCluster()) {
-      offeredToSwitch.add(member);
-    }
-    step.stream(member, new SwimMessage.Join(self.claim(), switchesCluster()));
+    step.stream(member, new SwimMessage.Join(self.claim(), comesOver));
   }
 
-  /// Returns whether this node offers to switch to the cluster that admits it: on its first join,
-  /// or in a merge.
-  boolean switchesCluster() {
-    return merging || (!wasMemberAtStart && self.phase() == Phase.JOINING);
+  private boolean isOnFirstJoin() {
+    return !wasMemberAtStart && self.phase() == Phase.JOINING;
   }
 
-  /// Returns whether a welcome would move this node to the sender's cluster.
+  /// Returns whether this node awaits a welcome from outside its cluster.
   boolean followsWelcome() {
-    return switchesCluster() || !offeredToSwitch.isEmpty() || !requested.isEmpty();
+    return isOnFirstJoin() || !pending.isEmpty();
   }
 
   /// Announces this node's departure to the seeds that have not replied, because they may have
@@ -377,8 +342,7 @@ final class AntiEntropy {
       return false;
     }
     awaitingReply.remove(known.profile().address());
-    offeredToSwitch.remove(known.profile().address());
-    merging |= requested.remove(known.profile().address()) != null;
+    pending.onAnswered(known.profile().address());
     List<SwimMessage.StateEntry> corrections = new ArrayList<>();
     for (SwimMessage.StateEntry entry : welcome.entries()) {
       SwimMessage.StateEntry answer = view.onEntry(step, entry, false);
@@ -469,8 +433,9 @@ final class AntiEntropy {
   void onReconnectRound(Step step) {
     step.timerIn(new SwimTimer.ReconnectRound(), config.reconciliation().reconnectNanos());
     if (self.phase() != Phase.JOINING) {
-      offeredToSwitch.clear();
+      pending.endFirstStart(_ -> true);
     }
+    pending.expire(step.nowNanos());
     inMergeWindow = step.nowNanos() - startedNanos < MERGE_WINDOW_NANOS;
     if (noneLost && view.table().digest() == noneLostDigest) {
       return;
@@ -515,7 +480,8 @@ final class AntiEntropy {
 
   private void reconnect(Step step, Address target) {
     if (isUnmet(target)) {
-      join(step, target);
+      pending.add(step.nowNanos(), target, PendingJoins.Cause.UNMET_SEED);
+      sendJoin(step, target, true);
     } else {
       awaitingReply.putIfAbsent(target, step.nowNanos());
       open(step, target, "reconnect", false);
@@ -532,6 +498,8 @@ final class AntiEntropy {
     unmetBefore = List.copyOf(unmet);
   }
 
+  /// Returns whether to offer a merge to the node at this address. If the address is listed and
+  /// also foreign, the listed member may have started again with an empty directory.
   private boolean isUnmet(Address seed) {
     return mayMergeWith(seed) && (foreign.contains(seed) || !isListed(seed));
   }
@@ -559,6 +527,12 @@ final class AntiEntropy {
     for (Address seed : seeds.all()) {
       if (!isMember(seed) && !lost.contains(seed)) {
         lost.add(seed);
+      }
+    }
+    // An address may have returned to this cluster.
+    for (int slot = 0; slot < table.slots() && !foreign.isEmpty(); slot++) {
+      if (table.has(slot) && table.state(slot) == MemberState.ALIVE) {
+        foreign.remove(table.address(slot));
       }
     }
     lost.removeIf(each -> foreign.contains(each) && !mayMergeWith(each));
@@ -616,29 +590,30 @@ final class AntiEntropy {
 
   void onJoinRefused(Step step, NodeId sender, Address from, SwimMessage.JoinRefused refused) {
     Address seed = refused.seed().orElse(from);
+    List<Address> retried = pending.retried(step.nowNanos());
     if (refused.foreign()
         && self.phase() != Phase.JOINING
-        && !isRetried(step, seed)
+        && !retried.contains(seed)
         && welcomeAgain(step, sender)) {
       return;
     }
+    pending.onAnswered(seed);
     if (refused.foreign() && self.phase() != Phase.JOINING) {
       // The address belongs to another cluster, so stop reconnecting to it. If a member of our
       // cluster returns to that address, it will rejoin on its own.
-      boolean first = foreign.size() < SeedList.SEEDS_MAX && foreign.add(seed);
+      boolean first = foreign.add(seed);
+      if (foreign.size() > SeedList.SEEDS_MAX) {
+        foreign.removeFirst();
+      }
       // Always report the refusal if a merge was requested. For periodic reconnects, report only
       // the first refusal.
-      if (!takeMerging() && !first && !isRetried(step, seed)) {
+      if (!first && retried.isEmpty()) {
         return;
       }
     }
     // Reset the silence timeout of all pending addresses, because the refusing seed may have been
     // contacted under a different address than it advertises.
     awaitingReply.replaceAll((_, _) -> step.nowNanos());
-    if (requested.remove(seed) != null) {
-      offeredToSwitch.remove(seed);
-      merging &= !requested.isEmpty();
-    }
     traceOutcome(step, seed, "refused: " + refused.reason());
     String why = seed + " refuses: " + refused.reason();
     step.effects()
@@ -659,7 +634,7 @@ final class AntiEntropy {
         || node.equals(self.id())
         || table.state(slot) == MemberState.LEFT
         || (table.state(slot) == MemberState.DEAD
-            && step.nowNanos() - table.sinceNanos(slot) >= LATE_WELCOME_NANOS)) {
+            && step.nowNanos() - table.sinceNanos(slot) >= PendingJoins.LATE_WELCOME_NANOS)) {
       return false;
     }
     welcome(step, node, table.address(slot), List.of());
@@ -667,7 +642,7 @@ final class AntiEntropy {
   }
 
   void onStreamClosed(Step step, Address to, String reason) {
-    offeredToSwitch.remove(to);
+    pending.endFirstStart(to::equals);
     if (awaitingReply.remove(to) != null && self.phase() == Phase.JOINING) {
       traceOutcome(step, to, "no answer: " + reason);
     }

@@ -244,9 +244,14 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     return self.started() && self.id().equals(id);
   }
 
-  /// Returns whether this node has asked to join, and will switch to whichever cluster welcomes it.
+  /// Returns whether this node has asked to join, and awaits a welcome from another cluster.
   public boolean followsWelcome() {
     return antiEntropy.followsWelcome();
+  }
+
+  /// Returns the addresses that an operator has asked this node to join, and that have not replied.
+  public List<Address> requestedJoins() {
+    return antiEntropy.pending().requested();
   }
 
   /// Returns the number of live members, including this node.
@@ -376,11 +381,11 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   }
 
   private void onWelcome(Step step, NodeId sender, SwimMessage.Welcome welcome) {
+    boolean merging = antiEntropy.pending().awaitsMerge();
     boolean admitted = antiEntropy.onWelcome(step, sender, welcome);
     if (!admitted) {
       return;
     }
-    boolean merging = antiEntropy.takeMerging();
     if (self.phase() == Phase.JOINING) {
       finishJoining(step);
       step.cancel(new SwimTimer.JoinAlone());
