@@ -10,6 +10,7 @@ import dev.dcore.node.context.Pass;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.etcd.EtcdAccounts;
 import dev.dcore.node.etcd.EtcdService;
+import dev.dcore.node.security.CredentialExpiries;
 import dev.dcore.node.security.Passes;
 import java.util.List;
 import java.util.Optional;
@@ -46,16 +47,23 @@ final class Identities {
   private final EtcdService service;
   private final EtcdAccounts accounts;
   private final Passes passes;
+  private final CredentialExpiries expiries;
   private final Tokens tokens = new Tokens();
 
-  Identities(EtcdService service, EtcdAccounts accounts, Passes passes) {
+  Identities(
+      EtcdService service, EtcdAccounts accounts, Passes passes, CredentialExpiries expiries) {
     this.service = service;
     this.accounts = accounts;
     this.passes = passes;
+    this.expiries = expiries;
   }
 
   EtcdAccounts accounts() {
     return accounts;
+  }
+
+  CredentialExpiries expiries() {
+    return expiries;
   }
 
   Passes passes() {

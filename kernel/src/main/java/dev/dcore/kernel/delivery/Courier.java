@@ -1,10 +1,12 @@
 package dev.dcore.kernel.delivery;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.former.Fate;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.messaging.Outcome;
@@ -136,6 +138,9 @@ public final class Courier implements Service {
   /// sequence number, which is a new one after a retry. It is 0 if there is no such dead letter.
   public record Revive(long number, boolean again) implements Question<Long> {}
 
+  /// Asks how much space the pending messages and the channels' values take.
+  public record Measure() implements Question<List<Occupancy>> {}
+
   private final Host host;
   private final DurableKeys keys;
   private final Outbox outbox;
@@ -151,6 +156,9 @@ public final class Courier implements Service {
     this.keys = host.keys("messages");
     this.outbox = new Outbox(host, keys, bytesMax);
     this.inbox = new Inbox(host, keys, application, bytesMax);
+    host.answer(
+        Measure.class,
+        (_, answer) -> answer.accept(List.of(outbox.occupancy(), inbox.occupancy())));
     host.serve(SUBJECT, this::onShipment);
     host.answer(
         Send.class,
@@ -179,6 +187,7 @@ public final class Courier implements Service {
                 _ -> answer.accept(0L)));
     host.answer(Read.class, this::read);
     host.answer(Handled.class, this::handled);
+    host.answer(Fate.Notice.class, (notice, _) -> onWrittenOff(notice));
   }
 
   @Override
@@ -200,6 +209,24 @@ public final class Courier implements Service {
       }
       case SUSPECTED, UPDATED, DIED, LEFT, REAPED, REPLACED -> {}
     }
+  }
+
+  /// What prevents duplicates is kept for as long as the write-off is remembered, because the
+  /// member may yet return.
+  private void onWrittenOff(Fate.Notice notice) {
+    if (!loaded && !keys.kept()) {
+      return;
+    }
+    whenOpen(
+        () -> {
+          if (notice.forgotten()) {
+            inbox.forget(notice.id());
+            outbox.forget(notice.aliases());
+          } else {
+            outbox.onWrittenOff(notice.aliases());
+          }
+        },
+        _ -> {});
   }
 
   /// Executes a [Read] directly, for an application that runs on the node's event loop.

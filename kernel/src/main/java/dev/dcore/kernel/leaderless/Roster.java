@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -115,6 +116,10 @@ final class Roster {
 
   boolean has(String name, NodeId id) {
     return id.equals(members.get(name));
+  }
+
+  Optional<NodeId> idOf(String name) {
+    return Optional.ofNullable(members.getOrDefault(name, departed.get(name)));
   }
 
   List<String> namesOf(NodeId id) {

@@ -12,6 +12,8 @@ import dev.dcore.kernel.cluster.stable.ViewFactory;
 import dev.dcore.kernel.cluster.swim.DecodedClaim;
 import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.cluster.swim.SwimInput;
+import dev.dcore.kernel.former.Fate;
+import dev.dcore.kernel.former.FormerMembers;
 import dev.dcore.kernel.founding.Founding;
 import dev.dcore.kernel.founding.Surroundings;
 import dev.dcore.kernel.identity.NodeId;
@@ -25,6 +27,7 @@ import dev.dcore.kernel.persistence.SharedDisk;
 import dev.dcore.kernel.replica.EraExchange;
 import dev.dcore.kernel.replica.Steps;
 import dev.dcore.kernel.restore.Era;
+import dev.dcore.kernel.runtime.AskOccupancy;
 import dev.dcore.kernel.runtime.AskTransfers;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
@@ -32,10 +35,12 @@ import dev.dcore.kernel.runtime.NodeConfig;
 import dev.dcore.kernel.runtime.Ports;
 import dev.dcore.kernel.runtime.RuntimeInput;
 import dev.dcore.kernel.runtime.RuntimeTrace;
+import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.TransportEvent;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The runtime of one node. It creates the node's protocols, and routes each input to them. It is
@@ -60,6 +65,7 @@ public final class NodeRuntime implements Loop {
   private final Swim swim;
   private final Boot boot;
   private final MembersSnapshotter snapshotter;
+  private final FormerMembers former;
   private final SeedCheck seeds;
   private final EventService events;
   private final GroupPart group;
@@ -69,6 +75,7 @@ public final class NodeRuntime implements Loop {
   private final Explanations explanations;
   private final Surveys surveys;
   private final GroupChanges changes;
+  private final Departures departures;
   private final AutomaticVoters voters;
 
   /// The components ("parts") that build on membership, in the order in which they receive events.
@@ -131,8 +138,7 @@ public final class NodeRuntime implements Loop {
             this::onMemberChanged);
     this.swim = membership.swim();
     this.router = membership.router();
-    this.snapshotter = new MembersSnapshotter(this, disk, swim, this::onMembersLoaded);
-    this.seeds = new SeedCheck(this, swim, router, config.settings().address());
+    this.seeds = new SeedCheck(this, swim, this::isWrittenOff, router, config.settings().address());
     this.events = new EventService(this, swim, router);
     this.group =
         new GroupPart(this, config, disk, ports.state(), swim, router, choices.of("raft"), steps);
@@ -143,17 +149,13 @@ public final class NodeRuntime implements Loop {
             router::nextRequest,
             (to, ticket, message) -> router.data(to, ticket, RequestMessages.TABLE, message),
             queue::handle);
-    router.add(
-        new FrameRouter.Family<>(
-            RequestMessages.TABLE,
-            _ -> false,
-            _ -> true,
-            (frame, _, message) -> onRequest(frame.sender(), message)));
+    routeRequests();
     this.services =
         new Services(
             this,
             () -> ports.alarm().wallMillis(nowNanos),
             swim,
+            this::isWrittenOff,
             router,
             requests,
             queue,
@@ -161,17 +163,31 @@ public final class NodeRuntime implements Loop {
             disk,
             config.cluster(),
             this::startIfLoaded);
+    this.former =
+        new FormerMembers(
+            services.host("former"), swim, config.swim().lifecycle(), new Followers());
+    this.snapshotter = new MembersSnapshotter(this, disk, swim, former, this::onMembersLoaded);
     this.explanations = new Explanations(services.host("evidence"), swim, this);
     this.surveys = new Surveys(services.host("peers"), swim, this);
     this.changes =
         new GroupChanges(services.host("changes"), group::toReplica, group.electionNanos());
-    this.voters = new AutomaticVoters(services.host("voters"), group::toReplica);
-    services.host("transfers").answer(AskTransfers.class, (_, to) -> to.accept(group.transfers()));
+    this.departures = new Departures(services.host("departures"), group);
+    this.voters = new AutomaticVoters(services.host("voters"), group, disk, departures);
+    answerMonitoring(services.host("transfers"));
     group.useEraExchange(
         new EraExchange(services.host("eras"), seeds::wasForcedToLeave, this::onSuperseded));
     services.add(factories);
     this.parts = List.of(requests, snapshotter, events, group, services);
     this.crashBetweenEffects = choices.of("runtime").buggify("crash-between-effects", 0.000_02);
+  }
+
+  private void routeRequests() {
+    router.add(
+        new FrameRouter.Family<>(
+            RequestMessages.TABLE,
+            _ -> false,
+            _ -> true,
+            (frame, _, message) -> onRequest(frame.sender(), message)));
   }
 
   /// Takes one input and executes all effects that follow from it.
@@ -266,6 +282,15 @@ public final class NodeRuntime implements Loop {
     }
   }
 
+  private void answerMonitoring(Host host) {
+    host.answer(AskTransfers.class, (_, to) -> to.accept(group.transfers()));
+    host.answer(
+        AskOccupancy.class,
+        (_, to) ->
+            to.accept(
+                Stream.concat(swim.occupancy().stream(), group.occupancy().stream()).toList()));
+  }
+
   private void onRequest(NodeId sender, RequestMessage message) {
     seeds.onMessage(sender, message);
     if (!swim.isSelf(sender)) {
@@ -279,7 +304,7 @@ public final class NodeRuntime implements Loop {
         if (started) {
           leaving = true;
           group.close();
-          voters.resign();
+          departures.resign();
           leaveIfReady();
         } else {
           halt("the node was asked to leave before it had started");
@@ -324,7 +349,7 @@ public final class NodeRuntime implements Loop {
   }
 
   private void leaveIfReady() {
-    if (leaving && group.closed() && !voters.resigning()) {
+    if (leaving && group.closed() && !departures.resigning()) {
       leaving = false;
       membership.toSwim(new SwimInput.Leave());
     }
@@ -351,11 +376,13 @@ public final class NodeRuntime implements Loop {
       NodeIdentity nodeIdentity = savedIdentity.identity();
       started = true;
       services.setIdentity(nodeIdentity);
+      departures.start(nodeIdentity.id());
       membership.prepare(nodeIdentity);
       // Start the parts before membership. If one of them fails to start, the node never joins the
       // cluster.
       parts.forEach(part -> part.start(nodeIdentity));
       membership.start(savedIdentity, snapshot);
+      former.start();
       seeds.remember(snapshot);
       services.ask(
           new Questions.SetUnreachableNodes(seeds::unreachedSeeds, seeds::formerMembers), _ -> {});
@@ -365,8 +392,9 @@ public final class NodeRuntime implements Loop {
       services.ask(
           new Founding.AskVoters(),
           first -> {
+            membership.onStoreBootstrapped();
             group.useVoters(first);
-            voters.start(nodeIdentity.id(), first);
+            voters.start(first);
           });
       router.open(() -> halted);
     }
@@ -388,9 +416,41 @@ public final class NodeRuntime implements Loop {
       case REAPED, REPLACED -> swim.paths().forget(member.id());
       case JOINED, DIED, LEFT, REVIVED, RESTARTED, SUSPECTED, REFUTED, UPDATED -> {}
     }
+    former.onMember(event);
     deliver(new Delivery.MemberChanged(event));
     parts.forEach(part -> part.onMember(event));
+    departures.onMember(event);
     voters.onMember(event);
+  }
+
+  private boolean isWrittenOff(NodeId id) {
+    return former.isWrittenOff(id);
+  }
+
+  private final class Followers implements FormerMembers.Followers {
+    @Override
+    public void forceLeave(NodeId id) {
+      membership.toSwim(new SwimInput.ForceLeave(id));
+    }
+
+    @Override
+    public void onWrittenOff(Fate.Notice notice, boolean byOperator) {
+      services.ask(notice, _ -> {});
+      Member member = swim.member(notice.id());
+      if (member != null) {
+        MemberEvent event = new MemberEvent(MemberEvent.Kind.UPDATED, member);
+        services.onMember(event);
+        voters.onMember(event);
+        if (byOperator) {
+          services.ask(new Surroundings.GiveUp(member), _ -> {});
+        }
+      }
+    }
+
+    @Override
+    public void save() {
+      snapshotter.onChange(swim.size() <= MembersSnapshot.LIVING_MAX);
+    }
   }
 
   // --------------------------------------------------------------------------------- for all parts

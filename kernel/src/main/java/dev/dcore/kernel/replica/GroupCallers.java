@@ -1,6 +1,7 @@
 package dev.dcore.kernel.replica;
 
 import dev.dcore.kernel.base.Abilities;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.consensus.Entry;
 import dev.dcore.kernel.consensus.RaftEffect;
 import dev.dcore.kernel.consensus.RaftInput;
@@ -540,6 +541,37 @@ final class GroupCallers {
     }
   }
 
+  /// Delivers the result of a leader query. If the query renewed a long lease, the result is held
+  /// until the lease's checkpoint has committed, so that later leaders honour the renewal.
+  ///
+  /// @param blockedReason why the quorum policy blocks commits, or an empty string if it does not
+  void answerAsLeader(
+      long nowNanos,
+      byte[] question,
+      GroupAnswer result,
+      String blockedReason,
+      Consumer<GroupAnswer> answer) {
+    Operation checkpoint =
+        result instanceof GroupAnswer.Replied(ClientReply.Answered _)
+            ? state.checkpointDue(question, clock(nowNanos))
+            : null;
+    if (checkpoint == null) {
+      answer.accept(result);
+    } else if (blockedReason.isEmpty()) {
+      GroupAnswer retry = new GroupAnswer.Replied(notLeader("the renewal was not logged", null));
+      Caller caller = Caller.writer(outcome -> answer.accept(isExecuted(outcome) ? result : retry));
+      pending.add(new Proposal(caller, checkpoint, true, 0));
+      added = true;
+    } else {
+      answer.accept(
+          GroupAnswer.rejected(ErrorCode.UNAVAILABLE, Client.WRITES_WAIT + blockedReason));
+    }
+  }
+
+  private static boolean isExecuted(GroupAnswer outcome) {
+    return outcome instanceof GroupAnswer.Replied(ClientReply.Written(Applied.Executed _));
+  }
+
   /// Fails all waiting callers. Requests that are still inside Raft are failed later, when Raft
   /// returns them.
   void stop(ClientReply.Stopped why) {
@@ -584,6 +616,10 @@ final class GroupCallers {
   /// Called when a snapshot starts to replace the state. New watches are deferred until [#onOpen].
   void onReplacing() {
     open = false;
+  }
+
+  List<Occupancy> occupancy() {
+    return companion.occupancy();
   }
 
   /// Lets the companion rebuild its view after a checkpoint or a snapshot was loaded.

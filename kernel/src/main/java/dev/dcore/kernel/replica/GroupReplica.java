@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.EffectQueue;
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.base.TimerQueue;
 import dev.dcore.kernel.consensus.Ballot;
 import dev.dcore.kernel.consensus.Boundary;
@@ -341,6 +342,11 @@ public final class GroupReplica {
   /// [Raft#transfers].
   public Map<NodeId, Long> transfers() {
     return driver.raft().transfers();
+  }
+
+  /// Returns how full the tables of watches are.
+  public List<Occupancy> occupancy() {
+    return callers.occupancy();
   }
 
   /// A reader of the state machine's keys, valid until the next entry is applied.

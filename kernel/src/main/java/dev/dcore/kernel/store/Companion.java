@@ -1,6 +1,8 @@
 package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.annotations.ExtensionPoint;
+import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Occupancy;
 import java.util.List;
 
 /// The local, unreplicated part of a state machine. It tracks what only a leader can know, such as
@@ -82,6 +84,14 @@ public interface Companion {
   /// @throws UnknownQuery if the bytes are not a valid request
   default boolean amend(byte[] question, StateHistory state) throws UnknownQuery {
     return false;
+  }
+
+  /// Returns how full the tables of watches are.
+  ///
+  /// @hidden
+  @Internal
+  default List<Occupancy> occupancy() {
+    return List.of();
   }
 
   /// Ends a watch, if it exists.

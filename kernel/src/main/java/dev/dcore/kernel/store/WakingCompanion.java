@@ -2,6 +2,7 @@ package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.persistence.state.Entry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -94,6 +95,11 @@ public abstract class WakingCompanion implements Companion {
     clock = state.clock();
     watches.put(watch, new Watch(watched(new String(question, StandardCharsets.UTF_8))));
     return ""; // An empty reason accepts the watch.
+  }
+
+  @Override
+  public List<Occupancy> occupancy() {
+    return List.of(new Occupancy("awaited_names", watches.size(), WATCHES_MAX));
   }
 
   @Override

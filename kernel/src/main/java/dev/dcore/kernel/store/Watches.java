@@ -2,6 +2,7 @@ package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.persistence.state.Entry;
@@ -185,6 +186,12 @@ public final class Watches {
 
   long revision() {
     return revision;
+  }
+
+  List<Occupancy> occupancy() {
+    return List.of(
+        new Occupancy("watches", owners.size(), limits.watchersMax()),
+        new Occupancy("watched_key_bytes", rangeBytes, RANGE_BYTES_MAX));
   }
 
   /// Returns why [#add] has just refused a watcher.

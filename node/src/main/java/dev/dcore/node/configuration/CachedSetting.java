@@ -5,12 +5,17 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.Setting;
 import dev.dcore.node.Subscription;
 import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /// A setting whose value is cached in a [SettingState].
 public final class CachedSetting<T> extends Setting<T> {
   private final VersionedConfiguration configuration;
   private final SettingState<T> state;
+  private final Set<Subscription> subscriptions = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean released = new AtomicBoolean();
 
   CachedSetting(VersionedConfiguration configuration, SettingState<T> state) {
     this.configuration = configuration;
@@ -44,6 +49,22 @@ public final class CachedSetting<T> extends Setting<T> {
 
   @Override
   public Subscription onChange(Consumer<T> listener) {
-    return state.onChange(listener);
+    Subscription subscription = state.onChange(listener);
+    subscriptions.add(subscription);
+    if (released.get()) {
+      subscription.close();
+    }
+    return () -> {
+      subscriptions.remove(subscription);
+      subscription.close();
+    };
+  }
+
+  @Override
+  public void release() {
+    if (released.compareAndSet(false, true)) {
+      subscriptions.forEach(Subscription::close);
+      configuration.followed().release(state);
+    }
   }
 }

@@ -4,6 +4,7 @@ import dev.dcore.io.coordinators.Control;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.StoreCalls;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.configuration.Change;
 import dev.dcore.kernel.configuration.ConfigurationDuty;
 import dev.dcore.kernel.configuration.ConfigurationKeys;
@@ -20,12 +21,12 @@ import dev.dcore.node.ChangeRefused;
 import dev.dcore.node.Configuration;
 import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +49,7 @@ public final class ConfigurationSession {
   private final Scheduler scheduler;
   private final ConfigurationDuty duty;
   private @Nullable Control startedControl;
-  private final Map<String, SettingGroup> followed = new ConcurrentHashMap<>();
+  private final FollowedKeys followed;
   private final Map<Long, CompletableFuture<Change>> pendingProposals = new ConcurrentHashMap<>();
 
   /// The keys that this program watches but cannot vote on, for example because it lacks write
@@ -63,6 +64,7 @@ public final class ConfigurationSession {
     this.member = member;
     this.scheduler = scheduler;
     this.duty = new ConfigurationDuty(member, new Listener());
+    this.followed = new FollowedKeys(scheduler, this::follow, this::unfollow);
   }
 
   public LinearizableStore store() {
@@ -73,18 +75,42 @@ public final class ConfigurationSession {
     return member;
   }
 
-  /// Starts to follow a key, and waits briefly for its value.
-  public <T> SettingState<T> follow(
-      String key, Class<T> type, T initial, Function<T, String> validator) {
-    SettingGroup group = group(key);
-    SettingState<T> setting =
-        new SettingState<>(group::run, key, new SettingValues<>(type, initial), validator);
-    group.add(setting);
+  /// Returns the size of the configuration, which is known only while the duty runs.
+  synchronized CompletableFuture<List<Occupancy>> occupancy() {
+    CompletableFuture<List<Occupancy>> tables = new CompletableFuture<>();
+    if (startedControl == null
+        || !startedControl.run(() -> tables.complete(List.of(duty.occupancy())))) {
+      tables.complete(List.of());
+    }
+    return tables;
+  }
+
+  FollowedKeys followed() {
+    return followed;
+  }
+
+  /// Returns whether this is a verdict that this program is about to delete, because it has
+  /// released the key.
+  synchronized boolean isResigning(ConfigurationKeys verdict) {
+    return startedControl != null
+        && verdict.number() == startedControl.lease()
+        && followed.get(verdict.name()) == null;
+  }
+
+  private void follow(String key) {
     // Voting requires a store session, so open one if necessary.
     boolean _ = control().takePart();
     boolean _ = control().run(() -> duty.follow(key));
-    group.awaitInitialValue();
-    return setting;
+  }
+
+  private void unfollow(String key) {
+    boolean _ =
+        control()
+            .run(
+                () -> {
+                  duty.unfollow(key);
+                  nonVotingKeys.remove(key);
+                });
   }
 
   /// Proposes a change to a key whose current state is `state`, and waits for the decision.
@@ -190,28 +216,30 @@ public final class ConfigurationSession {
     return control;
   }
 
-  private SettingGroup group(String key) {
-    return followed.computeIfAbsent(key, _ -> new SettingGroup(key, scheduler));
-  }
-
   /// Called on the duty's thread.
   private final class Listener implements ConfigurationListener {
     /// Validates a proposed value, and casts this program's vote. A positive `changeId` means that
     /// the value may have been entered by hand.
     @Override
     public void judge(String key, long changeId, byte[] value) {
-      group(key)
-          .validateAsync(
-              value,
-              changeId > 0,
-              refusal -> {
-                boolean _ = control().run(() -> duty.judged(key, changeId, refusal.sentence()));
-              });
+      SettingGroup group = followed.get(key);
+      if (group == null) {
+        return; // The duty is about to resign from the vote.
+      }
+      group.validateAsync(
+          value,
+          changeId > 0,
+          refusal -> {
+            boolean _ = control().run(() -> duty.judged(key, changeId, refusal.sentence()));
+          });
     }
 
     @Override
     public void changed(String key, Change change, byte[] value) {
-      group(key).apply(change.number(), change.hasValue() ? value : null);
+      SettingGroup group = followed.get(key);
+      if (group != null) {
+        group.apply(change.number(), change.hasValue() ? value : null);
+      }
     }
 
     /// Records that this program cannot vote on the key. Also warns if the program may not read the

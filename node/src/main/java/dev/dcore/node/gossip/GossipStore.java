@@ -3,6 +3,7 @@ package dev.dcore.node.gossip;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.StoreCalls;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -643,5 +644,10 @@ public final class GossipStore implements KvStore {
     } catch (KvStoreFailed e) {
       LOG.debug("cannot delete a stale health record; will retry with its next write", e);
     }
+  }
+
+  /// Returns how many leases this agent keeps.
+  public Occupancy leaseOccupancy() {
+    return leases.occupancy();
   }
 }

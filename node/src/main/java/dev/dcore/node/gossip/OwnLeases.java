@@ -1,6 +1,7 @@
 package dev.dcore.node.gossip;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.Lease;
@@ -219,5 +220,9 @@ final class OwnLeases {
         .limit(limit)
         .map(it -> new Lease(it.getKey(), it.getValue().ttlNanos, 0, it.getValue().keys.size()))
         .toList();
+  }
+
+  synchronized Occupancy occupancy() {
+    return new Occupancy("gossip_leases", leases.size(), LEASES_MAX);
   }
 }

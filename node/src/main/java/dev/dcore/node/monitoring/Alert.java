@@ -6,9 +6,11 @@ import static dev.dcore.node.monitoring.Alert.Severity.WARNING;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.node.base.Remedies;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +44,7 @@ public enum Alert {
       0,
       of(Metric.MEMBERS, "dead").above(0),
       "{agent} sees dead members ({value})",
-      "run `dcore explain NODE`, then restart the member, or run `dcore force-leave NODE` if it is"
+      "run `dcore explain NODE`, then restart the member, or run `dcore write-off NODE` if it is"
           + " gone for good"),
   VIEWS_DIFFER(
       WARNING,
@@ -183,7 +185,7 @@ public enum Alert {
       300,
       of(Metric.CRDT_REPLICAS, "unreachable").above(0),
       "{agent} cannot reach members that count towards its quorums ({value})",
-      "find them with `dcore crdt status`, then restart them, or run `dcore crdt forget NODE` if"
+      "find them with `dcore crdt status`, then restart them, or run `dcore write-off NODE` if"
           + " one is gone for good"),
   CRDT_STOPPED(
       CRITICAL,
@@ -196,13 +198,25 @@ public enum Alert {
       30,
       of(Metric.GOSSIP_CUT_OFF).above(0),
       "{agent} appears to be cut off, so the service health that it reports may be stale",
-      "run `dcore reachability`, or `dcore crdt forget NODE` for members that are gone for good"),
+      "run `dcore reachability`, or `dcore write-off NODE` for members that are gone for good"),
   CRDT_DATA_LOST(
       WARNING,
       0,
       of(Metric.CRDT_LOSSES).above(0),
       "{agent} has had to discard updates of replicated data types",
-      "see its log for the affected updates; the alert clears when the agent restarts");
+      "see its log for the affected updates; the alert clears when the agent restarts"),
+  TABLE_FILLS(
+      WARNING,
+      60,
+      of(Metric.TABLE_USED).per(Metric.TABLE_LIMIT).above(0.75),
+      "the table {table} of {agent} is more than three quarters full",
+      "see docs/reference/metrics.md#tables for how to make room"),
+  CREDENTIAL_EXPIRES(
+      WARNING,
+      0,
+      of(Metric.CREDENTIAL_REMAINING).per(Metric.CREDENTIAL_LIFETIME).below(0.1),
+      "the {kind} of {holder} has less than a tenth of its lifetime left",
+      "replace a token with `dcore access grant`, or a certificate with `dcore certs client`");
 
   /// How urgent an alert is.
   public enum Severity {
@@ -261,12 +275,13 @@ public enum Alert {
               .orElse(Double.NaN);
     }
 
-    OptionalDouble worst(List<Sample> samples) {
+    List<Sample> breaches(List<Sample> samples) {
       return samples.stream()
           .filter(this::matches)
-          .mapToDouble(each -> each.value() / divisor(each, samples))
-          .filter(value -> above ? value > limit : value < limit)
-          .reduce(above ? Math::max : Math::min);
+          .map(each -> new Sample(series(), each.labels(), each.value() / divisor(each, samples)))
+          .filter(each -> above ? each.value() > limit : each.value() < limit)
+          .sorted(Comparator.comparingDouble(each -> above ? -each.value() : each.value()))
+          .toList();
     }
   }
 
@@ -323,7 +338,18 @@ public enum Alert {
   /// @param agent the agent's name, or a placeholder
   /// @param value the value from [#worst], or a placeholder
   public String problem(String agent, String value) {
-    return problem.replace("{agent}", agent).replace("{value}", value);
+    return problem(agent, value, label -> label.toUpperCase(Locale.ROOT));
+  }
+
+  /// Describes the problem of one sample.
+  ///
+  /// @param labels returns a label's value, or a placeholder
+  public String problem(String agent, String value, UnaryOperator<String> labels) {
+    String text = problem.replace("{agent}", agent).replace("{value}", value);
+    for (String label : condition.metric.labels()) {
+      text = text.replace("{" + label + "}", labels.apply(label));
+    }
+    return text;
   }
 
   /// Returns what to do about the problem.
@@ -333,6 +359,11 @@ public enum Alert {
 
   /// Returns the value that is furthest beyond the threshold, or empty if no value crosses it.
   public OptionalDouble worst(List<Sample> samples) {
-    return condition.worst(samples);
+    return breaches(samples).stream().mapToDouble(Sample::value).findFirst();
+  }
+
+  /// Returns the values or ratios that cross the threshold, the worst first.
+  public List<Sample> breaches(List<Sample> samples) {
+    return condition.breaches(samples);
   }
 }

@@ -6,6 +6,7 @@ import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.access.AccessMachine;
 import dev.dcore.kernel.access.Rights;
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.kernel.secrets.Secrets;
@@ -82,6 +83,13 @@ final class Grants {
     var _ = requireSecured();
     var _ = await(passes.ready());
     return passes.grants();
+  }
+
+  /// Expired grants do not count, because they make room for new ones.
+  Occupancy occupancy() {
+    Instant now = context.scheduler().now();
+    long valid = passes.grants().stream().filter(each -> !each.hasExpired(now)).count();
+    return new Occupancy("grants", valid, GRANTS_MAX);
   }
 
   /// Stores a grant, replacing the holder's previous one.

@@ -2,6 +2,7 @@ package dev.dcore.node.security;
 
 import dev.dcore.io.identity.Tls;
 import dev.dcore.io.runtime.NodeLoop;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.node.Messages;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Manages a node's certificates, keys and access grants. On a node without credentials, only the
@@ -40,6 +42,7 @@ public final class SecurityFeature implements Feature, Served {
   private final StoreFeature store;
   private final Passes passes;
   private final Grants grants;
+  private final CredentialExpiries expiries;
 
   public SecurityFeature(
       NodeContext context,
@@ -52,6 +55,7 @@ public final class SecurityFeature implements Feature, Served {
     this.context = context;
     this.store = store;
     passes = new Passes(context, store.sharesMachines());
+    expiries = new CredentialExpiries(passes::expiries);
     directory = options.credentials();
     if (directory == null) {
       secured = null;
@@ -91,6 +95,18 @@ public final class SecurityFeature implements Feature, Served {
       secured.upkeep().start();
       new MarkFolding(context, store).start();
     }
+  }
+
+  @Override
+  public CompletableFuture<List<Occupancy>> occupancy() {
+    return secured == null
+        ? CompletableFuture.completedFuture(List.of())
+        : context
+            .ask(new SecretSharing.Read())
+            .thenApply(
+                secrets ->
+                    Stream.concat(secrets.occupancy().stream(), Stream.of(grants.occupancy()))
+                        .toList());
   }
 
   @Override
@@ -134,6 +150,10 @@ public final class SecurityFeature implements Feature, Served {
   /// empty if it is not locked out, or has no credentials.
   public Optional<String> rejection() {
     return secured == null ? Optional.empty() : secured.rejection();
+  }
+
+  public CredentialExpiries credentialExpiries() {
+    return expiries;
   }
 
   public Passes passes() {

@@ -6,22 +6,31 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.io.coordinators.StoreCalls;
+import dev.dcore.kernel.access.AccessMachine;
+import dev.dcore.kernel.access.AccessMachine.Premise;
 import dev.dcore.kernel.access.Rights;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.kernel.secrets.Secrets;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.testing.Soak;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.assembly.MemberNode;
+import dev.dcore.node.client.DcoreClient;
 import dev.dcore.node.security.Passes;
 import dev.dcore.node.security.SecurityFeature;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,6 +55,11 @@ final class GrantedNamesTest {
       node.awaitUp(SETTLE).keyValues().put("first", "write");
       AdminClient owner = AdminClient.of(AgentFacts.read(home).orElseThrow(), home);
 
+      grant(owner, name(-1));
+      grant(owner, name(-2));
+      Premise lasting = premise(node, name(-1));
+      Premise revoked = premise(node, name(-2));
+      owner.delete("/v1/access", "name", name(-2));
       long firstNanos = build(owner, 0, 20);
       build(owner, 20, names);
       long lastNanos = build(owner, names, names + 20);
@@ -59,7 +73,58 @@ final class GrantedNamesTest {
         assertEquals(Rights.NONE, passes(node).ofCertificate(name(i)).orElseThrow().rights());
       }
       assertTrue(passes(node).ofCertificate("gateway").isEmpty());
+
+      long unfolded = secrets.all("access/").size();
+      long storeBytes = node.group().orElseThrow().usage().get().heldBytes();
+      assertTrue(storeBytes < (160 << 10) + 500 * unfolded, storeBytes + " bytes");
+      assertTrue(storeAccepts(node, lasting));
+      assertTrue(storeAccepts(node, Passes.unnamed("gateway")));
+      assertTrue(storeAccepts(node, new Premise("access/granted-by-0.3", 1)));
+      assertFalse(storeAccepts(node, revoked));
+      assertFalse(storeAccepts(node, Passes.unnamed(name(-2))));
+      grant(owner, name(-2));
+      assertTrue(storeAccepts(node, premise(node, name(-2))));
+      assertFalse(storeAccepts(node, revoked));
     }
+  }
+
+  private static Premise premise(Node node, String holder) throws Exception {
+    return new Premise("access/" + holder, secrets(node).version("access/" + holder));
+  }
+
+  private static boolean storeAccepts(Node node, Premise premise) throws Exception {
+    byte[] guard = AccessMachine.guard(List.of(premise));
+    return node.group().orElseThrow().query(guard, ReadLevel.LINEARIZABLE).get().length == 0;
+  }
+
+  @Test
+  void aBuildCanDeleteWhatItCreatedUnderItsPrefix() throws Exception {
+    SecuredAgents agents = started();
+    String token =
+        agents.owner("n1").post("/v1/access", "name", "ci", "write", "ci/").exact("token");
+    try (DcoreClient client = agents.client("n1", token)) {
+      LinearizableStore locks = client.locks();
+      locks.counter("ci/zero").add(0);
+      locks.counter("ci/deleted").add(1);
+      locks.counter("ci/deleted").delete();
+      locks.barrier("ci/b", 1).await(SETTLE);
+      locks.barrier("ci/b", 1).delete();
+      locks.group("ci/g").announce(Map.of());
+      locks.group("ci/g").withdraw();
+      client.configuration().setting("ci/s", Integer.class, 1).release();
+      client.configuration().purge("ci/s");
+      assertThrows(KvStoreFailed.class, () -> locks.counter("other").delete());
+      Thread.sleep(Duration.ofSeconds(1));
+
+      var stored = StoreCalls.list(agents.node("n2").locks().store(), Bytes.utf8("dcore/"));
+      assertEquals(
+          List.of(),
+          stored.stream()
+              .map(it -> new String(it.key(), StandardCharsets.UTF_8))
+              .filter(key -> key.contains("/ci"))
+              .toList());
+    }
+    agents.stop();
   }
 
   @Test
@@ -116,6 +181,7 @@ final class GrantedNamesTest {
       assertEquals(Rights.NONE, passes.ofCertificate("eve").orElseThrow().rights());
       assertNotEquals(Rights.NONE, passes.ofCertificate("alice").orElseThrow().rights());
       assertTrue(passes.ofCertificate("gateway").isEmpty());
+      assertTrue(storeAccepts(agents.node(agent), premise(agents.node(agent), "alice")));
       AdminClient eve = agents.http(agent, token);
       assertEquals(
           ErrorCode.UNAUTHENTICATED,

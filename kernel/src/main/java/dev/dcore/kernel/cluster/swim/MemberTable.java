@@ -2,6 +2,7 @@ package dev.dcore.kernel.cluster.swim;
 
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
@@ -95,6 +96,12 @@ final class MemberTable {
   /// @param ownName the name of the local node, which has no row
   MemberTable(String ownName) {
     this.ownName = ownName;
+  }
+
+  List<Occupancy> occupancy() {
+    return List.of(
+        new Occupancy("members", size(), MEMBERS_MAX),
+        new Occupancy("member_bytes", bytes, BYTES_MAX));
   }
 
   /// Returns the number of members in any state.
@@ -228,6 +235,10 @@ final class MemberTable {
   long sinceNanos(int slot) {
     AccusationState details = accusationStateOrNull(slot);
     return details == null ? 0 : details.sinceNanos;
+  }
+
+  void backdate(int slot, long sinceNanos) {
+    accusationState(slot).sinceNanos = Math.min(sinceNanos(slot), sinceNanos);
   }
 
   /// Returns the member's mutable evidence log, and creates it if necessary.

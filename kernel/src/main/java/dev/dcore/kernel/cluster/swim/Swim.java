@@ -5,9 +5,11 @@ import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Members;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.ProtocolRange;
@@ -216,6 +218,20 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     return seeds.isAwaited();
   }
 
+  /// Records that a member has been in this state for longer than this process has seen, so that it
+  /// is reaped on time. Does nothing if the member is in another state.
+  public void backdate(NodeId id, MemberState state, long sinceNanos) {
+    int slot = view.table().slot(id);
+    if (slot != MemberTable.NONE && view.table().state(slot) == state) {
+      view.table().backdate(slot, sinceNanos);
+    }
+  }
+
+  /// Forgets a member that was reaped long ago.
+  public void dropTombstone(NodeId id) {
+    view.reaper().remove(id);
+  }
+
   /// Returns this node's lifecycle phase.
   public Phase phase() {
     return self.phase();
@@ -244,9 +260,19 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     return self.started() && self.id().equals(id);
   }
 
-  /// Returns whether this node has asked to join, and will switch to whichever cluster welcomes it.
+  /// Returns whether this node has asked to join, and awaits a welcome from another cluster.
   public boolean followsWelcome() {
     return antiEntropy.followsWelcome();
+  }
+
+  /// Returns how full the member table is.
+  public List<Occupancy> occupancy() {
+    return view.table().occupancy();
+  }
+
+  /// Returns the addresses that an operator has asked this node to join, and that have not replied.
+  public List<Address> requestedJoins() {
+    return antiEntropy.pending().requested();
   }
 
   /// Returns the number of live members, including this node.
@@ -376,11 +402,11 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   }
 
   private void onWelcome(Step step, NodeId sender, SwimMessage.Welcome welcome) {
+    boolean merging = antiEntropy.pending().awaitsMerge();
     boolean admitted = antiEntropy.onWelcome(step, sender, welcome);
     if (!admitted) {
       return;
     }
-    boolean merging = antiEntropy.takeMerging();
     if (self.phase() == Phase.JOINING) {
       finishJoining(step);
       step.cancel(new SwimTimer.JoinAlone());
