@@ -5,20 +5,27 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.delivery.Courier;
 import dev.dcore.kernel.delivery.Item;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.former.Fate;
 import dev.dcore.kernel.identity.NodeIdentity;
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.persistence.state.OrderedView;
+import dev.dcore.kernel.service.DurableKeys;
 import dev.dcore.kernel.service.DurableKeys.Edit;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.sim.persistence.DiskFaults;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.service.SimulatedCluster;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -32,6 +39,7 @@ class CourierTroublesTest {
   private static final String KEY = "key ";
 
   private final List<Long> received = new ArrayList<>();
+  private final List<DurableKeys> storages = new ArrayList<>();
   private final SimulatedCluster cluster = SimulatedCluster.start(1, 2, Taker::new);
   private final SimProcess sender = cluster.nodes().get(0);
   private final SimProcess receiver = cluster.nodes().get(1);
@@ -41,7 +49,7 @@ class CourierTroublesTest {
     private final Courier courier;
 
     Taker(Host host) {
-      this.courier = new Courier(host, this::receive, ROOM_BYTES);
+      this.courier = new Courier(notingStorage(host), this::receive, ROOM_BYTES);
     }
 
     private void receive(Courier.Arrival arrival) {
@@ -71,6 +79,20 @@ class CourierTroublesTest {
     public void onMember(MemberEvent event) {
       courier.onMember(event);
     }
+  }
+
+  private Host notingStorage(Host host) {
+    return (Host)
+        Proxy.newProxyInstance(
+            Host.class.getClassLoader(),
+            new Class<?>[] {Host.class},
+            (_, method, arguments) -> {
+              Object result = method.invoke(host, arguments);
+              if (result instanceof DurableKeys keys) {
+                storages.add(keys);
+              }
+              return result;
+            });
   }
 
   private static Courier.Send message(String to, long timeoutNanos) {
@@ -251,5 +273,26 @@ class CourierTroublesTest {
     assertEquals("", fateOf(first + 2));
     assertEquals("", fateOf(sendAndRun(value("a", 0))));
     assertEquals("", fateOf(sendAndRun(value("c", third))));
+  }
+
+  @Test
+  void bothEndsOfARouteOutlastAWriteOffUntilItIsForgotten() {
+    assertEquals("", send(receiver.name(), HOUR));
+    cluster.runFor(Duration.ofSeconds(1));
+    int before = storedKeys();
+    for (boolean forgotten : List.of(false, true)) {
+      for (SimProcess node : cluster.nodes()) {
+        Member other = node.members().getLast();
+        node.ask(new Fate.Notice(other.id(), Set.of(other.name()), forgotten), _ -> {});
+      }
+      cluster.runFor(Duration.ofSeconds(1));
+      assertEquals(forgotten ? before - 2 : before, storedKeys());
+    }
+  }
+
+  private int storedKeys() {
+    return storages.stream()
+        .mapToInt(keys -> keys.read().list(KeyRange.ALL, 100, OrderedView.Order.ASCENDING).size())
+        .sum();
   }
 }
