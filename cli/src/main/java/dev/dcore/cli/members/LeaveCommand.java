@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
     })
 public final class LeaveCommand extends AskingCommand {
   /// Maximum time to wait for the agent to exit. It exceeds the slowest graceful shutdown.
-  private static final Duration TIMEOUT = Duration.ofSeconds(45);
+  private static final Duration TIMEOUT = Duration.ofSeconds(65);
 
   private record Left(String left) {}
 

@@ -49,7 +49,8 @@ public final class VotePolicy {
     members.forEach(member -> byId.put(member.id(), member));
     Predicate<NodeId> nobody = _ -> false;
     return autopilot
-        .next(nowNanos, new Roster(raft, byId::get, nobody, nobody, nobody, Autopilot.SILENCE_NANOS))
+        .next(
+            nowNanos, new Roster(raft, byId::get, nobody, nobody, nobody, Autopilot.SILENCE_NANOS))
         .map(change -> new Change(change.add(), change.remove()))
         .orElse(null);
   }

@@ -79,8 +79,10 @@ final class Departures {
   private NodeId self = NodeId.NONE;
   private boolean resigning;
 
-  /// When this node began to resign.
-  private long beganNanos;
+  /// The term of the leader that was last asked, and by when that leader should know the standbys.
+  private long askedTerm;
+
+  private long expectsUntilNanos;
 
   Departures(Host host, GroupPart group) {
     this.host = host;
@@ -142,7 +144,12 @@ final class Departures {
   Roster roster(RaftStatus raft) {
     long silenceNanos = Math.max(Autopilot.SILENCE_NANOS, group.electionNanos());
     return new Roster(
-        raft, host::member, stopping::contains, leaving::contains, host::isWrittenOff, silenceNanos);
+        raft,
+        host::member,
+        stopping::contains,
+        leaving::contains,
+        host::isWrittenOff,
+        silenceNanos);
   }
 
   private Outcome standBy() {
@@ -154,7 +161,8 @@ final class Departures {
   /// Whether a request needs no retry: it succeeded, or the node's release does not know it.
   static boolean isFinal(Outcome outcome) {
     return outcome instanceof Outcome.Ok
-        || (outcome instanceof Outcome.Rejected rejected && rejected.code() == ErrorCode.UNSUPPORTED);
+        || (outcome instanceof Outcome.Rejected rejected
+            && rejected.code() == ErrorCode.UNSUPPORTED);
   }
 
   // ------------------------------------------------------------------------------------- this node
@@ -173,7 +181,6 @@ final class Departures {
       return;
     }
     resigning = true;
-    beganNanos = host.nowNanos();
     timers.set(Timer.GIVE_UP, RESIGN_NANOS);
     Autopilot pilot = autopilot;
     Configuration voters = raft.configuration();
@@ -190,7 +197,9 @@ final class Departures {
             .toList();
     if (!candidates.isEmpty()) {
       askToStandBy(candidates);
-    } else if (!voters.votes(self) || voters.joint() || pilot.mayResign(self, voters, this::isPresent)) {
+    } else if (!voters.votes(self)
+        || voters.joint()
+        || pilot.mayResign(self, voters, this::isPresent)) {
       askLeader(); // A learner asks too, because the leader may be promoting it.
     } else {
       finish();
@@ -217,6 +226,7 @@ final class Departures {
 
   private void askToStandBy(List<NodeId> candidates) {
     timers.set(Timer.RESIGN, PAUSE_NANOS);
+    long beganNanos = host.nowNanos();
     int[] refusals = {0};
     for (NodeId candidate : candidates) {
       host.call(
@@ -229,7 +239,9 @@ final class Departures {
             if (outcome instanceof Outcome.Ok) {
               standbys.add(candidate);
               timers.set(Timer.GIVE_UP, HAND_OVER_NANOS - elapsedNanos);
-            } else if (!isFinal(outcome) && ++refusals[0] == candidates.size() && elapsedNanos < PAUSE_NANOS) {
+            } else if (!isFinal(outcome)
+                && ++refusals[0] == candidates.size()
+                && elapsedNanos < PAUSE_NANOS) {
               timers.set(Timer.RESIGN, 0);
             }
           });
@@ -243,7 +255,8 @@ final class Departures {
       case WARN -> {
         RaftStatus raft = group.runningRaft();
         if (raft != null && isPresent(self) && !raft.configuration().decides(this::isPresent)) {
-          host.trace(new VotersTrace.MajorityLeft("the store has lost its majority" + remedy(raft)));
+          host.trace(
+              new VotersTrace.MajorityLeft("the store has lost its majority" + remedy(raft)));
         }
       }
     }
@@ -260,9 +273,13 @@ final class Departures {
       timers.set(Timer.RESIGN, RETRY_NANOS);
       return;
     }
-    // Allow for an election, and for the standbys to find the new leader.
+    if (raft.term() != askedTerm) {
+      // A learner finds a new leader only after its own election timeout.
+      askedTerm = raft.term();
+      expectsUntilNanos = host.nowNanos() + RESIGN_NANOS + 2 * group.electionNanos();
+    }
     boolean expectsSuccessor =
-        host.nowNanos() - beganNanos < RESIGN_NANOS + 4 * group.electionNanos()
+        host.nowNanos() < expectsUntilNanos
             && standbys.stream().anyMatch(id -> couldSucceed(id, raft.configuration()));
     host.call(
         leader,
@@ -291,14 +308,17 @@ final class Departures {
     if (voters.decides(id -> id.equals(self) || isPresent(id))
         && !voters.decides(this::isPresent)
         && host.members().stream().anyMatch(member -> isPresent(member.id()))) {
-      host.trace(new VotersTrace.MajorityEnds("this departure ends the store's majority" + remedy(raft)));
+      host.trace(
+          new VotersTrace.MajorityEnds("this departure ends the store's majority" + remedy(raft)));
     }
   }
 
   private void tellVoters(String subject) {
     RaftStatus raft = autopilot == null ? null : group.runningRaft();
     if (raft != null && (raft.configuration().votes(self) || isLasting())) {
-      raft.configuration().all().stream().filter(id -> !id.equals(self) && isPresent(id)).forEach(id -> host.tell(id, subject, new byte[0]));
+      raft.configuration().all().stream()
+          .filter(id -> !id.equals(self) && isPresent(id))
+          .forEach(id -> host.tell(id, subject, new byte[0]));
     }
   }
 
@@ -307,7 +327,9 @@ final class Departures {
         .filter(id -> !isPresent(id))
         .map(this::nameOf)
         .sorted()
-        .collect(Collectors.joining(", ", ": keep the data of ", ", and start them again to resume writes"));
+        .collect(
+            Collectors.joining(
+                ", ", ": keep the data of ", ", and start them again to resume writes"));
   }
 
   private String nameOf(NodeId id) {

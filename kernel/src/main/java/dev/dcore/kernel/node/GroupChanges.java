@@ -174,7 +174,9 @@ final class GroupChanges {
       Member temporary = temporaryVoter(change.request(), raft);
       if (temporary != null) {
         String why = " is a temporary member, which never votes: restart it without that option";
-        change.answer().accept(GroupAnswer.rejected(ErrorCode.FAILED_PRECONDITION, temporary.name() + why));
+        change
+            .answer()
+            .accept(GroupAnswer.rejected(ErrorCode.FAILED_PRECONDITION, temporary.name() + why));
         return;
       }
       if (raft.role() != Role.LEADER) {

@@ -381,7 +381,9 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
     if (replica != null && isShared()) {
       replica.request(now(), new GroupRequest.AskStatus(), answers::add); // Answered at once.
     }
-    return !answers.isEmpty() && answers.getFirst() instanceof GroupAnswer.Status status && status.stopped().isEmpty()
+    return !answers.isEmpty()
+            && answers.getFirst() instanceof GroupAnswer.Status status
+            && status.stopped().isEmpty()
         ? status.raft()
         : null;
   }
@@ -616,8 +618,8 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
           replica.gone(now(), event.member().id());
         }
       }
-      case REAPED -> calledAddresses.remove(event.member().id());
-      case JOINED, SUSPECTED, REFUTED, REVIVED, UPDATED, REPLACED -> {}
+      case REAPED, REPLACED -> calledAddresses.remove(event.member().id());
+      case JOINED, SUSPECTED, REFUTED, REVIVED, UPDATED -> {}
     }
   }
 

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 /// to a learner, because nobody knows whether it will return. If it does, it claims the vote back
 /// ([Seniority]).
 ///
-/// Invariants: the store never has fewer voters than it began with, and a temporary member is
-/// never promoted.
+/// Invariants: the store never has fewer voters than it began with, and a temporary member is never
+/// promoted.
 ///
 /// Voters that leave without a successor are demoted in pairs, so that the number of voters stays
 /// odd. Demoting a single voter would gain nothing: five voters and four voters both need a quorum
@@ -204,13 +204,15 @@ public final class Autopilot {
   private Optional<Change> shrink(Predicate<NodeId> overdue, Roster roster) {
     List<NodeId> voters = roster.voters();
     List<NodeId> kept = irremovable(voters);
-    List<NodeId> unwanted = filter(voters, overdue.or(id -> roster.hasLeft(id) && !kept.contains(id)));
+    List<NodeId> unwanted =
+        filter(voters, overdue.or(id -> roster.hasLeft(id) && !kept.contains(id)));
     int count = Math.min(unwanted.size(), voters.size() - founderCount);
     // Keep the number of voters odd, unless a voter is not expected back.
     if (unwanted.stream().noneMatch(overdue) && (voters.size() - count) % 2 == 0) {
       count--;
     }
-    return propose(new Change(List.of(), unwanted.subList(0, Math.max(0, count))), List.of(), roster);
+    return propose(
+        new Change(List.of(), unwanted.subList(0, Math.max(0, count))), List.of(), roster);
   }
 
   /// Promotes learners to reach the next odd number of voters, because an even number tolerates no
@@ -222,7 +224,8 @@ public final class Autopilot {
       return Optional.empty();
     }
     for (int i = 0; i < count; i++) {
-      voters.add(bestFirst(filter(candidates, id -> !voters.contains(id)), voters, roster).getFirst());
+      voters.add(
+          bestFirst(filter(candidates, id -> !voters.contains(id)), voters, roster).getFirst());
     }
     return propose(new Change(filter(voters, candidates::contains), List.of()), List.of(), roster);
   }

@@ -60,20 +60,22 @@ public record Roster(
 
   /// Returns the learners that could vote now.
   List<NodeId> ready() {
-    return eligible().filter(this::isCaughtUp).map(Follower::id).toList();
+    return eligible().filter(this::isCaughtUp).map(Follower::id).filter(this::isPresent).toList();
   }
 
-  /// Whether the majority depends on this voter, and a learner is catching up that could succeed
-  /// it.
+  /// Whether a leaving voter should wait for a learner that cannot succeed it yet. It should if the
+  /// majority depends on it. So should the leader, because an election restarts the catch-up.
   public boolean shouldAwaitSuccessor(NodeId voter) {
-    return !raft.configuration().decides(id -> !id.equals(voter) && isPresent(id))
-        && eligible().anyMatch(each -> !isCaughtUp(each));
+    boolean needed = !raft.configuration().decides(id -> !id.equals(voter) && isPresent(id));
+    return eligible()
+        .anyMatch(each -> needed || (voter.equals(raft.leader()) && !isCaughtUp(each)));
   }
 
   private Stream<Follower> eligible() {
     return raft.followers().stream()
         .filter(each -> !each.votes() && each.able() && !isTemporary(each.id()))
-        .filter(each -> !stopping.test(each.id()) && isPresent(each.id()));
+        .filter(
+            each -> !stopping.test(each.id()) && is(each.id(), it -> it.state().participates()));
   }
 
   private boolean isCaughtUp(Follower learner) {

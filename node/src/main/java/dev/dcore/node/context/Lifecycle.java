@@ -20,8 +20,8 @@ public final class Lifecycle {
   /// takes longer is unusable.
   private static final Duration BOOT_TIMEOUT = Duration.ofSeconds(10);
 
-  /// How long [#close] waits for the node to leave. The protocols allow 20 seconds to hand over
-  /// a vote, and one second to notify the other members.
+  /// How long [#close] waits for the node to leave. The protocols allow 20 seconds to hand over a
+  /// vote, and one second to notify the other members.
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(22);
 
   private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);

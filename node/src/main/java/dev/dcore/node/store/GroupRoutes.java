@@ -4,6 +4,7 @@ import static dev.dcore.node.admin.Routes.await;
 
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the operations of [GroupApi] for the replica's status, leadership transfer and changes of
@@ -140,8 +142,11 @@ public record GroupRoutes(NodeContext context, StoreFeature store) {
     Map<NodeId, String> names = names();
     List<NodeId> leaving = new ArrayList<>();
     for (String each : request.remove()) {
+      // A member that has left may have handed its vote over already.
+      Stream<NodeId> departed =
+          context.members().stream().filter(it -> it.state() == MemberState.LEFT).map(Member::id);
       leaving.add(
-          voters(group).stream()
+          Stream.concat(voters(group).stream(), departed)
               .filter(id -> each.equals(id.toString()) || each.equals(names.get(id)))
               .findFirst()
               .orElseThrow(() -> notAVoter(each)));

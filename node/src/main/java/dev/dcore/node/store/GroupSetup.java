@@ -53,7 +53,8 @@ public record GroupSetup(
   ///
   /// @param hasSeeds whether the node was given seed addresses through which to join a cluster
   /// @param temporary whether the node is a temporary member
-  public Start start(Path directory, StateKind kind, boolean hasSeeds, boolean temporary) throws NodeFailed {
+  public Start start(Path directory, StateKind kind, boolean hasSeeds, boolean temporary)
+      throws NodeFailed {
     if (machine != null && !machines.isEmpty()) {
       throw new IllegalArgumentException(
           "an unnamed state machine replaces the key-value store and cannot be combined with "
@@ -111,18 +112,20 @@ public record GroupSetup(
   private void requireNoVote(Path directory, boolean restored) throws NodeFailed {
     if (restored) {
       throw new NodeFailed(
-          directory + " was restored from a backup, but a temporary member never votes:"
-          + " restore the lasting members instead");
+          directory
+              + " was restored from a backup, but a temporary member never votes:"
+              + " restore the lasting members instead");
     }
     try {
       boolean votes =
           voters == null
               ? expected == 0 && (machine != null || !machines.isEmpty())
-              : voters.isEmpty() || IdentityDirectory.find(directory).filter(voters::contains).isPresent();
+              : voters.isEmpty()
+                  || IdentityDirectory.find(directory).filter(voters::contains).isPresent();
       if (votes) {
         throw new IllegalArgumentException(
             "a temporary member never votes, but this node would be an initial voter:"
-            + " set expect, or name other voters");
+                + " set expect, or name other voters");
       }
     } catch (IOException e) {
       throw new NodeFailed(String.valueOf(e.getMessage()), e);

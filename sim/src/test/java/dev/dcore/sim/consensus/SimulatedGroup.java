@@ -129,6 +129,18 @@ final class SimulatedGroup implements Observer {
     return node(number);
   }
 
+  /// Like [#learner()], with tags. It joins through the leader, so `n1` may be gone.
+  SimProcess learner(Metadata tags) {
+    int number = simulation.processes().size() + 1;
+    String name = "n" + number;
+    add(
+        number,
+        configs.apply(voters),
+        new Swim.Settings(name, Simulation.address(name), tags, List.of(leader().address())));
+    node(number).start();
+    return node(number);
+  }
+
   /// Adds and starts a non-voting member at the address of a departed one.
   SimProcess inPlaceOf(SimProcess gone) {
     int number = simulation.processes().size() + 1;
@@ -144,6 +156,10 @@ final class SimulatedGroup implements Observer {
   private void add(int number, GroupConfig group, Address address) {
     Swim.Settings settings =
         new Swim.Settings("n" + number, address, Metadata.EMPTY, List.of(Simulation.address("n1")));
+    add(number, group, settings);
+  }
+
+  private void add(int number, GroupConfig group, Swim.Settings settings) {
     SimProcess process =
         simulation.add(new NodeConfig("simulated", SwimConfig.DEFAULT, settings).withGroup(group));
     process.disk().load(IdentityFiles.of(id(number)));
