@@ -236,6 +236,20 @@ final class Deployment {
     platformOf(incarnation(name).node()).crash();
   }
 
+  /// Shuts these nodes down gracefully, all at the same time. They stay down.
+  void closeTogether(List<String> names) throws InterruptedException {
+    List<Thread> closing =
+        names.stream().map(name -> Thread.startVirtualThread(() -> close(name))).toList();
+    for (Thread each : closing) {
+      each.join();
+    }
+  }
+
+  /// Whether the agents choose the voters themselves.
+  boolean managesVoters() {
+    return expectedNodes > 0;
+  }
+
   /// Kills a node. It stays down.
   void kill(String name) {
     runState.recordDisturbance();

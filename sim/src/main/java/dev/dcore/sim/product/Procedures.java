@@ -1,6 +1,7 @@
 package dev.dcore.sim.product;
 
 import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
@@ -65,7 +66,9 @@ final class Procedures {
     FILL_STORE,
     ROTATE_KEYS,
     /// Partitions a node until its leases expire. The other faults are too short for that.
-    LONG_OUTAGE
+    LONG_OUTAGE,
+    /// Replaces every agent with a new machine, one by one or all at once.
+    REPLACE_MACHINES
   }
 
   private final Simulation simulation;
@@ -137,6 +140,13 @@ final class Procedures {
       case FILL_STORE -> fill(replica, delay);
       case ROTATE_KEYS -> rotateKeys(anyNode);
       case LONG_OUTAGE -> outage(anyNode, random);
+      case REPLACE_MACHINES -> {
+        List<String> old = deployment.replicas();
+        int batch = random.chance(0.5) ? 1 : old.size();
+        for (int i = 0; i < old.size(); i += batch) {
+          replace(old.subList(i, i + batch), delay);
+        }
+      }
     }
   }
 
@@ -177,6 +187,48 @@ final class Procedures {
     }
   }
 
+  /// Starts a successor for each of these agents, and then shuts them down together. If the cluster
+  /// manages its voters and no fault interferes, the store must survive that without a command.
+  private void replace(List<String> old, Duration overlap)
+      throws IOException, InterruptedException {
+    long began = Simulated.nanos();
+    for (String name : old) {
+      String successor = deployment.add();
+      deployment.start(successor);
+      report(successor, "joins to replace " + name);
+    }
+    Eventually.await("the successors do not join", deployment::findDisagreement);
+    Thread.sleep(overlap);
+    old.forEach(deployment::retire);
+    if (deployment.managesVoters()) {
+      deployment.closeTogether(old);
+      if (runState.isDisturbedSince(began) && !haveLostVotes(old)) {
+        for (String name : old) {
+          report(name, "is started again, because a fault has prevented a handover");
+          deployment.start(name);
+        }
+      }
+    }
+    // This fails if the majority is gone. The other procedures also rely on all voters running.
+    makeAgentsVoters();
+    deployment.closeTogether(old);
+    old.forEach(deployment::remove);
+  }
+
+  private boolean haveLostVotes(List<String> retired) throws InterruptedException {
+    for (String name : deployment.replicas()) {
+      RaftStatus raft =
+          Eventually.retry(
+              name + " has no status",
+              () -> Dcore.await(node(name).group().orElseThrow().status()).raft());
+      if (raft.leader() == null
+          || retired.stream().map(deployment::id).anyMatch(raft.configuration()::votes)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   private void makeAgentsVoters() throws InterruptedException {
     reconfigure(deployment.ids());
   }
@@ -212,6 +264,8 @@ final class Procedures {
         !deployment.embedded().isEmpty() && splitBrainPossible && random.chance(0.5);
     if (splitBrain) {
       giveEmbeddedMembersMajority(first);
+    } else if (deployment.managesVoters() && !deployment.embedded().isEmpty()) {
+      makeAgentsVoters(); // The embedded members may still hold the votes of agents that restarted.
     }
     String how = (separately ? " one by one" : "") + (newDisks ? " onto empty disks" : "");
     report(first, "and the other agents are restored" + how);

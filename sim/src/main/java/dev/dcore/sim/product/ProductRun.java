@@ -129,10 +129,12 @@ final class ProductRun {
   void run() throws IOException, InterruptedException {
     World.current().memory(Procedures.HEAP_BYTES);
     World.current().waitLimit(WAIT_LIMIT);
-    Deployment deployment =
-        new Deployment(runState, random.chance(0.3) ? settings.nodes() : 0, this::install);
+    boolean managesVoters = random.chance(0.3);
     List<Procedure> chosen =
         allowedProcedures.isEmpty() ? allowedProcedures : select(allowedProcedures);
+    managesVoters |= chosen.contains(Procedure.REPLACE_MACHINES) && random.chance(0.5);
+    Deployment deployment =
+        new Deployment(runState, managesVoters ? settings.nodes() : 0, this::install);
     if (chosen.contains(Procedure.ROTATE_KEYS)) {
       deployment.enableEncryption();
     }
