@@ -8,11 +8,13 @@ import java.util.List;
 /// If several encoded batches are concatenated, the result decodes as a single batch with all their
 /// items. Stored batches can therefore be sent together without being re-encoded.
 ///
-/// @param timeoutNanos the time after which undelivered messages become dead letters. It counts
-///   from when they were saved or from the sender's last restart, whichever is later
+/// @param timeoutNanos the time after which undelivered messages become dead letters
 /// @param reason why the messages became dead letters, or empty if they have not
 /// @param items one or more messages with consecutive sequence numbers
-record KeptMessages(String channel, String to, long timeoutNanos, String reason, List<Item> items) {
+/// @param sentNanos the time on the [OutboxClock] from which the timeout counts. Older releases
+///   leave it 0, and the timeout then counts from the sender's last restart
+record KeptMessages(
+    String channel, String to, long timeoutNanos, String reason, List<Item> items, long sentNanos) {
   static final RecordCodec<KeptMessages> CODEC =
       RecordCodec.<KeptMessages>of("kept messages")
           .text(1, KeptMessages::channel)
@@ -20,10 +22,16 @@ record KeptMessages(String channel, String to, long timeoutNanos, String reason,
           .number(3, KeptMessages::timeoutNanos)
           .text(4, KeptMessages::reason)
           .list(5, Item.CODEC, KeptMessages::items)
+          .number(6, KeptMessages::sentNanos)
           .build(
               in ->
                   new KeptMessages(
-                      in.text(1), in.text(2), in.number(3), in.text(4), in.list(5, Item.CODEC)));
+                      in.text(1),
+                      in.text(2),
+                      in.number(3),
+                      in.text(4),
+                      in.list(5, Item.CODEC),
+                      in.number(6)));
 
   /// The memory that a batch needs in addition to its contents.
   private static final int OVERHEAD_BYTES = 400;
@@ -48,6 +56,6 @@ record KeptMessages(String channel, String to, long timeoutNanos, String reason,
 
   /// Returns a copy with other messages and another reason.
   KeptMessages with(List<Item> newItems, String newReason) {
-    return new KeptMessages(channel, to, timeoutNanos, newReason, newItems);
+    return new KeptMessages(channel, to, timeoutNanos, newReason, newItems, sentNanos);
   }
 }

@@ -80,6 +80,7 @@ final class Outbox {
 
   private final Host host;
   private final OutboxKeys keys;
+  private final OutboxClock clock;
   private final DeadMessages dead;
   private final long bytesMax;
 
@@ -106,6 +107,7 @@ final class Outbox {
   Outbox(Host host, DurableKeys keys, long bytesMax) {
     this.host = host;
     this.keys = new OutboxKeys(keys, this::onSaved);
+    this.clock = new OutboxClock(host, this.keys, () -> !byDeadline.isEmpty());
     this.dead = new DeadMessages(this.keys);
     this.bytesMax = bytesMax;
     this.jitter = host.choices().choice("delivery-rest");
@@ -129,8 +131,10 @@ final class Outbox {
   /// Resumes the deliveries that were pending before a restart. Call this once the storage is open.
   void load() {
     keys.load(boot);
+    clock.load();
     for (Entry entry : keys.list(WAITING, 0, Integer.MAX_VALUE)) {
-      Batch batch = add(OutboxKeys.number(entry), KeptMessages.read(entry.value()));
+      KeptMessages messages = KeptMessages.read(entry.value());
+      Batch batch = add(OutboxKeys.number(entry), messages, clock.resume(messages));
       batch.route.sent = Math.min(batch.last, batch.route.highest);
     }
     dead.load(this::route);
@@ -161,7 +165,8 @@ final class Outbox {
       return;
     }
     KeptMessages messages =
-        new KeptMessages(send.channel(), send.to(), send.timeoutNanos(), "", items);
+        new KeptMessages(
+            send.channel(), send.to(), send.timeoutNanos(), "", items, clock.nowNanos());
     boolean countPerRoute = dead.bytes() < DEAD_BYTES_FACTOR * bytesMax;
     long used = bytes + (countPerRoute ? route(messages).deadBytes : dead.bytes());
     if (used + messages.bytes() > bytesMax) {
@@ -192,7 +197,7 @@ final class Outbox {
   }
 
   private void onSaved(List<KeptMessages> batches) {
-    batches.forEach(each -> add(each.items().getFirst().number(), each));
+    batches.forEach(each -> add(each.items().getFirst().number(), each, host.nowNanos()));
     batches.forEach(each -> giveUpReused(route(each)));
     batches.forEach(each -> advance(route(each)));
   }
@@ -274,7 +279,13 @@ final class Outbox {
     // Pause the route, so that later messages cannot overtake this one.
     route.pendingWrites++;
     save(
-        new KeptMessages(message.channel(), message.to(), RETRY_TIMEOUT_NANOS, "", message.items()),
+        new KeptMessages(
+            message.channel(),
+            message.to(),
+            RETRY_TIMEOUT_NANOS,
+            "",
+            message.items(),
+            clock.nowNanos()),
         // A message that may have been handled keeps its number, so that the receiver can
         // deduplicate it. Passing 0 assigns a new number.
         unsure ? number : 0,
@@ -519,14 +530,15 @@ final class Outbox {
 
   // ------------------------------------------------------------------------------ pending batches
 
-  private Batch add(long key, KeptMessages messages) {
-    Batch batch = new Batch(route(messages), key, messages, host.nowNanos());
+  private Batch add(long key, KeptMessages messages, long startNanos) {
+    clock.keepSaving();
+    Batch batch = new Batch(route(messages), key, messages, startNanos);
     batchesByKey.put(batch.key, batch);
     batch.route.waiting.put(batch.key, batch);
     byDeadline.add(batch);
     bytes += batch.bytes;
     if (byDeadline.first().equals(batch)) {
-      deadline.set(true, messages.timeoutNanos());
+      deadline.set(true, Math.max(0, batch.dueNanos - host.nowNanos()));
     }
     return batch;
   }

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// key       value
 /// e         the epoch: all messages in these files have higher numbers; 0 if missing
 /// n         the number of the last message
+/// t         the time on the OutboxClock; 0 if missing
 /// o number  a batch of pending messages on one route, starting at this number
 /// d number  a dead letter
 /// u number  marks a dead letter that the receiver may have handled
@@ -50,6 +51,7 @@ final class OutboxKeys {
   private static final byte[] EPOCH = {'e'};
   private static final byte[] LAST = {'n'};
   private static final byte[] SENT = {'s'};
+  private static final byte[] TIME = {'t'};
 
   private static final long UNLIMITED = Long.MAX_VALUE;
 
@@ -137,6 +139,15 @@ final class OutboxKeys {
     }
     lastNumberAtStartup = last;
     lowerLimits();
+  }
+
+  long savedNanos() {
+    byte[] time = keys.read().get(TIME);
+    return time == null ? 0 : Bytes.getLong(time, 0);
+  }
+
+  void saveTime(long nanos) {
+    write(List.of(new Edit(TIME, Bytes.ofLong(nanos))), _ -> {});
   }
 
   private void lowerLimits() {
@@ -278,7 +289,8 @@ final class OutboxKeys {
         items.add(new Item(number, item.name(), item.body()));
       }
     }
-    return draft.parts.getFirst().messages().with(items, "");
+    // The batch takes the time of its newest part, so that no message expires early.
+    return draft.parts.getLast().messages().with(items, "");
   }
 
   /// Writes the edits in chunks.

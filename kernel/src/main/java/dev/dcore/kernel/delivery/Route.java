@@ -35,11 +35,11 @@ final class Route {
     /// The number of the first pending message. Earlier ones were handled or are dead letters.
     long next;
 
-    Batch(Route route, long key, KeptMessages messages, long nowNanos) {
+    Batch(Route route, long key, KeptMessages messages, long startNanos) {
       this.route = route;
       this.key = key;
       this.last = messages.items().getLast().number();
-      this.dueNanos = nowNanos + messages.timeoutNanos();
+      this.dueNanos = startNanos + messages.timeoutNanos();
       this.bytes = messages.bytes();
       this.next = messages.items().getFirst().number();
     }

@@ -94,6 +94,24 @@ class CourierTroublesTest {
   }
 
   @Test
+  void aTimeoutContinuesAfterTheSendersRestarts() {
+    assertEquals("", send("absent", Duration.ofSeconds(300).toNanos()));
+    for (int run = 0; run < 2; run++) {
+      cluster.runFor(Duration.ofSeconds(125));
+      sender.losePower();
+      cluster.runFor(Duration.ofSeconds(100));
+      sender.start();
+    }
+    List<String> fates = new ArrayList<>();
+    sender.ask(new Courier.Await(1), fates::add);
+
+    cluster.runFor(Duration.ofSeconds(45));
+    assertEquals(List.of(), fates);
+    cluster.runFor(Duration.ofSeconds(20));
+    assertEquals(List.of("absent did not handle it in time"), fates);
+  }
+
+  @Test
   void messagesAreRefusedWhenTheirFilesCannotBeOpened() {
     sender.disk().failWith(1);
     assertNotEquals("", send(receiver.name(), HOUR));
