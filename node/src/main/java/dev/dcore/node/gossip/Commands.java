@@ -96,7 +96,7 @@ record Commands(String member, Mirror mirror, KeyView view, OwnLeases leases) {
   /// - A key that was put with a time to live is rewritten. Every replica expires such a key on its
   ///   own, and only a write restarts that timer.
   /// - If the lease expired while this member was down, a [marker row][DormantMarks] hides its
-  ///   keys. That row is deleted.
+  ///   keys. That row is deleted, and so is the row with the [LeaseAge].
   Plan renew(long lease) {
     List<Change> changes = new ArrayList<>();
     long ttlNanos = leases.renew(lease);
@@ -107,9 +107,10 @@ record Commands(String member, Mirror mirror, KeyView view, OwnLeases leases) {
       }
     }
     long expiryNanos = changes.isEmpty() ? 0 : ttlNanos;
-    byte[] mark = DormantMarks.key(member, lease);
-    if (ttlNanos != 0 && mirror.row(mark) != null) {
-      changes.addAll(mirror.discards(List.of(mark)));
+    for (byte[] mark : List.of(DormantMarks.key(member, lease), LeaseAge.key(member, lease))) {
+      if (ttlNanos != 0 && mirror.row(mark) != null) {
+        changes.addAll(mirror.discards(List.of(mark)));
+      }
     }
     return new Plan(
         changes,
@@ -129,6 +130,15 @@ record Commands(String member, Mirror mirror, KeyView view, OwnLeases leases) {
       if (leases.ttlNanos(lease) != 0 && mirror.row(mark) == null) {
         changes.addAll(put(mark, new byte[0], lease, false).changes);
       }
+    }
+    return changes;
+  }
+
+  List<Change> ageUpdates() throws KvStoreFailed {
+    List<Change> changes = new ArrayList<>();
+    for (var age : leases.unsavedAges().entrySet()) {
+      long lease = age.getKey();
+      changes.addAll(put(LeaseAge.key(member, lease), age.getValue(), lease, false).changes);
     }
     return changes;
   }

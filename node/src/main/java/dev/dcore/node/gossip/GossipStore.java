@@ -465,7 +465,7 @@ public final class GossipStore implements KvStore {
     if (!initialized || copyArrived) {
       initialized = true;
       witness.onLoaded();
-      markDormant();
+      saveInherited();
     }
     if (copyArrived) {
       initializedWithCopy = true;
@@ -478,7 +478,7 @@ public final class GossipStore implements KvStore {
     if (scheduler.nanoTime() - lastExpiryCheckNanos >= PERIOD.toNanos()) {
       lastExpiryCheckNanos = scheduler.nanoTime();
       expireLeases();
-      markDormant();
+      saveInherited();
     }
     List<QueuedCommand> batch = takeBatch();
     try {
@@ -573,12 +573,13 @@ public final class GossipStore implements KvStore {
   }
 
   /// Durably records which leases are dormant, meaning that they ran out while this member was
-  /// down. Their keys stay hidden until they are renewed.
-  private void markDormant() throws InterruptedException {
+  /// down. Their keys stay hidden until they are renewed. Also records each [LeaseAge].
+  private void saveInherited() throws InterruptedException {
     try {
       mirror.finish(mirror.begin(commands.missingDormantMarks()));
+      mirror.finish(mirror.begin(commands.ageUpdates()));
     } catch (KvStoreFailed e) {
-      LOG.debug("cannot mark dormant leases; will retry", e);
+      LOG.debug("cannot save the state of inherited leases; will retry", e);
     }
   }
 

@@ -85,7 +85,7 @@ final class Mirror {
         return true;
       }
       Long run = runs.get(row.owner());
-      if (run == null || DormantMarks.isMark(key)) {
+      if (run == null || DormantMarks.isMark(key) || LeaseAge.isKey(key)) {
         return false;
       }
       return CatalogueKeys.isHealth(key)

@@ -3,6 +3,7 @@ package dev.dcore.node.gossip;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.store.Lease;
 import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// Leases are kept only in memory. After a restart, those that have keys are rebuilt from the
 /// stored rows, and are called *inherited* until they are renewed. An inherited lease is *dormant*
 /// if it ran out while this member was down. Its keys are then hidden until it is renewed. An extra
-/// row, called a *mark*, records that a lease is dormant.
+/// row, called a *mark*, records that a lease is dormant. Another one records the [LeaseAge] of an
+/// inherited lease.
 final class OwnLeases {
   /// Maximum number of leases. This many take about 30 MB of heap, and a few milliseconds per
   /// expiry scan.
@@ -55,6 +57,12 @@ final class OwnLeases {
     /// Whether the lease was ever marked as dormant. It stays true after the mark is deleted,
     /// because other members may still have the keys and must keep hiding them.
     private boolean wasMarked;
+
+    /// The key of this lease's [LeaseAge] row, or null if there is none.
+    private byte @Nullable [] ageKey;
+
+    /// The value of that row.
+    private byte[] age = {};
   }
 
   private final Scheduler scheduler;
@@ -64,6 +72,9 @@ final class OwnLeases {
   private final NavigableMap<Long, LeaseState> inherited = new TreeMap<>();
 
   private long absentNanos;
+
+  /// This member's id, once [#restartInherited] has been called.
+  private NodeId self = NodeId.NONE;
 
   OwnLeases(Scheduler scheduler) {
     this.scheduler = scheduler;
@@ -115,13 +126,18 @@ final class OwnLeases {
   /// row.
   synchronized void attach(byte[] key, Row row) {
     LeaseState lease = leases.get(row.lease());
-    if (DormantMarks.isMark(key)) {
+    if (DormantMarks.isMark(key) || LeaseAge.isKey(key)) {
       if (lease == null) {
         lease = restartTimer(row.lease(), row.ttlNanos());
         inherited.put(row.lease(), lease);
       }
-      lease.mark = key;
-      lease.wasMarked = true;
+      if (LeaseAge.isKey(key)) {
+        lease.ageKey = key;
+        lease.age = row.value();
+      } else {
+        lease.mark = key;
+        lease.wasMarked = true;
+      }
       return;
     }
     (lease == null ? restartTimer(row.lease(), row.ttlNanos()) : lease).keys.add(key);
@@ -137,10 +153,29 @@ final class OwnLeases {
     return !inherited.isEmpty();
   }
 
-  /// Resets the inherited leases to their full time to live. Called after a restart, at the point
-  /// when clients can renew their leases again.
-  synchronized void restartInherited() {
-    inherited.values().forEach(lease -> lease.renewedNanos = scheduler.nanoTime());
+  /// Resets the inherited leases to their time to live, less their saved age. Called after a
+  /// restart, at the point when clients can renew their leases again.
+  synchronized void restartInherited(NodeId ownId) {
+    self = ownId;
+    inherited
+        .values()
+        .forEach(
+            lease -> lease.renewedNanos = scheduler.nanoTime() - LeaseAge.decode(lease.age, self));
+  }
+
+  /// Returns the encoded ages that are due to be saved, by lease.
+  synchronized NavigableMap<Long, byte[]> unsavedAges() {
+    NavigableMap<Long, byte[]> ages = new TreeMap<>();
+    long now = scheduler.nanoTime();
+    inherited.forEach(
+        (id, lease) -> {
+          long age = now - lease.renewedNanos;
+          if (!lease.ended
+              && age - LeaseAge.decode(lease.age, self) >= LeaseAge.intervalNanos(lease.ttlNanos)) {
+            ages.put(id, LeaseAge.encode(age, self));
+          }
+        });
+    return ages;
   }
 
   /// Records another member's report of how long this member was absent. An inherited lease is
@@ -160,16 +195,22 @@ final class OwnLeases {
   }
 
   /// Returns whether renewing this lease may require a write: either to extend a key's time to
-  /// live, or to delete a dormant mark.
+  /// live, or to delete a dormant mark or an age.
   synchronized boolean renewalNeedsWrite(long id) {
     LeaseState lease = leases.get(id);
-    return lease != null && (lease.implicit || lease.mark != null || inherited.containsKey(id));
+    return lease != null
+        && (lease.implicit
+            || lease.mark != null
+            || lease.ageKey != null
+            || inherited.containsKey(id));
   }
 
   synchronized void detach(byte[] key, Row row) {
     LeaseState lease = leases.get(row.lease());
     if (lease != null && DormantMarks.isMark(key)) {
       lease.mark = null;
+    } else if (lease != null && LeaseAge.isKey(key)) {
+      lease.ageKey = null;
     } else if (lease != null && lease.keys.remove(key) && lease.keys.isEmpty() && lease.implicit) {
       leases.remove(row.lease());
     }
@@ -190,12 +231,17 @@ final class OwnLeases {
   }
 
   /// Ends the leases that were not renewed in time, and returns the keys of all ended leases. A
-  /// dormant mark comes after the keys that it hides, so it is deleted last.
+  /// dormant mark comes after the keys that it hides, so it is deleted last. The result also has
+  /// the age rows that no longer apply.
   synchronized List<byte[]> expire() {
     long now = scheduler.nanoTime();
     List<byte[]> keys = new ArrayList<>();
-    for (LeaseState lease : leases.values()) {
+    for (var each : leases.entrySet()) {
+      LeaseState lease = each.getValue();
       lease.ended |= now - lease.renewedNanos >= lease.ttlNanos;
+      if (lease.ageKey != null && (lease.ended || !inherited.containsKey(each.getKey()))) {
+        keys.add(lease.ageKey);
+      }
       if (lease.ended) {
         keys.addAll(lease.keys);
         if (lease.mark != null) {
@@ -203,7 +249,11 @@ final class OwnLeases {
         }
       }
     }
-    leases.values().removeIf(lease -> lease.ended && lease.keys.isEmpty() && lease.mark == null);
+    leases
+        .values()
+        .removeIf(
+            lease ->
+                lease.ended && lease.keys.isEmpty() && lease.mark == null && lease.ageKey == null);
     inherited
         .values()
         .removeIf(

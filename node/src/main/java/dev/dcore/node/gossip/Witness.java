@@ -121,7 +121,7 @@ final class Witness {
       // Some leases predate this member's restart, and may have run out. Wait for another member's
       // request, which says how long this member was absent.
       boolean _ = scheduler.await(this, PAUSE_MAX.toNanos(), () -> requestReceived);
-      leases.restartInherited();
+      context.members().stream().findFirst().ifPresent(self -> leases.restartInherited(self.id()));
       mirror.hideOwnDormant();
     }
   }

@@ -222,6 +222,27 @@ class GossipHealthTest {
     }
   }
 
+  @Test
+  void aLongLeaseEndsAlthoughItsAgentKeepsRestarting() throws Exception {
+    try (LocalCluster cluster =
+        LocalCluster.start(1, it -> it.coordinator(Coordinators.gossip()).sharedKeys(true))) {
+      long _ = putLeased(cluster.node(1), 'a', Duration.ofSeconds(150));
+      long renewed = putLeased(cluster.node(1), 'b', Duration.ofSeconds(150));
+      for (int run = 1; run <= 3; run++) {
+        cluster.kill(1);
+        Node owner = cluster.restart(1);
+        assertTrue(has(owner, "a"));
+        Thread.sleep(Duration.ofSeconds(70));
+        if (run == 2) {
+          var _ = owner.keyValues().bytes().keepAlive(renewed).get();
+        }
+      }
+
+      assertFalse(has(cluster.node(1), "a"));
+      assertTrue(has(cluster.node(1), "b"));
+    }
+  }
+
   private static long putLeased(Node owner, char name, Duration ttl) throws Exception {
     byte[] key = {(byte) name};
     long lease = owner.keyValues().bytes().grantLease(ttl).get().lease();
