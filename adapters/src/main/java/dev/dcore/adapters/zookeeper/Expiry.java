@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Expires the leases that are no longer renewed. A lease is a persistent znode that each renewal
 /// rewrites ([Leases]). ZooKeeper never expires such a znode, so every connected client keeps a
-/// timer for every lease, and the first timer to fire deletes the lease.
+/// timer for every lease, and the first timer to fire deletes the lease. Clients also store the age
+/// of a long lease from time to time, so that it ends even if no client outlives it.
 ///
 /// Invariant: a lease never expires early. A timer starts when this client reads the lease's znode,
 /// which is after the renewal that wrote it. The deletion succeeds only if the znode's version is
@@ -48,10 +49,18 @@ final class Expiry implements AutoCloseable {
   /// how long [#close] waits. The value is the default TTL of a lock.
   private static final long ABANDONED_NANOS_MAX = 10_000_000_000L;
 
-  /// Expires the lease at `dueNanos` if its znode still has this version.
-  private record Timer(String path, int version, long ttlNanos, long dueNanos) {
+  /// The age of a lease is stored this often per TTL, within the bounds below.
+  private static final int CHECKPOINTS_PER_TTL = 8;
+
+  private static final long CHECKPOINT_NANOS_MIN = Duration.ofMinutes(1).toNanos();
+  private static final long CHECKPOINT_NANOS_MAX = Duration.ofHours(1).toNanos();
+
+  /// Expires the lease or stores its age at `dueNanos`, if its znode still has this version.
+  ///
+  /// @param renewedNanos the latest time at which the lease may have been renewed
+  private record Timer(String path, int version, long ttlNanos, long renewedNanos, long dueNanos) {
     Timer dueAt(long nanos) {
-      return new Timer(path, version, ttlNanos, nanos);
+      return new Timer(path, version, ttlNanos, renewedNanos, nanos);
     }
   }
 
@@ -206,9 +215,12 @@ final class Expiry implements AutoCloseable {
       remove(path);
       clearAbandoned(path);
     } else if (existing == null || existing.version != lease.stat().getVersion()) {
+      long age = Math.clamp(Leases.ageNanos(lease), 0, ttl);
+      long interval =
+          Math.clamp(ttl / CHECKPOINTS_PER_TTL, CHECKPOINT_NANOS_MIN, CHECKPOINT_NANOS_MAX);
       long now = now();
-      long due = now + Math.min(ttl, Long.MAX_VALUE - now); // The TTL may be huge.
-      schedule(new Timer(path, lease.stat().getVersion(), ttl, due));
+      long due = now + Math.min(ttl - age, interval - age % interval);
+      schedule(new Timer(path, lease.stat().getVersion(), ttl, now - age, due));
       clearAbandoned(path);
       if (clock != null && isAbandoned(lease.stat(), ttl, clock.stat())) {
         synchronized (this) {
@@ -257,16 +269,21 @@ final class Expiry implements AutoCloseable {
       if (timer.equals(timers.get(timer.path))) {
         expiring.acquire();
         schedule(timer.dueAt(now() + RETRY.toNanos()));
-        Thread.startVirtualThread(() -> expire(timer));
+        Thread.startVirtualThread(() -> onDue(timer));
       }
     }
   }
 
-  private void expire(Timer timer) {
+  private void onDue(Timer timer) {
     try {
-      leases.expire(timer.path, timer.version, calls.get());
+      long age = now() - timer.renewedNanos;
+      if (age < timer.ttlNanos) {
+        leases.checkpoint(timer.path, timer.version, age, calls.get());
+      } else {
+        leases.expire(timer.path, timer.version, calls.get());
+      }
     } catch (KvStoreFailed | IllegalStateException _) {
-      // The timer was rescheduled, so the expiry will be retried.
+      // The timer was rescheduled, so the write will be retried.
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } finally {

@@ -7,6 +7,7 @@ import dev.dcore.kernel.store.KvFailure;
 import dev.dcore.kernel.store.Lease;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 ///         | ttl | flags |      nanoseconds, big endian; flag 1: created for a single key
 ///         +-----+-------+
 /// ```
+///
+/// A *checkpoint* appends a znode version (4 bytes) and the lease's age in nanoseconds (8 bytes).
+/// The age counts only while the znode has that version, so a renewal by any release cancels it.
 ///
 /// A renewal rewrites the znode, and [Expiry] ends a lease that has not changed for its TTL.
 /// [LeasedKeys] records which keys belong to a lease, with one *member* znode for each key.
@@ -38,6 +42,9 @@ final class Leases {
   private static final long TOMBSTONE_NANOS = 5_000_000_000L;
 
   private static final byte FOR_ONE_KEY = 1;
+  private static final int VERSION_OFFSET = Long.BYTES + 1;
+  private static final int AGE_OFFSET = VERSION_OFFSET + Integer.BYTES;
+  private static final int CHECKPOINTED_BYTES = AGE_OFFSET + Long.BYTES;
   private static final int BATCH = 256;
 
   private final Space space;
@@ -62,6 +69,26 @@ final class Leases {
   /// The TTL of a lease or tombstone.
   static long ttlNanos(Znode lease) {
     return Space.number(lease.data());
+  }
+
+  /// Returns for how long the lease had not been renewed when its znode was written.
+  static long ageNanos(Znode lease) {
+    ByteBuffer data = ByteBuffer.wrap(lease.data());
+    boolean current =
+        data.limit() >= CHECKPOINTED_BYTES
+            && data.getInt(VERSION_OFFSET) == lease.stat().getVersion();
+    return current ? data.getLong(AGE_OFFSET) : 0;
+  }
+
+  /// Stores a lease's age, if its znode is still at `version`.
+  void checkpoint(String path, int version, long ageNanos, Call call)
+      throws KvStoreFailed, InterruptedException {
+    Znode lease = call.node(path);
+    if (lease != null && lease.stat().getVersion() == version) {
+      ByteBuffer data = ByteBuffer.wrap(Arrays.copyOf(lease.data(), CHECKPOINTED_BYTES));
+      data.putInt(VERSION_OFFSET, version + 1).putLong(AGE_OFFSET, ageNanos);
+      boolean _ = call.tryCommit(List.of(Op.setData(path, data.array(), version)));
+    }
   }
 
   /// Creates a lease. To obtain a unique id, this method first makes a write and uses its zxid.

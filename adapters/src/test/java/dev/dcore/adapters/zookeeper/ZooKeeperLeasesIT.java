@@ -30,6 +30,7 @@ import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -87,6 +88,41 @@ class ZooKeeperLeasesIT {
             items -> items.stream().allMatch(item -> Arrays.equals(KEY, item.key())));
     assertEquals(1, left.size());
     assertInstanceOf(KvAnswer.Granted.class, get(store.keepAlive(left.getFirst().lease())));
+  }
+
+  @Test
+  void aNewClientContinuesFromTheStoredAge() throws Exception {
+    long lease = grant(LONG);
+    execute(new KvOp.Put(KEY, KEY, lease));
+    store.close();
+    storeAge(lease, LONG.minusMillis(100));
+
+    store = servers.connect(name);
+
+    var _ = Recovery.await("the key expires", this::items, List::isEmpty);
+  }
+
+  @Test
+  void theAgeIsStoredUntilARenewal() throws Exception {
+    long lease = grant(LONG);
+    Duration half = LONG.dividedBy(2);
+    storeAge(lease, half.minusMillis(100));
+    var _ = Recovery.await("the age is stored", () -> ageNanos(lease), it -> it >= half.toNanos());
+
+    assertInstanceOf(KvAnswer.Granted.class, get(store.keepAlive(lease)));
+
+    assertEquals(0, ageNanos(lease));
+  }
+
+  private void storeAge(long lease, Duration age) throws Exception {
+    ByteBuffer data = ByteBuffer.allocate(21).putLong(LONG.toNanos()).put((byte) 0);
+    raw.setData(space.leaseNode(lease), data.putInt(1).putLong(age.toNanos()).array(), 0);
+  }
+
+  private long ageNanos(long lease) throws Exception {
+    raw.setData(space.clock(), new byte[0], -1); // A write brings this session up to date.
+    Stat stat = new Stat();
+    return Leases.ageNanos(new Znode(raw.getData(space.leaseNode(lease), false, stat), stat, 0));
   }
 
   /// The test shortens the lease and then renews it manually, so that no other timer expires it.
