@@ -63,6 +63,14 @@ final class Sweeper implements Companion {
     return dueMillis > DUE_MILLIS_MAX ? NEVER : dueMillis * NANOS_PER_MILLI - aheadNanos;
   }
 
+  /// Makes an idle leader log the time, so that a failover does not restart a key's time to live.
+  @Override
+  public long awaitedNanos(StateHistory state) {
+    return deadlineNanos() == NEVER
+        ? NEVER
+        : Math.max(state.nowNanos() + 1, next * NANOS_PER_MILLI);
+  }
+
   @Override
   public List<byte[]> due(long nowNanos, int max) {
     if (max == 0 || nowNanos < deadlineNanos()) {
