@@ -95,7 +95,7 @@ class CourierTroublesTest {
 
   @Test
   void aTimeoutContinuesAfterTheSendersRestarts() {
-    assertEquals("", send("absent", Duration.ofSeconds(300).toNanos()));
+    assertEquals("", send("absent", Duration.ofMinutes(5).toNanos()));
     for (int run = 0; run < 2; run++) {
       cluster.runFor(Duration.ofSeconds(125));
       sender.losePower();
