@@ -273,7 +273,9 @@ final class ConfigurationKey {
   /// state adds all waiting judges, so that many can join at once.
   private void join(Duty.Writes writes) {
     long lease = writes.lease();
-    if (state.judges().contains(new KeyState.Judge(lease)) && verdicts.containsKey(lease)) {
+    // After a resignation, the state lists this program until someone removes it.
+boolean resigned = resignedRevision != 0 && !verdicts.containsKey(lease);
+if (state.judges().contains(new KeyState.Judge(lease)) && !resigned) {
       joined = true;
     } else if (verdicts.containsKey(lease)) {
       StateUpdate update = new StateUpdate();
