@@ -57,7 +57,17 @@ final class GrafanaDashboard {
   /// Returns the metric's subsystem, which is the second word of its name, such as `store`. A
   /// metric that matches none of the listed subsystems is grouped under `members`.
   private static String subsystem(Metric metric) {
-    return List.of("network", "raft", "store", "queue", "crdt", "aggregate", "disk", "http")
+    return List.of(
+            "network",
+            "raft",
+            "store",
+            "queue",
+            "crdt",
+            "aggregate",
+            "disk",
+            "http",
+            "table",
+            "credential")
         .stream()
         .filter(subsystem -> metric.id().startsWith("dcore." + subsystem))
         .findFirst()

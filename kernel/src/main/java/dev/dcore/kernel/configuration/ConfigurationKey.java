@@ -274,8 +274,8 @@ final class ConfigurationKey {
   private void join(Duty.Writes writes) {
     long lease = writes.lease();
     // After a resignation, the state lists this program until someone removes it.
-boolean resigned = resignedRevision != 0 && !verdicts.containsKey(lease);
-if (state.judges().contains(new KeyState.Judge(lease)) && !resigned) {
+    boolean resigned = resignedRevision != 0 && !verdicts.containsKey(lease);
+    if (state.judges().contains(new KeyState.Judge(lease)) && !resigned) {
       joined = true;
     } else if (verdicts.containsKey(lease)) {
       StateUpdate update = new StateUpdate();

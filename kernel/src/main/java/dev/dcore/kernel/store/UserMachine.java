@@ -1,6 +1,7 @@
 package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import java.util.List;
@@ -207,6 +208,12 @@ public final class UserMachine implements StateMachine {
     @Override
     public boolean amend(byte[] question, StateHistory state) throws UnknownQuery {
       return callOrRefuse("a watch", () -> companion.amend(question, state));
+    }
+
+    /// The metrics cover only the built-in tables, so that a scrape runs none of the user's code.
+    @Override
+    public List<Occupancy> occupancy() {
+      return List.of();
     }
 
     @Override
