@@ -1,5 +1,6 @@
 package dev.dcore.kernel.node;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.consensus.Configuration;
@@ -90,7 +91,7 @@ final class Departures {
     this.timers = host.timers(this::onTimer);
     host.serve(STOPPING, (from, _, _) -> onStopping(from));
     host.serve(LEAVING, (from, _, _) -> onLeaving(from));
-    host.serve(STANDBY, (_, _, answer) -> answer.accept(standBy()));
+    host.serve(STANDBY, (_, body, answer) -> answer.accept(standBy(body)));
     host.answer(
         AnnounceStop.class,
         (_, answer) -> {
@@ -152,8 +153,11 @@ final class Departures {
         silenceNanos);
   }
 
-  private Outcome standBy() {
-    return !stopping.contains(self) && (group.awaitsBootstrap() || group.runningRaft() != null)
+  /// @param store the number of the asking node's Raft group
+  private Outcome standBy(byte[] store) {
+    return !stopping.contains(self)
+            && store.length == Long.BYTES
+            && group.mayReplicate(Bytes.getLong(store, 0))
         ? new Outcome.Ok(new byte[0])
         : new Outcome.Rejected(ErrorCode.FAILED_PRECONDITION, "this node cannot vote");
   }
@@ -227,12 +231,14 @@ final class Departures {
   private void askToStandBy(List<NodeId> candidates) {
     timers.set(Timer.RESIGN, PAUSE_NANOS);
     long beganNanos = host.nowNanos();
+    byte[] store = new byte[Long.BYTES];
+    Bytes.putLong(store, 0, group.group());
     int[] refusals = {0};
     for (NodeId candidate : candidates) {
       host.call(
           candidate,
           STANDBY,
-          new byte[0],
+          store,
           RESIGN_NANOS,
           outcome -> {
             long elapsedNanos = host.nowNanos() - beganNanos;

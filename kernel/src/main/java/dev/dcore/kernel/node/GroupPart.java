@@ -388,12 +388,17 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
         : null;
   }
 
+  /// Whether this node replicates the group with this number, or may be about to.
+  boolean mayReplicate(long group) {
+    return awaitsBootstrap() || (runningRaft() != null && !isOtherGroup(group));
+  }
+
   boolean isVoter(NodeId id) {
     return replica != null && replica.voters().contains(id);
   }
 
   /// Whether the replica still waits for its first voters.
-  boolean awaitsBootstrap() {
+  private boolean awaitsBootstrap() {
     GroupConfig group = config.group();
     return group != null && group.awaitsVoters() && replica == null;
   }
@@ -428,7 +433,7 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
 
   /// Returns the number of the replica's group. Without a replica, returns the number of the group
   /// that serves this node's client.
-  private long group() {
+  long group() {
     return replica == null ? servingGroup : replica.group();
   }
 
