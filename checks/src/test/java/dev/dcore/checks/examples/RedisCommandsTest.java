@@ -333,8 +333,8 @@ class RedisCommandsTest {
                 "bitcount bits -9 -2 BIT",
                 "bitcount bits 1 1 byte",
                 "bitcount bits 1 1 word",
-                "zadd times 1766745600123456800 a",
-                "zscore times a")
+                "zadd stamps 1766745600123456800 a",
+                "zscore stamps a")
             .map(line -> List.of(line.split(" ", -1)))
             .toList();
     try (RedisClient expected = new RedisClient("127.0.0.1", realPort);
