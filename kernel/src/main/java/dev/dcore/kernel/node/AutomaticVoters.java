@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Carries out the decisions of the [Autopilot]. It is started if the store's initial voters were
 /// discovered rather than configured. The leader changes the voters periodically, and when a node
-/// resigns ([Departures]). It sends the [Seniority] to the voters, any of which may lead next.
+/// resigns ([Resignations]). It sends the [Seniority] to the voters, any of which may lead next.
 ///
 /// Invariant: only the leader decides on resignations, and none while a change is in progress. So
 /// no node is allowed to leave while a change depends on it.
@@ -51,7 +51,7 @@ final class AutomaticVoters {
   private final Host host;
   private final GroupPart group;
   private final SharedDisk disk;
-  private final Departures departures;
+  private final Resignations resignations;
   private final Timers<Timer> timers;
 
   /// The voters that have been sent the current seniority in [#informedTerm].
@@ -68,19 +68,19 @@ final class AutomaticVoters {
   /// Whether a change that this node has proposed is in progress.
   private boolean changing;
 
-  AutomaticVoters(Host host, GroupPart group, SharedDisk disk, Departures departures) {
+  AutomaticVoters(Host host, GroupPart group, SharedDisk disk, Resignations resignations) {
     this.host = host;
     this.group = group;
     this.disk = disk;
-    this.departures = departures;
+    this.resignations = resignations;
     this.timers = host.timers(_ -> choose());
-    host.serve(Departures.RESIGN, (from, body, answer) -> onResign(from, body.length > 0, answer));
+    host.serve(Resignations.RESIGN, (from, body, answer) -> onResign(from, body.length > 0, answer));
     host.serve(SENIORITY, (from, body, answer) -> answer.accept(onSeniority(from, body)));
   }
 
   void start(List<NodeId> initialVoters) {
     Autopilot pilot = new Autopilot(initialVoters);
-    departures.use(pilot);
+    resignations.use(pilot);
     Consumer<Seniority> onLoaded =
         saved -> {
           pilot.adopt(saved);
@@ -108,7 +108,7 @@ final class AutomaticVoters {
     Autopilot pilot = autopilot;
     RaftStatus raft = group.runningRaft();
     if (pilot != null && raft != null && !changing) {
-      Optional<Change> change = pilot.next(host.nowNanos(), departures.roster(raft));
+      Optional<Change> change = pilot.next(host.nowNanos(), resignations.roster(raft));
       share(pilot.seniority(), raft);
       change.ifPresent(next -> propose(next, _ -> {}));
     }
@@ -116,11 +116,11 @@ final class AutomaticVoters {
 
   /// @param expectsSuccessor whether the node knows of a learner that the leader may not know yet
   private void onResign(NodeId from, boolean expectsSuccessor, Consumer<Outcome> answer) {
-    departures.onStopping(from);
+    resignations.onStopping(from);
     Consumer<Boolean> mayLeave =
         allowed -> {
           if (allowed) {
-            departures.onLeaving(from);
+            resignations.onLeaving(from);
           }
           answer.accept(allowed ? OK : ASK_AGAIN);
         };
@@ -134,7 +134,7 @@ final class AutomaticVoters {
       mayLeave.accept(true);
       return;
     }
-    Roster roster = departures.roster(raft);
+    Roster roster = resignations.roster(raft);
     boolean waits = expectsSuccessor || roster.shouldAwaitSuccessor(from);
     Optional<Change> change = pilot.handOver(from, roster).or(() -> pilot.demote(from, roster));
     share(pilot.seniority(), raft);
@@ -173,7 +173,7 @@ final class AutomaticVoters {
     }
     if (raft.role() == Role.LEADER) {
       Stream.concat(seniority.voters().stream(), seniority.proposed().stream())
-          .filter(voter -> !voter.equals(raft.leader()) && departures.isPresent(voter))
+          .filter(voter -> !voter.equals(raft.leader()) && resignations.isPresent(voter))
           .forEach(voter -> inform(voter, seniority));
     }
   }
@@ -186,7 +186,7 @@ final class AutomaticVoters {
           Seniority.CODEC.encode(seniority),
           Autopilot.PERIOD_NANOS,
           outcome -> {
-            if (!Departures.isFinal(outcome)) {
+            if (!Resignations.isFinal(outcome)) {
               informed.remove(voter);
             }
           });

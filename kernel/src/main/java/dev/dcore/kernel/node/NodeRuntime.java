@@ -75,7 +75,7 @@ public final class NodeRuntime implements Loop {
   private final Explanations explanations;
   private final Surveys surveys;
   private final GroupChanges changes;
-  private final Departures departures;
+  private final Resignations resignations;
   private final AutomaticVoters voters;
 
   /// The components ("parts") that build on membership, in the order in which they receive events.
@@ -171,8 +171,8 @@ public final class NodeRuntime implements Loop {
     this.surveys = new Surveys(services.host("peers"), swim, this);
     this.changes =
         new GroupChanges(services.host("changes"), group::toReplica, group.electionNanos());
-    this.departures = new Departures(services.host("departures"), group);
-    this.voters = new AutomaticVoters(services.host("voters"), group, disk, departures);
+    this.resignations = new Resignations(services.host("departures"), group);
+    this.voters = new AutomaticVoters(services.host("voters"), group, disk, resignations);
     answerMonitoring(services.host("transfers"));
     group.useEraExchange(
         new EraExchange(services.host("eras"), seeds::wasForcedToLeave, this::onSuperseded));
@@ -304,7 +304,7 @@ public final class NodeRuntime implements Loop {
         if (started) {
           leaving = true;
           group.close();
-          departures.resign();
+          resignations.resign();
           leaveIfReady();
         } else {
           halt("the node was asked to leave before it had started");
@@ -349,7 +349,7 @@ public final class NodeRuntime implements Loop {
   }
 
   private void leaveIfReady() {
-    if (leaving && group.closed() && !departures.resigning()) {
+    if (leaving && group.closed() && !resignations.resigning()) {
       leaving = false;
       membership.toSwim(new SwimInput.Leave());
     }
@@ -376,7 +376,7 @@ public final class NodeRuntime implements Loop {
       NodeIdentity nodeIdentity = savedIdentity.identity();
       started = true;
       services.setIdentity(nodeIdentity);
-      departures.start(nodeIdentity.id());
+      resignations.start(nodeIdentity.id());
       membership.prepare(nodeIdentity);
       // Start the parts before membership. If one of them fails to start, the node never joins the
       // cluster.
@@ -419,7 +419,7 @@ public final class NodeRuntime implements Loop {
     former.onMember(event);
     deliver(new Delivery.MemberChanged(event));
     parts.forEach(part -> part.onMember(event));
-    departures.onMember(event);
+    resignations.onMember(event);
     voters.onMember(event);
   }
 

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Invariant: a leaving node waits at most [#HAND_OVER_NANOS].
-final class Departures {
+final class Resignations {
   /// The request has a body of one byte while the node expects a successor, and otherwise none.
   static final String RESIGN = "resign";
 
@@ -85,7 +85,7 @@ final class Departures {
 
   private long expectsUntilNanos;
 
-  Departures(Host host, GroupPart group) {
+  Resignations(Host host, GroupPart group) {
     this.host = host;
     this.group = group;
     this.timers = host.timers(this::onTimer);
