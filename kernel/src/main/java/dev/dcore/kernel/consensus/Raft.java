@@ -380,6 +380,12 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
     return replica.leads() && replica.commit() > replica.durable();
   }
 
+  /// Returns the index up to which no election can undo this leader's log, or 0 on other nodes. A
+  /// [QuorumPolicy] can hold the commit index below it.
+  public long majorityIndex() {
+    return replica.leads() ? replication.majorityIndex() : 0;
+  }
+
   /// Returns a phrase that explains why this leader cannot commit, or an empty string if there is
   /// no such obstacle. A leader is blocked if its [QuorumPolicy] requires certain voters, and they
   /// have been unreachable for several seconds.

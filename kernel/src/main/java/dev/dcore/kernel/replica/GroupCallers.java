@@ -93,6 +93,15 @@ final class GroupCallers {
 
   private record Writer(Consumer<GroupAnswer> answer, long index, long term) {}
 
+  /// Receives the outcome of a lease's checkpoint, and answers the renewal that needed it.
+  private record Renewal(Consumer<GroupAnswer> answer, GroupAnswer result, GroupAnswer retry)
+      implements Consumer<GroupAnswer> {
+    @Override
+    public void accept(GroupAnswer outcome) {
+      answer.accept(outcome instanceof GroupAnswer.Done ? result : retry);
+    }
+  }
+
   private record Reader(Caller caller, long index, long order) {}
 
   /// A request that arrived while the state was being loaded.
@@ -135,6 +144,9 @@ final class GroupCallers {
 
   /// Writes that Raft has accepted and that are not yet applied, in log order.
   private final Deque<Writer> writers = new ArrayDeque<>();
+
+  /// Checkpoints of leases that Raft has accepted and that no majority has yet, in log order.
+  private final Deque<Writer> renewals = new ArrayDeque<>();
 
   /// Reads whose read index is not yet applied.
   private final PriorityQueue<Reader> readers =
@@ -213,8 +225,12 @@ final class GroupCallers {
   /// commands the log may contain.
   ///
   /// @param version the newest command version that the group may allow
-  void proposeDue(long nowNanos, int version) {
-    if (companionLeads && nowNanos >= tickNanos) {
+  /// @param blocked whether the quorum policy blocks commits
+  void proposeDue(long nowNanos, int version, boolean blocked) {
+    if (blocked && nowNanos >= tickNanos) {
+      // A tick could not commit, and a new leader that inherited it would serve no reads.
+      tickNanos = nowNanos + TICK_NANOS_MIN;
+    } else if (companionLeads && nowNanos >= tickNanos) {
       tick(nowNanos);
     }
     if (nowNanos >= deadlineNanos()) {
@@ -349,7 +365,10 @@ final class GroupCallers {
         postpone(each);
       } else if (!rejectIfRefused(each, operation, bytes, commonAbilities, blockedReason)
           && !rejectIfOutOfOrder(each)) {
-        Caller caller = results.observed(retries.track(each.operation, each.caller));
+        Caller caller =
+            each.internal
+                ? each.caller
+                : results.observed(retries.track(each.operation, each.caller));
         bytes += propose(nowNanos, caller, operation, allowed);
         Operation trim = results.trimDue();
         if (trim != null) {
@@ -457,7 +476,8 @@ final class GroupCallers {
     Caller caller = (Caller) answer.ticket();
     switch (answer) {
       case RaftEffect.Accepted(Object _, long index, long term) -> {
-        writers.add(new Writer(caller.answer(), index, term));
+        Deque<Writer> queue = caller.answer() instanceof Renewal ? renewals : writers;
+        queue.add(new Writer(caller.answer(), index, term));
         if (stopped != null) {
           stop(stopped);
         }
@@ -542,34 +562,29 @@ final class GroupCallers {
   }
 
   /// Delivers the result of a leader query. If the query renewed a long lease, the result is held
-  /// until the lease's checkpoint has committed, so that later leaders honour the renewal.
-  ///
-  /// @param blockedReason why the quorum policy blocks commits, or an empty string if it does not
+  /// until a majority has the lease's checkpoint. Every later leader then applies the checkpoint
+  /// before it times any lease, so the renewal need not wait for the quorum policy.
   void answerAsLeader(
-      long nowNanos,
-      byte[] question,
-      GroupAnswer result,
-      String blockedReason,
-      Consumer<GroupAnswer> answer) {
+      long nowNanos, byte[] question, GroupAnswer result, Consumer<GroupAnswer> answer) {
     Operation checkpoint =
         result instanceof GroupAnswer.Replied(ClientReply.Answered _)
             ? state.checkpointDue(question, clock(nowNanos))
             : null;
     if (checkpoint == null) {
       answer.accept(result);
-    } else if (blockedReason.isEmpty()) {
-      GroupAnswer retry = new GroupAnswer.Replied(notLeader("the renewal was not logged", null));
-      Caller caller = Caller.writer(outcome -> answer.accept(isExecuted(outcome) ? result : retry));
-      pending.add(new Proposal(caller, checkpoint, true, 0));
-      added = true;
-    } else {
-      answer.accept(
-          GroupAnswer.rejected(ErrorCode.UNAVAILABLE, Client.WRITES_WAIT + blockedReason));
+      return;
     }
+    GroupAnswer retry = new GroupAnswer.Replied(notLeader("the renewal was not logged", null));
+    Caller caller = Caller.writer(new Renewal(answer, result, retry));
+    pending.add(new Proposal(caller, checkpoint, true, 0));
+    added = true;
   }
 
-  private static boolean isExecuted(GroupAnswer outcome) {
-    return outcome instanceof GroupAnswer.Replied(ClientReply.Written(Applied.Executed _));
+  /// Answers the renewals whose checkpoints a majority has.
+  void serveRenewals(long majorityIndex) {
+    while (!renewals.isEmpty() && renewals.getFirst().index() <= majorityIndex) {
+      renewals.removeFirst().answer().accept(new GroupAnswer.Done());
+    }
   }
 
   /// Fails all waiting callers. Requests that are still inside Raft are failed later, when Raft
@@ -594,7 +609,9 @@ final class GroupCallers {
   /// Answers the waiting writers, whose entries may or may not be committed later.
   private void failWriters(ClientReply reply) {
     List<Writer> lost = new ArrayList<>(writers);
+    lost.addAll(renewals);
     writers.clear();
+    renewals.clear();
     lost.forEach(writer -> writer.answer().accept(new GroupAnswer.Replied(reply)));
   }
 

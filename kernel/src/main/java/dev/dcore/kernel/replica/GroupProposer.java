@@ -40,6 +40,7 @@ final class GroupProposer {
   void onTurnEnded(long nowNanos, ReplicaPhase phase) {
     needsTurn = false;
     Raft raft = driver.raft();
+    callers.serveRenewals(raft.majorityIndex());
     if (!callers.hasProposals() || raft.asksForFeatures()) {
       return;
     }
@@ -68,7 +69,9 @@ final class GroupProposer {
       // support it. After that, it is raised only if the learners support it too.
       boolean required = state.version() < versionRequired;
       callers.proposeDue(
-          nowNanos, required ? raft.abilitiesOfAll().version() : raft.versionOfAllReplicas());
+          nowNanos,
+          required ? raft.abilitiesOfAll().version() : raft.versionOfAllReplicas(),
+          !raft.obstacle().isEmpty());
       limitHistory(nowNanos, raft);
     }
   }

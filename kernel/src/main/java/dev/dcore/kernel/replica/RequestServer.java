@@ -194,9 +194,7 @@ final class RequestServer {
         if (driver.raft().leads()) {
           Supplier<GroupAnswer> read = () -> callers.queryAsLeader(driver.nowNanos(), question);
           Consumer<GroupAnswer> deliver =
-              result ->
-                  callers.answerAsLeader(
-                      driver.nowNanos(), question, result, driver.raft().obstacle(), answer);
+              result -> callers.answerAsLeader(driver.nowNanos(), question, result, answer);
           requestReadIndex(nowNanos, new Caller(deliver, guarded(guard, read)));
         } else {
           answer.accept(notLeader("this node is not the leader", driver.raft().leader()));

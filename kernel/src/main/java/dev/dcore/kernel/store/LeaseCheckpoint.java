@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 ///         +------+------+-------+
 /// ```
 ///
-/// Invariant: every acknowledged renewal of a long lease happened at most [#SLACK_NANOS] after its
-/// committed checkpoint. Logical time never runs faster than the leaders' clocks, so [#ageNanos]
-/// never exceeds the true time since the last renewal.
+/// Invariant: every acknowledged renewal of a long lease happened at most [#SLACK_NANOS] after a
+/// checkpoint that a majority has. Logical time never runs faster than the leaders' clocks, so
+/// [#ageNanos] never exceeds the true time since the last renewal.
 ///
 /// etcd instead logs every lease's remaining time periodically. Here, a lease that nobody renews
 /// needs no entry of its own.
@@ -60,7 +60,7 @@ record LeaseCheckpoint(LeaseKind kind, long lease) {
     return state.version() >= VERSION && isNeededBy(lease) ? state.nowNanos() : null;
   }
 
-  /// Returns the checkpoint that must commit before the leader answers a query, or null if the
+  /// Returns the checkpoint that must be logged before the leader answers a query, or null if the
   /// query is not a renewal that needs one.
   ///
   /// @param nowNanos the logical time on the leader's clock

@@ -211,8 +211,8 @@ public final class ReplicatedState {
     return due == null ? null : Operation.Execute.once(due.encode());
   }
 
-  /// Returns the [LeaseCheckpoint] that must commit before the leader answers a leader query, or
-  /// null if none is needed.
+  /// Returns the [LeaseCheckpoint] to log before the leader answers a leader query, or null if none
+  /// is needed.
   ///
   /// @param nowNanos the logical time on the leader's clock
   public @Nullable Operation checkpointDue(byte[] query, long nowNanos) {

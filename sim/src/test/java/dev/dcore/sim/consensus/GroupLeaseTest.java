@@ -6,16 +6,25 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.consensus.QuorumPolicy;
+import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.runtime.Command;
+import dev.dcore.kernel.runtime.GroupAnswer;
+import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvFailure;
+import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.sim.persistence.DiskFaults;
 import dev.dcore.sim.runtime.SimProcess;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,6 +125,69 @@ final class GroupLeaseTest {
     assertInstanceOf(KvAnswer.Granted.class, group.keepAlive(group.node(4), lease));
 
     assertTrue(group.status(group.leader()).raft().commit() > commit);
+  }
+
+  @Test
+  void aRenewalWhileThePolicyBlocksWritesSurvivesItsLeader() {
+    long lease = put(300);
+    group.runFor(250);
+    SimProcess needed = blockWrites();
+    assertInstanceOf(KvAnswer.Granted.class, group.keepAlive(group.node(4), lease));
+    restartLeader();
+    tag(needed, "db");
+    group.runFor(285);
+    assertTrue(isThere());
+    group.runFor(30);
+    assertFalse(isThere());
+  }
+
+  @Test
+  void aLongLeaseIsRenewedInAFullStore() {
+    group =
+        new SimulatedGroup(
+            11, 4, 3, _ -> new KvMachine(StoreLimits.DEFAULT.withStateBytes(20_000)));
+    start();
+    long lease = put(300);
+    AssertionError full =
+        assertThrows(
+            AssertionError.class,
+            () -> {
+              for (int i = 0; i < 1_000; i++) {
+                group.put(group.node(4), "k" + i, "v");
+              }
+            });
+    assertTrue(String.valueOf(full.getMessage()).contains("is full"), full.getMessage());
+    group.runFor(250);
+    assertInstanceOf(KvAnswer.Granted.class, group.keepAlive(group.node(4), lease));
+    restartLeader();
+    group.runFor(100);
+
+    assertTrue(isThere());
+  }
+
+  @Test
+  void anIdleLongLeaseDelaysNoReadWhileThePolicyBlocksWrites() {
+    put(300);
+    var _ = blockWrites();
+    group.runFor(70);
+    restartLeader();
+
+    assertTrue(isThere());
+  }
+
+  /// @return the follower that has lost the role `db`, which the policy needs
+  private SimProcess blockWrites() {
+    SimProcess needed = group.node(group.leader() == group.node(1) ? 2 : 1);
+    tag(needed, "db");
+    var policy = new GroupRequest.SetPolicy(new QuorumPolicy(0, List.of("db"), 0), false);
+    assertInstanceOf(GroupAnswer.Done.class, group.request(group.leader(), policy));
+    tag(needed, "other");
+    return needed;
+  }
+
+  private void tag(SimProcess node, String role) {
+    node.command(new Command.SetMetadata(Metadata.of(Map.of("role", role))));
+    group.runFor(3);
   }
 
   private void restartLeader() {
