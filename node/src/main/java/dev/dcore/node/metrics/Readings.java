@@ -78,6 +78,9 @@ final class Readings {
   /// @param labels the values of the metric's labels
   record Row(Number value, String... labels) {}
 
+  /// The state of members that need no operator, because time writes them off. No alert counts it.
+  private static final String DEAD_TEMPORARY = "dead_temporary";
+
   private final Map<Metric, List<Row>> rows = new EnumMap<>(Metric.class);
 
   /// The tables by name. Of several with the same name, only the fullest is reported.
@@ -112,7 +115,7 @@ final class Readings {
         .mostUrgent(Instant.now())
         .forEach(readings::credential);
     readings.add(Metric.RESOURCES, node.ownedResources());
-    readings.crdts(awaitOrNull(node.ask(new Questions.AskStatus())), node.name());
+    readings.crdts(awaitOrNull(node.ask(new Questions.AskStatus())), node.name(), members);
     readings.aggregates(awaitOrNull(node.ask(new Aggregation.Read())));
     node.replica()
         .ifPresent(
@@ -188,9 +191,10 @@ final class Readings {
     for (MemberState state : MemberState.values()) {
       add(
           Metric.MEMBERS,
-          members.stream().filter(each -> each.state() == state).count(),
+          members.stream().filter(each -> each.state() == state && !isDeadTemporary(each)).count(),
           state.label());
     }
+    add(Metric.MEMBERS, members.stream().filter(Readings::isDeadTemporary).count(), DEAD_TEMPORARY);
     Map<String, Double> roundTripSeconds = new TreeMap<>();
     for (Member each : members) {
       if (each.rttNanos() >= 0 && each.state().participates()) {
@@ -198,6 +202,10 @@ final class Readings {
       }
     }
     addPerMember(Metric.MEMBER_RTT, roundTripSeconds);
+  }
+
+  private static boolean isDeadTemporary(Member member) {
+    return member.temporary() && member.state() == MemberState.DEAD;
   }
 
   private void addPerMember(Metric metric, Map<String, Double> values) {
@@ -297,7 +305,7 @@ final class Readings {
     addPerMember(Metric.RAFT_SILENCE, silences);
   }
 
-  private void crdts(Questions.@Nullable Answer<Status> answer, String self) {
+  private void crdts(Questions.@Nullable Answer<Status> answer, String self, List<Member> members) {
     if (answer == null) {
       return;
     }
@@ -312,9 +320,7 @@ final class Readings {
     add(Metric.CRDT_LIMIT, CrdtFeature.bytesMax());
     add(Metric.CRDT_WRITERS, status.writers());
     table(new Occupancy("crdt_writers", status.writers(), Limits.WRITERS_MAX));
-    long reachable = status.roster().stream().filter(Status.Peer::reachable).count();
-    add(Metric.CRDT_REPLICAS, reachable, "reachable");
-    add(Metric.CRDT_REPLICAS, status.roster().size() - reachable, "unreachable");
+    crdtReplicas(status.roster(), members);
     Map<String, Double> lags = new TreeMap<>();
     status.roster().forEach(each -> lags.put(each.name(), (double) each.behind()));
     lags.remove(self);
@@ -324,6 +330,22 @@ final class Readings {
     add(Metric.CRDT_REPAIRS, counts.repairedRows());
     add(Metric.CRDT_SKEWED, counts.skewedTimestamps());
     add(Metric.CRDT_LOSSES, counts.discardedWriters() + counts.droppedSiblings());
+  }
+
+  /// Dead temporary members count as unreachable only while quorums fail for lack of a majority.
+  private void crdtReplicas(List<Status.Peer> roster, List<Member> members) {
+    List<String> missing =
+        roster.stream().filter(each -> !each.reachable()).map(Status.Peer::name).toList();
+    int reachable = roster.size() - missing.size();
+    long harmless =
+        reachable > missing.size()
+            ? members.stream()
+                .filter(each -> isDeadTemporary(each) && missing.contains(each.name()))
+                .count()
+            : 0;
+    add(Metric.CRDT_REPLICAS, reachable, "reachable");
+    add(Metric.CRDT_REPLICAS, missing.size() - harmless, "unreachable");
+    add(Metric.CRDT_REPLICAS, harmless, DEAD_TEMPORARY);
   }
 
   private void aggregates(@Nullable Table table) {

@@ -17,7 +17,12 @@ public enum Metric {
   PHASE(GAUGE, "dcore.phase", "", "1 for the agent's current phase, 0 for the others.", "phase"),
   READY(GAUGE, "dcore.ready", "", "1 if the agent passes the check `/health/ready`, else 0."),
   BUILD(GAUGE, "dcore.build.info", "", "Always 1. The label is the agent's version.", "version"),
-  MEMBERS(GAUGE, "dcore.members", "", "Known members, by state.", "state"),
+  MEMBERS(
+      GAUGE,
+      "dcore.members",
+      "",
+      "Known members, by state. A dead temporary member counts only as `dead_temporary`.",
+      "state"),
   MEMBER_RTT(
       GAUGE,
       "dcore.member.rtt",
@@ -202,7 +207,8 @@ public enum Metric {
       GAUGE,
       "dcore.crdt.replicas",
       "",
-      "Members that hold replicated data types, by state: `reachable` or `unreachable`.",
+      "Members that hold replicated data types, by state: `reachable`, `unreachable`, or"
+          + " `dead_temporary` while a majority is reachable.",
       "state"),
   CRDT_LAG(
       GAUGE,

@@ -23,6 +23,8 @@ import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.ReliableChannel;
 import dev.dcore.node.Security;
+import dev.dcore.node.monitoring.NodeMetrics;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,6 +52,22 @@ class WriteOffTest {
           new LifecycleConfig(1_000_000_000, 1_000_000_000, LISTED.toNanos(), LISTED.toNanos()));
 
   private record Order(int number) {}
+
+  @Test
+  void aDeadTemporaryMemberRaisesNoAlertWhileAMajorityRemains() throws Exception {
+    Node a = up(member("a"));
+    Node b = up(member("b", a));
+    Node web = up(member("web", a).temporary());
+    web.crdts().counter("visits").add(1, Consistency.ALL);
+    await(() -> replicas(a).size() == 3);
+    web.halt();
+    await(() -> states(a, "web").contains(MemberState.DEAD));
+    assertEquals(List.of(0.0, 0.0), deadAndUnreachable(a));
+
+    b.halt();
+    await(() -> states(a, "b").contains(MemberState.DEAD));
+    assertEquals(List.of(1.0, 2.0), deadAndUnreachable(a));
+  }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
@@ -272,6 +290,14 @@ class WriteOffTest {
     return node.ask(new Questions.AskStatus()).join().get().roster().stream()
         .map(Status.Peer::name)
         .toList();
+  }
+
+  private static List<Double> deadAndUnreachable(Node node) {
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    new NodeMetrics(node).bindTo(registry);
+    return List.of(
+        registry.get("dcore.members").tag("state", "dead").gauge().value(),
+        registry.get("dcore.crdt.replicas").tag("state", "unreachable").gauge().value());
   }
 
   private static List<MemberState> states(Node node, String name) {
