@@ -6,6 +6,7 @@ import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.voters.Autopilot;
+import dev.dcore.kernel.voters.MemberKind;
 import dev.dcore.kernel.voters.Roster;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,15 @@ public final class VotePolicy {
     Predicate<NodeId> nobody = _ -> false;
     return autopilot
         .next(
-            nowNanos, new Roster(raft, byId::get, nobody, nobody, nobody, Autopilot.SILENCE_NANOS))
+            nowNanos,
+            new Roster(
+                raft,
+                byId::get,
+                _ -> MemberKind.UNKNOWN,
+                nobody,
+                nobody,
+                nobody,
+                Autopilot.SILENCE_NANOS))
         .map(change -> new Change(change.add(), change.remove()))
         .orElse(null);
   }

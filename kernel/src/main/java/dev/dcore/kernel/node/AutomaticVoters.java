@@ -74,7 +74,8 @@ final class AutomaticVoters {
     this.disk = disk;
     this.resignations = resignations;
     this.timers = host.timers(_ -> choose());
-    host.serve(Resignations.RESIGN, (from, body, answer) -> onResign(from, body.length > 0, answer));
+    host.serve(
+        Resignations.RESIGN, (from, body, answer) -> onResign(from, body.length > 0, answer));
     host.serve(SENIORITY, (from, body, answer) -> answer.accept(onSeniority(from, body)));
   }
 
@@ -108,7 +109,9 @@ final class AutomaticVoters {
     Autopilot pilot = autopilot;
     RaftStatus raft = group.runningRaft();
     if (pilot != null && raft != null && !changing) {
-      Optional<Change> change = pilot.next(host.nowNanos(), resignations.roster(raft));
+      Roster roster = resignations.roster(raft);
+      learnKinds(roster);
+      Optional<Change> change = pilot.next(host.nowNanos(), roster);
       share(pilot.seniority(), raft);
       change.ifPresent(next -> propose(next, _ -> {}));
     }
@@ -135,10 +138,20 @@ final class AutomaticVoters {
       return;
     }
     Roster roster = resignations.roster(raft);
+    learnKinds(roster);
+    if (roster.presentReplicas().anyMatch(resignations.kinds()::isAsking)) {
+      mayLeave.accept(false);
+      return;
+    }
     boolean waits = expectsSuccessor || roster.shouldAwaitSuccessor(from);
     Optional<Change> change = pilot.handOver(from, roster).or(() -> pilot.demote(from, roster));
     share(pilot.seniority(), raft);
     change.ifPresentOrElse(next -> propose(next, mayLeave), () -> mayLeave.accept(!waits));
+  }
+
+  /// Followers learn the voters' kinds too, because a voter may have left by the time they lead.
+  private void learnKinds(Roster roster) {
+    roster.presentReplicas().forEach(resignations.kinds()::learn);
   }
 
   private boolean isSettledLeader(RaftStatus raft) {
@@ -205,6 +218,7 @@ final class AutomaticVoters {
     try {
       pilot.adopt(Seniority.CODEC.decode(body));
       share(pilot.seniority(), raft);
+      learnKinds(resignations.roster(raft));
       return OK;
     } catch (MalformedFrame e) {
       return new Outcome.Rejected(ErrorCode.UNSUPPORTED, e.reason());

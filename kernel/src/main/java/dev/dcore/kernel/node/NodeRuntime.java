@@ -39,6 +39,7 @@ import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.TransportEvent;
+import dev.dcore.kernel.voters.MemberKind;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -383,6 +384,7 @@ public final class NodeRuntime implements Loop {
       parts.forEach(part -> part.start(nodeIdentity));
       membership.start(savedIdentity, snapshot);
       former.start();
+      services.ask(new MemberKind.Ask(), resignations.kinds()::declare);
       seeds.remember(snapshot);
       services.ask(
           new Questions.SetUnreachableNodes(seeds::unreachedSeeds, seeds::formerMembers), _ -> {});

@@ -67,6 +67,7 @@ final class Resignations {
 
   private final Host host;
   private final GroupPart group;
+  private final MemberKinds kinds;
   private final Timers<Timer> timers;
   private final Set<NodeId> stopping = new TreeSet<>();
   private final Set<NodeId> leaving = new TreeSet<>();
@@ -88,6 +89,7 @@ final class Resignations {
   Resignations(Host host, GroupPart group) {
     this.host = host;
     this.group = group;
+    this.kinds = new MemberKinds(host);
     this.timers = host.timers(this::onTimer);
     host.serve(STOPPING, (from, _, _) -> onStopping(from));
     host.serve(LEAVING, (from, _, _) -> onLeaving(from));
@@ -104,6 +106,10 @@ final class Resignations {
     self = id;
   }
 
+  MemberKinds kinds() {
+    return kinds;
+  }
+
   void use(Autopilot pilot) {
     autopilot = pilot;
   }
@@ -111,6 +117,7 @@ final class Resignations {
   // ----------------------------------------------------------------------------------- other nodes
 
   void onMember(MemberEvent event) {
+    kinds.onMember(event);
     NodeId id = event.member().id();
     switch (event.kind()) {
       case JOINED, DIED, LEFT, RESTARTED, REAPED, REPLACED -> {
@@ -147,6 +154,7 @@ final class Resignations {
     return new Roster(
         raft,
         host::member,
+        kinds::of,
         stopping::contains,
         leaving::contains,
         host::isWrittenOff,
@@ -158,7 +166,7 @@ final class Resignations {
     return !stopping.contains(self)
             && store.length == Long.BYTES
             && group.mayReplicate(Bytes.getLong(store, 0))
-        ? new Outcome.Ok(new byte[0])
+        ? new Outcome.Ok(kinds.own().encode())
         : new Outcome.Rejected(ErrorCode.FAILED_PRECONDITION, "this node cannot vote");
   }
 
@@ -242,12 +250,10 @@ final class Resignations {
           RESIGN_NANOS,
           outcome -> {
             long elapsedNanos = host.nowNanos() - beganNanos;
-            if (outcome instanceof Outcome.Ok) {
+            if (MemberKinds.in(outcome).maySucceed(kinds.own())) {
               standbys.add(candidate);
               timers.set(Timer.GIVE_UP, HAND_OVER_NANOS - elapsedNanos);
-            } else if (!isFinal(outcome)
-                && ++refusals[0] == candidates.size()
-                && elapsedNanos < PAUSE_NANOS) {
+            } else if (++refusals[0] == candidates.size() && elapsedNanos < PAUSE_NANOS) {
               timers.set(Timer.RESIGN, 0);
             }
           });

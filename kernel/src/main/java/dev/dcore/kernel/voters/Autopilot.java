@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
 /// ([Seniority]).
 ///
 /// Invariants: the store never has fewer voters than it began with, and a temporary member is never
-/// promoted.
+/// promoted. Until a founder is overdue, only a member of a suitable [MemberKind] takes its place.
 ///
 /// Voters that leave without a successor are demoted in pairs, so that the number of voters stays
 /// odd. Demoting a single voter would gain nothing: five voters and four voters both need a quorum
@@ -110,7 +111,10 @@ public final class Autopilot {
     Predicate<NodeId> overdue =
         id -> longAbsent.contains(id) || roster.writtenOff().test(id) || roster.isTemporary(id);
     List<NodeId> candidates = filter(ready, id -> steady.contains(id) || seniority.hasClaim(id));
-    return replace(filter(roster.voters(), overdue.or(roster::hasLeft)), candidates, roster)
+    List<NodeId> awaited = filter(seniority.founders(founderCount), overdue.negate());
+    BiPredicate<NodeId, NodeId> suits =
+        (successor, voter) -> !awaited.contains(voter) || roster.maySucceed(successor, voter);
+    return replace(filter(roster.voters(), overdue.or(roster::hasLeft)), candidates, suits, roster)
         .or(() -> reinstate(filter(seniority.ranking(), ready::contains), roster))
         .or(() -> shrink(overdue, roster))
         .or(() -> grow(candidates, roster));
@@ -120,12 +124,13 @@ public final class Autopilot {
   /// on the leader, whose configuration must not be joint.
   public Optional<Change> handOver(NodeId leaving, Roster roster) {
     seniority = seniority.given(roster.voters(), founderCount);
-    return replace(List.of(leaving), roster.ready(), roster);
+    return replace(List.of(leaving), roster.ready(), roster::maySucceed, roster);
   }
 
   /// Returns the change that demotes a leaving voter for which [#handOver] found no successor.
   public Optional<Change> demote(NodeId leaving, Roster roster) {
-    List<NodeId> removed = resigning(leaving, roster.raft().configuration(), roster::isPresent);
+    List<NodeId> removed =
+        resigning(leaving, roster.raft().configuration(), roster::isPresent, irremovable(roster));
     return propose(new Change(List.of(), removed), List.of(), roster);
   }
 
@@ -141,13 +146,18 @@ public final class Autopilot {
   /// voters. The remaining voters must be odd in number, and a majority of them must be present.
   /// Returns an empty list if the node keeps its vote.
   public List<NodeId> resigning(NodeId leaving, Configuration voters, Predicate<NodeId> present) {
-    if (!mayResign(leaving, voters, present)) {
+    return resigning(leaving, voters, present, irremovable(voters.voters()));
+  }
+
+  private List<NodeId> resigning(
+      NodeId leaving, Configuration voters, Predicate<NodeId> present, List<NodeId> kept) {
+    if (kept.contains(leaving) || !mayResign(leaving, voters, present)) {
       return List.of();
     }
     List<NodeId> remaining = new ArrayList<>(voters.all());
     List<NodeId> removable = new ArrayList<>(List.of(leaving));
     removable.addAll(filter(remaining, id -> !id.equals(leaving) && !present.test(id)));
-    removable.removeAll(irremovable(voters.voters()));
+    removable.removeAll(kept);
     for (int count = 1; count <= removable.size() && remaining.size() > founderCount; count++) {
       remaining.remove(removable.get(count - 1));
       if (remaining.size() % 2 == 1 && Configuration.of(remaining).decides(present)) {
@@ -164,15 +174,32 @@ public final class Autopilot {
     return current.hasClaim(current.replacedFounder()) ? List.of() : current.founders(founderCount);
   }
 
+  /// The leader also keeps the founders unless every other voter may succeed them.
+  private List<NodeId> irremovable(Roster roster) {
+    List<NodeId> founders = seniority.founders(founderCount);
+    boolean haveHeirs =
+        filter(roster.voters(), id -> !founders.contains(id)).stream()
+            .allMatch(id -> founders.stream().allMatch(founder -> roster.maySucceed(id, founder)));
+    return haveHeirs ? irremovable(roster.voters()) : founders;
+  }
+
   /// Replaces the first of these voters for which there is a suitable candidate.
-  private Optional<Change> replace(List<NodeId> voters, List<NodeId> candidates, Roster roster) {
+  private Optional<Change> replace(
+      List<NodeId> voters,
+      List<NodeId> candidates,
+      BiPredicate<NodeId, NodeId> suits,
+      Roster roster) {
     for (NodeId voter : voters) {
       List<NodeId> others = filter(roster.voters(), id -> !id.equals(voter));
-      for (NodeId successor : bestFirst(candidates, others, roster)) {
+      List<NodeId> suitable = filter(candidates, id -> suits.test(id, voter));
+      for (NodeId successor : bestFirst(suitable, others, roster)) {
         Optional<Change> change = propose(Change.swap(successor, voter), List.of(), roster);
         if (change.isPresent()) {
           if (seniority.founders(founderCount).contains(voter)) {
-            seniority = seniority.withReplacedFounder(voter);
+            seniority =
+                seniority
+                    .favouring(id -> roster.maySucceed(id, voter), founderCount)
+                    .withReplacedFounder(voter);
           }
           return change;
         }
@@ -203,7 +230,7 @@ public final class Autopilot {
 
   private Optional<Change> shrink(Predicate<NodeId> overdue, Roster roster) {
     List<NodeId> voters = roster.voters();
-    List<NodeId> kept = irremovable(voters);
+    List<NodeId> kept = irremovable(roster);
     List<NodeId> unwanted =
         filter(voters, overdue.or(id -> roster.hasLeft(id) && !kept.contains(id)));
     int count = Math.min(unwanted.size(), voters.size() - founderCount);

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record Roster(
     RaftStatus raft,
     Function<NodeId, @Nullable Member> members,
+    Function<NodeId, MemberKind> kinds,
     Predicate<NodeId> stopping,
     Predicate<NodeId> leaving,
     Predicate<NodeId> writtenOff,
@@ -39,6 +40,15 @@ public record Roster(
         && !leaving.test(id)
         && raft.followers().stream()
             .noneMatch(each -> each.id().equals(id) && each.heardAgoNanos() >= silenceNanos);
+  }
+
+  /// Returns the voters that are present, and on the leader also the learners that may get a vote.
+  public Stream<NodeId> presentReplicas() {
+    return Stream.concat(voters().stream(), eligible().map(Follower::id)).filter(this::isPresent);
+  }
+
+  boolean maySucceed(NodeId successor, NodeId voter) {
+    return kinds.apply(successor).maySucceed(kinds.apply(voter));
   }
 
   boolean hasLeft(NodeId id) {
@@ -68,6 +78,7 @@ public record Roster(
   public boolean shouldAwaitSuccessor(NodeId voter) {
     boolean needed = !raft.configuration().decides(id -> !id.equals(voter) && isPresent(id));
     return eligible()
+        .filter(each -> maySucceed(each.id(), voter))
         .anyMatch(each -> needed || (voter.equals(raft.leader()) && !isCaughtUp(each)));
   }
 

@@ -3,6 +3,7 @@ package dev.dcore.kernel.voters;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -73,6 +74,18 @@ public record Seniority(
         .limit(Math.max(0, claims.size() - CLAIMS_MAX))
         .forEach(kept::remove);
     return new Seniority(kept, chosen, voters, next, replacedFounder);
+  }
+
+  /// Ranks a founder's possible heirs directly below the founders, so that one of them becomes a
+  /// founder in its place.
+  Seniority favouring(Predicate<NodeId> heir, int founderCount) {
+    int last = rankOf(founders(founderCount).getLast());
+    List<NodeId> order =
+        Stream.concat(ranking.stream(), proposed.stream().filter(heir))
+            .distinct()
+            .sorted(Comparator.comparing(id -> rankOf(id) > last && !heir.test(id)))
+            .toList();
+    return new Seniority(order, chosen, voters, proposed, replacedFounder);
   }
 
   Seniority withReplacedFounder(NodeId founder) {

@@ -13,6 +13,7 @@ import dev.dcore.node.NodeFailed;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.Routes;
 import dev.dcore.node.agent.listener.AdminListener;
+import dev.dcore.node.assembly.MemberBuilder;
 import dev.dcore.node.base.Release;
 import dev.dcore.node.monitoring.AgentMetrics;
 import java.net.InetSocketAddress;
@@ -60,6 +61,9 @@ public final class Agent implements AutoCloseable {
   public static Agent start(
       NodeBuilder builder, Path directory, InetSocketAddress admin, Routes.Subject... routes)
       throws NodeFailed, InterruptedException {
+    if (builder instanceof MemberBuilder member) {
+      member.markAsAgent();
+    }
     AdminListener listener = new AdminListener(admin);
     Node node = null;
     try {

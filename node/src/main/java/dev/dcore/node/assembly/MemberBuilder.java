@@ -23,6 +23,7 @@ import dev.dcore.kernel.store.HistoryLimits;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.UserMachine;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.kernel.voters.MemberKind;
 import dev.dcore.node.Application;
 import dev.dcore.node.Codec;
 import dev.dcore.node.Coordinator;
@@ -79,6 +80,7 @@ public final class MemberBuilder extends NodeBuilder {
   private StoreTiming timing = StoreTiming.DEFAULT;
   private Map<String, String> tags = new TreeMap<>();
   private @Nullable Duration temporaryGrace;
+  private boolean agent;
   private SwimConfig swim = SwimConfig.DEFAULT;
   private @Nullable Tracer tracer;
   private @Nullable List<NodeId> voters;
@@ -197,6 +199,11 @@ public final class MemberBuilder extends NodeBuilder {
   public NodeBuilder temporary(Duration grace) {
     temporaryGrace = grace;
     return this;
+  }
+
+  /// Marks the node as an agent, which hands its vote only to other agents.
+  public void markAsAgent() {
+    agent = true;
   }
 
   private Metadata metadata() {
@@ -481,11 +488,7 @@ public final class MemberBuilder extends NodeBuilder {
         new NodeContext(
             checkedName, directory, bridge, Scheduler.of(platform), stopTimeout, tracer());
     MessagingFeature messaging = new MessagingFeature(context, codec);
-    List<Service.Factory> allServices = new ArrayList<>(services);
-    allServices.add(store.founding());
-    allServices.addAll(messaging.services());
-    allServices.add(CrdtFeature.service(context, crdtReplicasMin()));
-    allServices.add(Aggregation::new);
+    List<Service.Factory> allServices = allServices(store, messaging, context);
     EntryTimes times = new EntryTimes();
     Subscription _ = context.trace(times); // It lasts as long as the node.
     Faults faults = chaos ? new Faults(checkedName) : null;
@@ -523,6 +526,19 @@ public final class MemberBuilder extends NodeBuilder {
                 deployment,
                 security));
     return begin(node, faults);
+  }
+
+  private List<Service.Factory> allServices(
+      GroupSetup.Start store, MessagingFeature messaging, NodeContext context) {
+    List<Service.Factory> all = new ArrayList<>(services);
+    all.add(store.founding());
+    all.addAll(messaging.services());
+    all.add(CrdtFeature.service(context, crdtReplicasMin()));
+    all.add(Aggregation::new);
+    if (agent) {
+      all.add(MemberKind.AGENT::service);
+    }
+    return all;
   }
 
   private CommonOptions commonOptions(GroupSetup.Start store) {

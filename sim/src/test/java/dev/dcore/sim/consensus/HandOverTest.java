@@ -17,6 +17,7 @@ import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.voters.MemberKind;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import java.util.ArrayList;
@@ -133,6 +134,54 @@ final class HandOverTest {
     group.put(founders.getFirst(), "key", "value");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "AGENT, EMBEDDED, 0",
+    "AGENT, EMBEDDED, 1",
+    "AGENT, EMBEDDED, 3",
+    "EMBEDDED, UNKNOWN, 0"
+  })
+  void theStoreStaysWithMachinesThatStopBeforeTheInstances(
+      MemberKind machine, MemberKind instance, int spares) {
+    List<SimProcess> machines = new ArrayList<>(begin(3, machine));
+    group.startAs(instance);
+    List<SimProcess> instances = join(4, 40);
+    group.startAs(machine);
+    machines.addAll(join(spares, 2));
+    machines.forEach(each -> leave(List.of(each)));
+    instances.forEach(SimProcess::kill);
+    start(machines);
+
+    group.put(machines.getFirst(), "key", "value");
+  }
+
+  @Test
+  void agentsAreReplacedAllAtOnceBesideInstances() {
+    List<SimProcess> old = begin(3, MemberKind.AGENT);
+    group.startAs(MemberKind.EMBEDDED);
+    List<SimProcess> instances = join(3, 40);
+    group.startAs(MemberKind.AGENT);
+    List<SimProcess> successors = join(3, 1);
+    leave(old);
+    leave(instances);
+
+    assertVoters(successors);
+  }
+
+  @Test
+  void theVoteThatAnOutageGaveAnInstanceGoesWhenTheFounderReturns() {
+    var _ = begin(3, MemberKind.AGENT);
+    group.startAs(MemberKind.EMBEDDED);
+    List<SimProcess> instances = join(3, 40);
+    List<NodeId> before = voters();
+    leave(List.of(group.node(3)));
+    group.runFor(310);
+    assertTrue(voters().containsAll(ids(instances)));
+    start(List.of(group.node(3)));
+
+    assertEquals(before, voters());
+  }
+
   @Test
   void aVoteFollowsAWriteOffAndReturnsWithItsMember() {
     List<SimProcess> founders = begin(3);
@@ -212,8 +261,13 @@ final class HandOverTest {
   }
 
   private List<SimProcess> begin(int size) {
+    return begin(size, MemberKind.EMBEDDED);
+  }
+
+  private List<SimProcess> begin(int size, MemberKind kind) {
     group = new SimulatedGroup(1, size, size, _ -> GroupConfig.of(List.of()).machine());
     group.choosesVoters();
+    group.startAs(kind);
     group.startAll();
     group.runFor(5);
     group.put(group.leader(), "first", "kept");
