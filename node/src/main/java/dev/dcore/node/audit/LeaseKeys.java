@@ -1,13 +1,13 @@
 package dev.dcore.node.audit;
 
-import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the keys of a lease before it is revoked, so that the audit log can list them. The
+/// Awaits the keys of a lease before it is revoked, so that the audit log can list them. The
 /// revocation itself returns only the number of deleted keys.
 public final class LeaseKeys {
   /// Timeout of the read. It is short because the read delays the revocation, and all later calls
@@ -18,9 +18,10 @@ public final class LeaseKeys {
 
   /// Returns the keys attached to the lease, or null if the read fails or times out. Blocks the
   /// calling thread.
-  public static @Nullable List<byte[]> read(KvStore store, long lease, Scheduler scheduler) {
+  public static @Nullable List<byte[]> await(
+      CompletableFuture<List<byte[]>> read, Scheduler scheduler) {
     try {
-      return scheduler.timeout(store.leaseKeys(lease).copy(), TIMEOUT).join();
+      return scheduler.timeout(read.copy(), TIMEOUT).join();
     } catch (CompletionException _) {
       return null;
     }

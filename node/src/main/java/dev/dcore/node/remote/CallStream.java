@@ -24,6 +24,8 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.Condition;
@@ -75,9 +77,11 @@ final class CallStream {
   private final BodyParts body;
   private final Pass pass;
   private final CallAudit audit;
+  private final LeaseReadAhead readAhead;
   private final CallRoom memoryBudget;
   private final CallRoom overdraft;
   private final Semaphore streamQuota = new Semaphore(STREAM_QUOTA_BYTES, true);
+  private final StoreCalls.LeaseReader leaseReader = this::readLeaseKeys;
   private final CountDownLatch ended = new CountDownLatch(1);
 
   /// Runs the completion callbacks on the event loop, for the calls that the event loop submitted.
@@ -85,6 +89,9 @@ final class CallStream {
 
   /// The bytes that the reader has received and not yet submitted. Confined to the reader.
   private int unsubmittedBytes;
+
+  /// The batch that the reader received last. Confined to the reader.
+  private byte[] lastBatch = new byte[0];
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition writable = lock.newCondition();
@@ -131,6 +138,7 @@ final class CallStream {
       throws RequestRefused {
     this.context = context;
     this.calls = calls;
+    this.readAhead = new LeaseReadAhead(calls);
     this.server = server;
     this.request = request;
     this.body = request.bodyParts();
@@ -200,6 +208,7 @@ final class CallStream {
       byte[] batch = unsubmittedBytes == 0 ? body.take(this::submitOnLoop) : body.take();
       requireSamePass();
       unsubmittedBytes += batch.length;
+      lastBatch = batch;
       return batch;
     } catch (RequestRefused e) {
       if (AuditEntry.isDenial(e.code())) {
@@ -292,8 +301,8 @@ final class CallStream {
       }
     }
     if (next != null) {
-      submit(calls, next.id(), next.call(), reservedBytes);
       unsubmittedBytes -= Integer.BYTES + length;
+      submit(calls, next.id(), next.call(), reservedBytes);
     }
     return next != null;
   }
@@ -372,7 +381,7 @@ final class CallStream {
   private void execute(StoreCalls store, int id, Call call, int reservedBytes, boolean mayRerun) {
     var _ =
         store
-            .submit(pass, call, keys -> audit.onRevoking(call, keys))
+            .submit(pass, call, leaseReader, keys -> audit.onRevoking(call, keys))
             .whenComplete(
                 (answer, failure) -> {
                   if (failure != null) {
@@ -388,6 +397,12 @@ final class CallStream {
                     onEnded(call, new Reply(id, null, answer), reservedBytes);
                   }
                 });
+  }
+
+  private CompletableFuture<List<byte[]>> readLeaseKeys(long lease) {
+    var following =
+        new ByteArrayInputStream(lastBatch, lastBatch.length - unsubmittedBytes, unsubmittedBytes);
+    return readAhead.keysOf(lease, new DataInputStream(following));
   }
 
   private void raiseSizeEstimate(byte[] answer) {

@@ -136,7 +136,8 @@ public final class RemoteFeature implements Feature, Served {
   private Answer execute(KvMutation mutation) throws RequestRefused {
     KvAnswer answer = null;
     try {
-      Server.require(calls.refusal(mutation, AuditEntry.CURRENT.get()::revokes));
+      Server.require(
+          calls.refusal(mutation, calls.keys()::leaseKeys, AuditEntry.CURRENT.get()::revokes));
       answer = await(calls.execute(mutation));
       return RemoteApi.EXECUTE.answer(new Executed(KvMessages.ANSWERS.encode(answer), null));
     } catch (CompletionException e) {

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 /// store.
 ///
 /// Submitting a call blocks only if authorization or auditing has to read keys first. That read is
-/// synchronous so that the client's later writes cannot overtake the call.
+/// synchronous so that the client's later writes cannot overtake the call. [LeaseReadAhead]
+/// overlaps the reads for a burst of revocations.
 ///
 /// Key-value commands are decoded instead of being forwarded as raw bytes. This keeps a client from
 /// submitting internal commands that only a leader may propose.
@@ -67,6 +68,11 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
     return replicated ? new StoreCalls(store, scheduler, false) : null;
   }
 
+  /// Reads the keys of a lease that is about to be revoked. Called only on a thread that may block.
+  interface LeaseReader {
+    CompletableFuture<List<byte[]>> keysOf(long lease);
+  }
+
   /// A callback that receives a lease's keys just before the lease is revoked, so that the audit
   /// log can record them. The list is null if the keys are unknown.
   interface RevocationListener {
@@ -85,11 +91,12 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
     }
   }
 
-  CompletableFuture<byte[]> submit(Pass pass, Call call, RevocationListener listener) {
+  CompletableFuture<byte[]> submit(
+      Pass pass, Call call, LeaseReader leases, RevocationListener listener) {
     return pass.call(
         () -> {
           try {
-            return dispatch(rights(), call, listener);
+            return dispatch(rights(), call, leases, listener);
           } catch (MalformedFrame e) {
             return refuse(ErrorCode.INVALID_ARGUMENT, "the request cannot be read: " + e.reason());
           } catch (IllegalArgumentException e) {
@@ -103,13 +110,13 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
   }
 
   private CompletableFuture<byte[]> dispatch(
-      CallRights rights, Call call, RevocationListener listener)
+      CallRights rights, Call call, LeaseReader leases, RevocationListener listener)
       throws MalformedFrame, DcoreException {
     byte[] body = call.body();
     return switch (call.kind()) {
       case EXECUTE -> {
         KvMutation mutation = KvMessages.MUTATIONS.decode(body);
-        require(refusal(mutation, listener));
+        require(refusal(mutation, leases, listener));
         yield execute(mutation).thenApply(KvMessages.ANSWERS::encode);
       }
       case ADD -> {
@@ -171,13 +178,13 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
 
   /// Checks whether the current caller ([Pass#current]) may run a command, and returns an empty
   /// refusal if so. If the command revokes a lease, this method blocks to read the lease's keys.
-  Refusal refusal(KvMutation mutation, RevocationListener listener) {
+  Refusal refusal(KvMutation mutation, LeaseReader leases, RevocationListener listener) {
     Refusal refusal = rights().refusal(mutation);
     long revoked = revokedLease(mutation);
     if (!refusal.isEmpty() || revoked == 0) {
       return refusal;
     }
-    var checked = await(() -> allowedKeys().checkRevocation(revoked, scheduler));
+    var checked = await(() -> allowedKeys().checkRevocation(leases.keysOf(revoked), scheduler));
     if (checked.refusal().isEmpty()) {
       listener.onKeys(checked.keys());
     }
@@ -185,7 +192,7 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
   }
 
   /// Returns the lease that a command revokes, or 0.
-  private static long revokedLease(KvMutation mutation) {
+  static long revokedLease(KvMutation mutation) {
     return mutation instanceof KvMutation.RevokeLease revoke
         ? revoke.lease()
         : mutation instanceof KvMutation.EndLeasePart part ? part.lease() : 0;

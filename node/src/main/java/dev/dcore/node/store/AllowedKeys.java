@@ -107,7 +107,7 @@ public record AllowedKeys(KvStore store, Rights rights) {
     if (rights.allowsAll(Action.WRITE)) {
       return CompletableFuture.completedFuture(Refusal.NONE);
     }
-    return checkKeys(lease).thenApply(CheckedLease::refusal);
+    return checkKeys(store.leaseKeys(lease)).thenApply(CheckedLease::refusal);
   }
 
   /// The result of [#checkRevocation].
@@ -118,17 +118,17 @@ public record AllowedKeys(KvStore store, Rights rights) {
   /// Like [#leaseRefusal], but also returns the lease's keys for the audit log.
   ///
   /// A caller who may write all keys is always allowed to revoke the lease, even if its keys cannot
-  /// be read. For such a caller, this method blocks while [LeaseKeys#read] fetches the keys.
-  public CompletableFuture<CheckedLease> checkRevocation(long lease, Scheduler scheduler) {
+  /// be read. For such a caller, this method blocks in [LeaseKeys#await].
+  public CompletableFuture<CheckedLease> checkRevocation(
+      CompletableFuture<List<byte[]>> leaseKeys, Scheduler scheduler) {
     return rights.allowsAll(Action.WRITE)
         ? CompletableFuture.completedFuture(
-            new CheckedLease(Refusal.NONE, LeaseKeys.read(store, lease, scheduler)))
-        : checkKeys(lease);
+            new CheckedLease(Refusal.NONE, LeaseKeys.await(leaseKeys, scheduler)))
+        : checkKeys(leaseKeys);
   }
 
-  private CompletableFuture<CheckedLease> checkKeys(long lease) {
-    return store
-        .leaseKeys(lease)
+  private CompletableFuture<CheckedLease> checkKeys(CompletableFuture<List<byte[]>> leaseKeys) {
+    return leaseKeys
         .thenApply(
             keys -> {
               boolean writable = keys.stream().allMatch(key -> rights.allows(Action.WRITE, key));

@@ -232,7 +232,8 @@ record KvRoutes(StoreFeature store) {
   }
 
   private KvApi.Revoked revokeLease(KvApi.OfLease params) throws RequestRefused {
-    var checked = await(allowed().checkRevocation(params.lease(), keys().scheduler()));
+    var leaseKeys = allowed().store().leaseKeys(params.lease());
+    var checked = await(allowed().checkRevocation(leaseKeys, keys().scheduler()));
     Server.require(checked.refusal());
     AuditEntry entry = AuditEntry.CURRENT.get().revokes(checked.keys());
     int deleted = await(keys().revokeLease(params.lease())).keys();
