@@ -106,7 +106,7 @@ public final class ExplainCommand extends AskingCommand {
           case "left" ->
               accuser == null || accuser.isEmpty()
                   ? ": it left voluntarily"
-                  : ": an operator marked it as left at " + accuser;
+                  : ": a force-leave or a write-off marked it as left at " + accuser;
           default -> "";
         };
     return member
