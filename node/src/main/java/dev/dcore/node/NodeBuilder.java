@@ -289,4 +289,12 @@ public abstract class NodeBuilder {
       throw e;
     }
   }
+
+  /// Marks the node as an agent, which hands its vote only to other agents.
+  ///
+  /// @hidden
+  @Internal
+  public NodeBuilder asAgent() {
+    return this;
+  }
 }

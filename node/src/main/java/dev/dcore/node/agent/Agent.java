@@ -13,7 +13,6 @@ import dev.dcore.node.NodeFailed;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.Routes;
 import dev.dcore.node.agent.listener.AdminListener;
-import dev.dcore.node.assembly.MemberBuilder;
 import dev.dcore.node.base.Release;
 import dev.dcore.node.monitoring.AgentMetrics;
 import java.net.InetSocketAddress;
@@ -61,14 +60,11 @@ public final class Agent implements AutoCloseable {
   public static Agent start(
       NodeBuilder builder, Path directory, InetSocketAddress admin, Routes.Subject... routes)
       throws NodeFailed, InterruptedException {
-    if (builder instanceof MemberBuilder member) {
-      member.markAsAgent();
-    }
     AdminListener listener = new AdminListener(admin);
     Node node = null;
     try {
       // Starting the node creates the directory and locks it.
-      node = builder.dataDirectory(directory).hosts(admin.getHostString()).start();
+      node = builder.asAgent().dataDirectory(directory).hosts(admin.getHostString()).start();
       registerHandlers(node);
       if (node.chaos().enabled()) {
         node.chaos().killBy(() -> Runtime.getRuntime().halt(KILLED_EXIT_CODE));

@@ -201,9 +201,10 @@ public final class MemberBuilder extends NodeBuilder {
     return this;
   }
 
-  /// Marks the node as an agent, which hands its vote only to other agents.
-  public void markAsAgent() {
+  @Override
+  public NodeBuilder asAgent() {
     agent = true;
+    return this;
   }
 
   private Metadata metadata() {
