@@ -48,6 +48,18 @@ public final class Orders {
     return change(name, current, current.resource().endingSoon());
   }
 
+  /// Deletes a resource at once, provided that its owner no longer hosts its type.
+  public static KvMutation.Txn deleteOrphan(String name, Kept current) {
+    byte[] key = ResourceKeys.resource(name);
+    Resource resource = current.resource();
+    return new KvMutation.Txn(
+        List.of(
+            KvCompare.revisionIs(key, current.revision()),
+            KvCompare.absent(ResourceKeys.host(resource.spec().type(), resource.owner()))),
+        List.of(KvOp.Delete.of(key), KvOp.Delete.of(ResourceKeys.state(name))),
+        List.of());
+  }
+
   /// Moves a resource to another member, once its owner has stopped it.
   ///
   /// @param to the host id of an eligible member. Passing the current owner cancels a pending move

@@ -177,7 +177,12 @@ public final class PlacedResources extends Resources {
 
   @Override
   public void delete(String name) throws KvStoreFailed, InterruptedException {
-    long revision = change(name, stored -> Orders.delete(name, stored));
+    // Once the last host of a type has gone, no member may be left to carry out the order.
+    Kept found = requireResource(name);
+    String type = found.resource().spec().type();
+    boolean orphaned = queryInventory(inventory -> inventory.hosts(type).isEmpty());
+    long deleted = orphaned ? host.execute(Orders.deleteOrphan(name, found)) : 0;
+    long revision = deleted > 0 ? deleted : change(name, stored -> Orders.delete(name, stored));
     // Wait until the record is gone, or belongs to a new resource with the same name.
     Kept remaining = await(name, handoverTimeout(), current -> current.created() > revision);
     if (remaining != null && remaining.created() < revision) {
