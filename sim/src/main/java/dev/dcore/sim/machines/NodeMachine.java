@@ -165,6 +165,7 @@ final class NodeMachine extends Machine {
   @Override
   public void stop() {
     state = State.EMPTY;
+    closeAction = () -> {}; // It would keep the node in memory.
     incarnation().end();
     incarnation().files().onProcessEnded();
   }

@@ -58,6 +58,7 @@ final class SimSockets implements NodeTransport, Endpoint {
     boolean resetsPeers = port != null && network.passes(index(), index());
     closed = true;
     port = null;
+    sink = _ -> {}; // The network remembers this endpoint, and must not keep the node in memory.
     if (resetsPeers) {
       network.reset(this);
     }
