@@ -224,7 +224,12 @@ final class Deployment {
 
   /// Shuts a node down gracefully. It stays down.
   void close(String name) {
-    Incarnation incarnation = incarnation(name);
+    close(runState, incarnation(name));
+    platformOf(incarnation(name).node()).crash();
+  }
+
+  /// Closes a node, and reports a shutdown that times out.
+  static void close(RunState runState, Incarnation incarnation) {
     Runnable onStopTimeout =
         () -> {
           if (incarnation.isRunning()) {
@@ -233,7 +238,6 @@ final class Deployment {
         };
     World.current().simulation().queue().in(STOP_TIMEOUT.toNanos(), onStopTimeout);
     incarnation.node().close();
-    platformOf(incarnation(name).node()).crash();
   }
 
   /// Kills a node. It stays down.

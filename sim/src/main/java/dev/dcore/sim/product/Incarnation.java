@@ -21,6 +21,9 @@ final class Incarnation {
   /// application must start, and each workload operation must succeed once after the faults end.
   final SortedSet<String> unfinished = new TreeSet<>();
 
+  /// Whether the cluster writes this member off once it has gone.
+  boolean temporary;
+
   private @Nullable Node node;
 
   Incarnation(String name, int number) {
@@ -31,6 +34,11 @@ final class Incarnation {
   /// Records the node once it has started.
   void started(Node started) {
     node = started;
+  }
+
+  /// Lets a stopped node be garbage collected, although checkers remember this incarnation.
+  void forgetNode() {
+    node = null;
   }
 
   boolean isRunning() {

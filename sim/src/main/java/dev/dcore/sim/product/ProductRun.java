@@ -209,6 +209,13 @@ final class ProductRun {
   }
 
   private void install(Incarnation incarnation, NodeBuilder node) {
+    install(runState, workloads, incarnation, node);
+  }
+
+  /// Adds each workload to a node, as an application with that name.
+  static void install(
+      RunState runState, Map<String, FeatureWorkload> workloads, Incarnation incarnation, NodeBuilder node) {
+    Simulation simulation = World.current().simulation();
     workloads.forEach(
         (name, workload) -> {
           ApplicationSpec spec = workload.spec(name);

@@ -99,6 +99,7 @@ final class Services implements FeatureWorkload {
     Write removal = entry.removal;
     boolean mustBeListed =
         entry.registration.isDurable(runState)
+            && (entry.owner.isRunning() || !entry.owner.temporary)
             && (removal == null || removal.hasDefinitelyFailed());
     if (listed == null) {
       return mustBeListed ? Optional.of("missing") : Optional.empty();
