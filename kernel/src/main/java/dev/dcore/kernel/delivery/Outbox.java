@@ -92,6 +92,9 @@ final class Outbox {
   private final Choice jitter;
   private final Map<Route.Name, Route> routes = new LinkedHashMap<>();
 
+  /// The forgotten receivers that still have a route.
+  private final Set<String> forgotten = new TreeSet<>();
+
   /// The routes that may not send yet, because the same member's other route has earlier messages.
   private final Set<Route> blockedRoutes = new LinkedHashSet<>();
 
@@ -144,6 +147,8 @@ final class Outbox {
 
   /// Cancels the backoff of the routes to a member that has joined or is reachable again.
   void onReachable(Member member) {
+    forgotten.remove(member.name());
+    forgotten.remove(member.id().toString());
     for (Route route : List.copyOf(routes.values())) {
       String to = route.name.to();
       if (to.equals(member.name()) || to.equals(member.id().toString())) {
@@ -168,10 +173,13 @@ final class Outbox {
     }
   }
 
-  /// Deletes the routes to these receivers, except those that still have messages or dead letters.
+  /// Deletes the routes to these receivers. A route that still has messages or dead letters is left
+  /// for a later call.
   void forget(Set<String> receivers) {
-    routes.values().removeIf(route -> receivers.contains(route.name.to()) && route.isUnused());
-    keys.deleteLimits(name -> receivers.contains(name.to()) && !routes.containsKey(name));
+    forgotten.addAll(receivers);
+    routes.values().removeIf(route -> forgotten.contains(route.name.to()) && route.isUnused());
+    keys.deleteLimits(name -> forgotten.contains(name.to()) && !routes.containsKey(name));
+    forgotten.retainAll(new TreeSet<>(routes.keySet().stream().map(Route.Name::to).toList()));
   }
 
   // ------------------------------------------------------------------------------ the application

@@ -308,6 +308,26 @@ class CourierTroublesTest {
     }
   }
 
+  @Test
+  void aRouteThatIsInUseWhenItsReceiverIsForgottenIsDeletedLater() {
+    assertEquals("", send(receiver.name(), HOUR));
+    cluster.runFor(Duration.ofSeconds(1));
+    int before = storedKeys();
+    Member other = sender.members().getLast();
+    receiver.pause();
+    sender.ask(message(other.name(), HOUR), _ -> {});
+    cluster.runFor(Duration.ofMillis(100));
+    sender.ask(new Fate.Notice(other.id(), Set.of(other.name()), true), _ -> {});
+    cluster.runFor(Duration.ofMillis(10));
+    receiver.resume();
+    cluster.runFor(Duration.ofSeconds(2));
+    assertEquals(before, storedKeys());
+
+    sender.ask(new Fate.Notice(other.id(), Set.of("another"), true), _ -> {});
+    cluster.runFor(Duration.ofSeconds(1));
+    assertEquals(before - 1, storedKeys());
+  }
+
   private int storedKeys() {
     return storages.stream()
         .mapToInt(keys -> keys.read().list(KeyRange.ALL, 100, OrderedView.Order.ASCENDING).size())
