@@ -159,6 +159,11 @@ public final class NodeContext {
     return router.down().copy();
   }
 
+  /// Poll this instead of [#whenDown], whose futures stay in memory until the node stops.
+  public boolean isDown() {
+    return router.down().isDone();
+  }
+
   /// Returns a snapshot of the members, this node first. A stopped node returns its last snapshot,
   /// or an empty list.
   ///

@@ -232,7 +232,7 @@ public final class MessageBus {
   }
 
   boolean isDown() {
-    return context.whenDown().isDone();
+    return context.isDown();
   }
 
   /// Submits a call that writes to disk. If the node stops while the call is in flight, it fails as

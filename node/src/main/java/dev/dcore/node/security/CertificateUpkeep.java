@@ -107,7 +107,7 @@ public final class CertificateUpkeep {
   }
 
   private void maintain() {
-    if (context.whenDown().isDone()) {
+    if (context.isDown()) {
       return;
     }
     Duration delay = CHECK_PERIOD;
@@ -126,7 +126,7 @@ public final class CertificateUpkeep {
   }
 
   private void forgetFormerMembers() {
-    if (!context.whenDown().isDone()) {
+    if (!context.isDown()) {
       try {
         if (context.phase() == Phase.UP) {
           certificates.forgetFormerMembers();
@@ -180,7 +180,7 @@ public final class CertificateUpkeep {
   }
 
   private void watch(AuthorityDirectory authorityDirectory) {
-    if (context.whenDown().isDone()) {
+    if (context.isDown()) {
       return;
     }
     check(authorityDirectory);
