@@ -5,6 +5,7 @@ import dev.dcore.sim.program.Simulated;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /// One lifetime of a node's process in [ProductScenario], from a start to the next crash or stop.
@@ -25,6 +26,7 @@ final class Incarnation {
   boolean temporary;
 
   private @Nullable Node node;
+  private @Nullable Future<?> down;
 
   Incarnation(String name, int number) {
     this.name = name;
@@ -34,15 +36,17 @@ final class Incarnation {
   /// Records the node once it has started.
   void started(Node started) {
     node = started;
+    down = started.whenDown();
   }
 
   /// Lets a stopped node be garbage collected, although checkers remember this incarnation.
   void forgetNode() {
     node = null;
+    down = null;
   }
 
   boolean isRunning() {
-    return node != null && !node.whenDown().isDone();
+    return down != null && !down.isDone();
   }
 
   /// Returns whether this node has a replica of the store. All nodes but one do.

@@ -216,7 +216,10 @@ final class ProductRun {
 
   /// Adds each workload to a node, as an application with that name.
   static void install(
-      RunState runState, Map<String, FeatureWorkload> workloads, Incarnation incarnation, NodeBuilder node) {
+      RunState runState,
+      Map<String, FeatureWorkload> workloads,
+      Incarnation incarnation,
+      NodeBuilder node) {
     Simulation simulation = World.current().simulation();
     workloads.forEach(
         (name, workload) -> {

@@ -30,7 +30,7 @@ final class MutantCompiler {
 
   /// @return the file's classes, by binary name
   static Map<String, byte[]> compile(Mutant mutant) {
-    return compile(mutant, mutatedSource(mutant));
+    return compile(mutant.name(), Map.of(mutant.source(), mutatedSource(mutant)));
   }
 
   /// Reads the mutant's source file and applies [#mutate] to it.
@@ -71,22 +71,21 @@ final class MutantCompiler {
     return String.join("\n", lines);
   }
 
-  private static Map<String, byte[]> compile(Mutant mutant, String source) {
+  /// @param sources the text of each file, by its path
+  static Map<String, byte[]> compile(String name, Map<String, String> sources) {
+    List<Source> units = new ArrayList<>();
+    sources.forEach((path, text) -> units.add(new Source(path, text)));
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     DiagnosticCollector<JavaFileObject> said = new DiagnosticCollector<>();
     try (StandardJavaFileManager standard = compiler.getStandardFileManager(said, null, null);
         InMemory files = new InMemory(standard)) {
       List<String> options =
           List.of("-proc:none", "-nowarn", "-cp", System.getProperty("java.class.path"));
-      boolean done =
-          compiler
-              .getTask(
-                  null, files, said, options, null, List.of(new Source(mutant.source(), source)))
-              .call();
+      boolean done = compiler.getTask(null, files, said, options, null, units).call();
       if (!done) {
         throw new AssertionError(
             "mutant "
-                + mutant.name()
+                + name
                 + " does not compile: "
                 + said.getDiagnostics().stream()
                     .filter(each -> each.getKind() == Diagnostic.Kind.ERROR)
