@@ -206,6 +206,13 @@ class StartTest {
   }
 
   @Test
+  void aPropertyMakesTheMemberTemporary() {
+    var context = apps.start("dcore.temporary=10m", "dcore.start-timeout=0");
+
+    assertThat(context.getBean(Node.class).tags()).containsEntry("dcore.temporary", "600s");
+  }
+
+  @Test
   void aDisabledStarterNeedsNoVariables() {
     var context =
         apps.start("dcore.enabled=false", "dcore.name=${UNSET}", "dcore.leader.roles=${UNSET}");

@@ -271,8 +271,8 @@ public final class StartProperties {
   /// @throws IllegalArgumentException for any other text
   public static Optional<Duration> temporary(String raw) {
     return switch (raw.strip().toLowerCase(Locale.ROOT)) {
-      case "", "true", "yes", "on", "1" -> Optional.of(Temporary.GRACE);
-      case "false", "no", "off", "0" -> Optional.empty();
+      case "", "true", "yes", "on" -> Optional.of(Temporary.GRACE);
+      case "false", "no", "off" -> Optional.empty();
       case String time when time.matches(".*\\d.*[a-z]") ->
           Temporary.grace(Temporary.mark(Metadata.EMPTY, duration(time)));
       default ->

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,16 @@ class StartPropertiesTest {
     Files.createDirectory(literal);
 
     assertEquals(literal, properties.path(DIRECTORY));
+  }
+
+  @Test
+  void temporaryIsAFlagOrATimeWithAUnit() {
+    assertEquals(Optional.of(Duration.ofHours(1)), StartProperties.temporary(" TRUE "));
+    assertEquals(Optional.of(Duration.ofMinutes(10)), StartProperties.temporary("10m"));
+    assertEquals(Optional.empty(), StartProperties.temporary("off"));
+    for (String typed : List.of("0", "1", "30", "0s", "25h", "soon")) {
+      assertThrows(IllegalArgumentException.class, () -> StartProperties.temporary(typed), typed);
+    }
   }
 
   @Test
