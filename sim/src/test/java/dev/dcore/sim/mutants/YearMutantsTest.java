@@ -19,10 +19,10 @@ class YearMutantsTest {
           new Mutant(
               "takes-every-departure-of-a-voter-for-a-restart",
               KERNEL + "voters/Autopilot.java",
-              "return replace(List.of(leaving), roster.ready(), roster);\n"
-                  + "return replace(filter(roster.voters(), overdue.or(roster::hasLeft)), candidates, roster)",
+              "return replace(List.of(leaving), roster.ready(), roster::maySucceed, roster);\n"
+                  + "return replace(filter(roster.voters(), overdue.or(roster::hasLeft)), candidates, suits, roster)",
               "return Optional.empty();\n"
-                  + "return replace(filter(roster.voters(), overdue), candidates, roster)",
+                  + "return replace(filter(roster.voters(), overdue), candidates, suits, roster)",
               1),
           new Mutant(
               "merges-with-a-stranger-at-the-address-of-a-seed",
