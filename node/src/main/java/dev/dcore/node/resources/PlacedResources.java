@@ -177,17 +177,24 @@ public final class PlacedResources extends Resources {
 
   @Override
   public void delete(String name) throws KvStoreFailed, InterruptedException {
-    // Once the last host of a type has gone, no member may be left to carry out the order.
-    Kept found = requireResource(name);
-    String type = found.resource().spec().type();
-    boolean orphaned = queryInventory(inventory -> inventory.hosts(type).isEmpty());
-    long deleted = orphaned ? host.execute(Orders.deleteOrphan(name, found)) : 0;
-    long revision = deleted > 0 ? deleted : change(name, stored -> Orders.delete(name, stored));
-    // Wait until the record is gone, or belongs to a new resource with the same name.
-    Kept remaining = await(name, handoverTimeout(), current -> current.created() > revision);
-    if (remaining != null && remaining.created() < revision) {
-      String owner = Host.nameOf(remaining.resource().owner());
-      throw new KvStoreFailed(ErrorCode.INDETERMINATE, owner + " has not stopped the resource yet");
+    long revision = change(name, stored -> Orders.delete(name, stored));
+    Duration step = Duration.ofSeconds(1);
+    for (Duration left = handoverTimeout(); ; left = left.minus(step)) {
+      // Wait until the record is gone, or belongs to a new resource with the same name.
+      Kept remaining = await(name, step, current -> current.created() > revision);
+      if (remaining == null || remaining.created() >= revision) {
+        return;
+      }
+      if (left.compareTo(step) <= 0) {
+        String owner = Host.nameOf(remaining.resource().owner());
+        throw new KvStoreFailed(
+            ErrorCode.INDETERMINATE, owner + " has not stopped the resource yet");
+      }
+      // Once the last host of a type has gone, no member may be left to carry out the order.
+      String type = remaining.resource().spec().type();
+      if (queryInventory(inventory -> inventory.hosts(type).isEmpty())) {
+        long _ = host.execute(Orders.deleteOrphan(name, remaining));
+      }
     }
   }
 
