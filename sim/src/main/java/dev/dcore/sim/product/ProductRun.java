@@ -94,6 +94,21 @@ final class ProductRun {
     return chosen;
   }
 
+  /// The replacement of machines has a separate random stream too, for the recorded seeds' sake.
+  private List<Procedure> selectProcedures() {
+    List<Procedure> others = new ArrayList<>(allowedProcedures);
+    boolean mayReplace = others.remove(Procedure.REPLACE_MACHINES);
+    if (others.isEmpty()) {
+      return allowedProcedures;
+    }
+    List<Procedure> chosen = select(others);
+    if (mayReplace
+        && (!settings.swarm() || simulation.choices("product").choice("replaces").chance(0.3))) {
+      chosen.add(Procedure.REPLACE_MACHINES);
+    }
+    return chosen;
+  }
+
   /// Replaces the randomly chosen workloads with the given ones, and disables all maintenance
   /// procedures.
   void only(Function<RunState, List<FeatureWorkload>> chosen) {
@@ -130,9 +145,10 @@ final class ProductRun {
     World.current().memory(Procedures.HEAP_BYTES);
     World.current().waitLimit(WAIT_LIMIT);
     boolean managesVoters = random.chance(0.3);
-    List<Procedure> chosen =
-        allowedProcedures.isEmpty() ? allowedProcedures : select(allowedProcedures);
-    managesVoters |= chosen.contains(Procedure.REPLACE_MACHINES) && random.chance(0.5);
+    List<Procedure> chosen = selectProcedures();
+    managesVoters |=
+        chosen.contains(Procedure.REPLACE_MACHINES)
+            && simulation.choices("product").choice("hands-over").chance(0.5);
     Deployment deployment =
         new Deployment(runState, managesVoters ? settings.nodes() : 0, this::install);
     if (chosen.contains(Procedure.ROTATE_KEYS)) {
