@@ -40,6 +40,8 @@ final class ScaledTimers {
           timer("kernel/cluster/events/RecentEvents", " AGE_NANOS_MAX =", 20),
           timer("kernel/former/FormerMembers", " SETTLE_NANOS =", 4),
           timer("kernel/store/LeaseCheckpoint", " LONG_NANOS =", 60),
+          timer("kernel/store/LeaseCheckpoint", " SLACK_NANOS =", 1),
+          new Constant("kernel/replica/GroupCallers", " TICK_NANOS_MAX =", "TICK_NANOS_MIN"),
           timer("kernel/store/SessionDisuse", " DISUSE_NANOS =", 8),
           timer("kernel/leaderless/LeaderlessConfig", "Duration.ofHours(1)", 5),
           timer("kernel/leaderless/LeaderlessConfig", "Duration.ofDays(1)", 20),
