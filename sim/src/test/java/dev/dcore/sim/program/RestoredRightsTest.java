@@ -121,6 +121,8 @@ final class RestoredRightsTest {
     change("a", changePassword("root", utf8("2")));
     nodes.remove("stale").close();
     change("a", deleteUser("leaver"));
+    Thread.sleep(SETTLE);
+    nodes.remove("away").close(); // Otherwise it would inherit the only vote.
     stop();
     restore("stale");
     start("stale");
