@@ -103,6 +103,14 @@ final class AutomaticVoters {
     }
   }
 
+  /// Whether the member votes, or would get its vote back. Only voters know, because the leader
+  /// sends the seniority to nobody else.
+  boolean claimsVote(NodeId id) {
+    return autopilot != null
+        && autopilot.seniority().proposed().contains(host.members().getFirst().id())
+        && autopilot.seniority().ranking().contains(id);
+  }
+
   private void choose() {
     boolean eager = host.nowNanos() < eagerUntilNanos;
     timers.set(Timer.CHOOSE, eager ? EAGER_PERIOD_NANOS : Autopilot.PERIOD_NANOS);

@@ -176,7 +176,11 @@ public final class NodeRuntime implements Loop {
     this.voters = new AutomaticVoters(services.host("voters"), group, disk, resignations);
     answerMonitoring(services.host("transfers"));
     group.useEraExchange(
-        new EraExchange(services.host("eras"), seeds::wasForcedToLeave, this::onSuperseded));
+        new EraExchange(
+            services.host("eras"),
+            seeds::wasForcedToLeave,
+            voters::claimsVote,
+            this::onSuperseded));
     services.add(factories);
     this.parts = List.of(requests, snapshotter, events, group, services);
     this.crashBetweenEffects = choices.of("runtime").buggify("crash-between-effects", 0.000_02);
