@@ -59,7 +59,7 @@ class ProductMutantsTest extends ScenarioMutantsTest {
               NODE + "resources/ResourceCalls.java",
               "answer.unhandled() ? ErrorCode.UNAVAILABLE : ErrorCode.INDETERMINATE,",
               "ErrorCode.UNAVAILABLE,",
-              34),
+              1),
           new Mutant(
               "gives-old-tokens-after-a-second-restore",
               KERNEL + "restore/EraClock.java",
@@ -92,7 +92,7 @@ class ProductMutantsTest extends ScenarioMutantsTest {
               KERNEL + "store/Client.java",
               "sent.add(operation);",
               "",
-              20),
+              4),
           new Mutant(
               "runs-a-swap-in-two-steps-in-a-new-store",
               KERNEL + "replica/GroupCallers.java",
