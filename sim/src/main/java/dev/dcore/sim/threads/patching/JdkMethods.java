@@ -26,7 +26,7 @@ public final class JdkMethods {
   /// methods before a hook can sort them.
   public static boolean exists(String prefix) {
     String type = classOf(prefix);
-    return load(type).map(ClassFiles::read).stream()
+    return load(type).flatMap(each -> Optional.ofNullable(ClassFiles.read(each))).stream()
         .flatMap(file -> ClassFile.of().parse(file).methods().stream())
         .anyMatch(
             each ->
