@@ -195,9 +195,10 @@ public final class Main extends HelpOption implements Runnable {
       printJsonError(command, commandFailure.code(), message);
       return onFailure(commandFailure, message);
     }
-    Throwable cause = failure.getCause() instanceof UnsupportedJvm wrapped ? wrapped : failure;
-    if (cause instanceof UnsupportedJvm) {
-      return onFailure(new CommandFailed(String.valueOf(cause.getMessage())), command, settings);
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof UnsupportedJvm) {
+        return onFailure(new CommandFailed(String.valueOf(cause.getMessage())), command, settings);
+      }
     }
     Logging.printTrace(
         "dcore: "

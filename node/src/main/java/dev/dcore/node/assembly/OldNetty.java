@@ -3,6 +3,7 @@ package dev.dcore.node.assembly;
 import dev.dcore.node.NodeFailed;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
 /// Explains a class path on which another dependency has chosen Netty 4.1.
@@ -27,6 +28,8 @@ final class OldNetty {
           "io.netty.handler.codec.http.HttpMethod",
           "io.netty.handler.codec.http2.Http2Frame");
 
+  private static final Pattern OLD_JAR = Pattern.compile("netty-[a-z2-]+(4\\.1\\.[^/]+)\\.jar");
+
   private OldNetty() {}
 
   static void warnIfPresent() {
@@ -49,21 +52,14 @@ final class OldNetty {
     return "a member needs Netty 4.2, but the class path has " + found + ": " + REMEDY;
   }
 
-  /// Empty also for merged jars and modules, whose packages carry no version of Netty.
+  /// Reads the names of the jars, because loading unused classes would cost every agent memory.
+  /// Empty also if the jars were merged or renamed.
   private static Optional<String> version() {
     return PROBES.stream()
-        .flatMap(name -> packageOf(name).stream())
-        .filter(each -> String.valueOf(each.getImplementationTitle()).startsWith("Netty"))
-        .map(each -> String.valueOf(each.getImplementationVersion()))
-        .filter(version -> version.startsWith("4.1."))
+        .map(name -> name.replace('.', '/') + ".class")
+        .map(file -> String.valueOf(OldNetty.class.getClassLoader().getResource(file)))
+        .flatMap(url -> OLD_JAR.matcher(url).results())
+        .map(jar -> jar.group(1))
         .findFirst();
-  }
-
-  private static Optional<Package> packageOf(String name) {
-    try {
-      return Optional.of(Class.forName(name, false, OldNetty.class.getClassLoader()).getPackage());
-    } catch (ClassNotFoundException | LinkageError _) {
-      return Optional.empty();
-    }
   }
 }
