@@ -3,6 +3,7 @@ package dev.dcore.adapters.zookeeper;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.retry.Backoff;
 import dev.dcore.io.retry.Uninterruptibly;
+import dev.dcore.kernel.store.Lease;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,12 +49,6 @@ final class Expiry implements AutoCloseable {
   /// A lease with a longer TTL is never treated as abandoned (see `abandoned` below). This bounds
   /// how long [#close] waits. The value is the default TTL of a lock.
   private static final long ABANDONED_NANOS_MAX = 10_000_000_000L;
-
-  /// The age of a lease is stored this often per TTL, within the bounds below.
-  private static final int CHECKPOINTS_PER_TTL = 8;
-
-  private static final long CHECKPOINT_NANOS_MIN = Duration.ofMinutes(1).toNanos();
-  private static final long CHECKPOINT_NANOS_MAX = Duration.ofHours(1).toNanos();
 
   /// Expires the lease or stores its age at `dueNanos`, if its znode still has this version.
   ///
@@ -216,8 +211,7 @@ final class Expiry implements AutoCloseable {
       clearAbandoned(path);
     } else if (existing == null || existing.version != lease.stat().getVersion()) {
       long age = Math.clamp(Leases.ageNanos(lease), 0, ttl);
-      long interval =
-          Math.clamp(ttl / CHECKPOINTS_PER_TTL, CHECKPOINT_NANOS_MIN, CHECKPOINT_NANOS_MAX);
+      long interval = Lease.checkpointIntervalNanos(ttl);
       long now = now();
       long due = now + Math.min(ttl - age, interval - age % interval);
       schedule(new Timer(path, lease.stat().getVersion(), ttl, now - age, due));

@@ -7,6 +7,7 @@ import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.store.mvcc.LeaseKind;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// A lease as stored in the replicated state. Its expiry time is not stored: only the leader tracks
@@ -39,6 +40,12 @@ public record Lease(long id, long ttlNanos, long granted, int keys) {
   private static final int BYTES = 20;
   private static final int KEYS_OFFSET = 16;
   private static final int HAS_CHECKPOINT = Integer.MIN_VALUE;
+
+  /// Returns how often a store without a logical clock saves the age of a lease that nobody renews.
+  /// A restart prolongs the lease by at most this time.
+  public static long checkpointIntervalNanos(long ttlNanos) {
+    return Math.clamp(ttlNanos / 8, Duration.ofMinutes(1).toNanos(), Duration.ofHours(1).toNanos());
+  }
 
   static @Nullable Lease find(StateReader state, LeaseKind kind, long id) {
     Entry found = state.entry(kind.lease(id));

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.persistence.state.KeyRange;
-import java.time.Duration;
 import java.util.Arrays;
 
 /// A hidden row that records for how long an [inherited][OwnLeases] lease has not been renewed, so
@@ -23,11 +22,6 @@ final class LeaseAge {
   private static final KeyRange ALL = KeyRange.ofPrefix(PREFIX.getBytes(UTF_8));
 
   private LeaseAge() {}
-
-  /// Returns by how much a lease must have aged before its row is written again.
-  static long intervalNanos(long ttlNanos) {
-    return Math.clamp(ttlNanos / 8, Duration.ofMinutes(1).toNanos(), Duration.ofHours(1).toNanos());
-  }
 
   static byte[] key(String owner, long lease) {
     return (PREFIX + owner + "/" + lease).getBytes(UTF_8);

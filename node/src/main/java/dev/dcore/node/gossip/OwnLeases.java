@@ -172,7 +172,8 @@ final class OwnLeases {
         (id, lease) -> {
           long age = now - lease.renewedNanos;
           if (!lease.ended
-              && age - LeaseAge.decode(lease.age, self) >= LeaseAge.intervalNanos(lease.ttlNanos)) {
+              && age - LeaseAge.decode(lease.age, self)
+                  >= Lease.checkpointIntervalNanos(lease.ttlNanos)) {
             ages.put(id, LeaseAge.encode(age, self));
           }
         });
