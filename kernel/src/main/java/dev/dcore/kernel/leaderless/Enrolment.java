@@ -51,18 +51,25 @@ final class Enrolment {
   /// vector.
   private static final long LINEAGE_WAIT_NANOS = Duration.ofSeconds(1).toNanos();
 
+  /// Each reply restarts the wait, because a mass start is slow. This limit on the total is below a
+  /// call's default timeout.
+  private static final long LINEAGE_WAIT_NANOS_MAX = Duration.ofSeconds(3).toNanos();
+
+  /// The pause between requests while another member creates or spreads the lineage.
+  private static final long RETRY_NANOS = Duration.ofMillis(50).toNanos();
+
   /// After this many consecutive replies without a lineage, a member assumes that the cluster has
-  /// none, and creates one.
+  /// none, and asks to create the [FirstLineage].
   private static final int MISSES_MAX = 3;
 
   /// Departed members are forgotten only when `departed members + writers - enrolled members`
   /// exceeds this limit. Below the limit, the extra entries add at most 4 kB to a message.
   private static final int SURPLUS_MAX = 128;
 
-  /// If the version vector has more writers than this, departed members are forgotten without the
-  /// usual grace period. Every departure adds a writer and also blocks [Retirement], so frequent
-  /// departures would otherwise fill the vector.
-  private static final int WRITERS_HIGH_WATERMARK = Limits.WRITERS_MAX / 2;
+  /// If the version vector has this many writers more than a rolling restart explains, departed
+  /// members are forgotten without the usual grace period. Every departure adds a writer and also
+  /// blocks [Retirement], so frequent departures would otherwise fill the vector.
+  private static final int SURPLUS_WRITERS_MAX = 1_024;
 
   /// The tombstones of forgotten members are purged from the roster only when there are more than
   /// this many. A tombstone is useful even after this node's membership list has dropped the
@@ -85,9 +92,12 @@ final class Enrolment {
   /// A single timer, whose key is always `true`.
   private final Timers<Boolean> lineageTimeout;
 
+  private final Timers<Boolean> retry;
+  private final FirstLineage firstLineage;
   private final List<Runnable> waiting = new ArrayList<>();
 
   private boolean requestInFlight;
+  private long waitEndNanos;
 
   /// The number of consecutive enrolment requests that were answered without a lineage.
   private int misses;
@@ -115,6 +125,8 @@ final class Enrolment {
     this.fence = fence;
     this.absenceMillisMax = absenceMax.toMillis();
     this.lineageTimeout = host.timers(_ -> inheritOrCreateLineage());
+    this.retry = host.timers(_ -> onPeersChanged());
+    this.firstLineage = new FirstLineage(host, self.id(), peers);
     replica.observe(this::onChanged);
   }
 
@@ -137,8 +149,15 @@ final class Enrolment {
     }
     waiting.add(action);
     if (waiting.size() == 1) {
-      lineageTimeout.set(true, LINEAGE_WAIT_NANOS);
+      waitEndNanos = host.nowNanos() + LINEAGE_WAIT_NANOS_MAX;
+      restartWait();
       acquireLineage();
+    }
+  }
+
+  private void restartWait() {
+    if (!waiting.isEmpty()) {
+      lineageTimeout.set(true, Math.clamp(waitEndNanos - host.nowNanos(), 0, LINEAGE_WAIT_NANOS));
     }
   }
 
@@ -169,7 +188,9 @@ final class Enrolment {
   }
 
   void onPeerMessage(NodeId from, VersionVector peerVector) {
+    firstLineage.onPeerMessage(peerVector);
     if (replica.lineage() == 0 && !peerVector.floors().isEmpty()) {
+      restartWait();
       requestEnrolment(from);
     }
   }
@@ -178,26 +199,38 @@ final class Enrolment {
     Phase phase = Objects.requireNonNullElse(host.member(self.id()), self).phase();
     boolean joining = phase == Phase.STARTING || phase == Phase.JOINING;
     int others = peers.live().size();
-    if (misses >= Math.min(others, MISSES_MAX) && (others > 0 || !joining)) {
+    NodeId arbiter = firstLineage.arbiter();
+    if (others == 0) {
+      if (!joining) {
+        inheritOrCreateLineage();
+      }
+    } else if (misses < Math.min(others, MISSES_MAX) || firstLineage.exists()) {
+      peers.random().ifPresent(this::requestEnrolment);
+    } else if (!arbiter.equals(self.id())) {
+      requestEnrolment(arbiter, true);
+    } else if (firstLineage.tryPermit()) {
       inheritOrCreateLineage();
     } else {
-      peers.random().ifPresent(this::requestEnrolment);
+      retry.set(true, RETRY_NANOS);
     }
   }
 
   private void requestEnrolment(NodeId peer) {
+    requestEnrolment(peer, false);
+  }
+
+  private void requestEnrolment(NodeId peer, boolean wouldFound) {
     if (!requestInFlight && peers.isLive(peer)) {
       requestInFlight = true;
-      peers.call(
-          peer, new Enrol(self.name()), Welcome.class, this::onWelcome, () -> onFailed(peer));
+      Enrol request = new Enrol(self.name(), wouldFound);
+      peers.call(peer, request, Welcome.class, this::onWelcome, () -> onFailed(peer));
     }
   }
 
   private void onWelcome(VersionVector peerVector, Welcome welcome) throws MalformedFrame {
     requestInFlight = false;
     if (welcome.lineage() == 0) {
-      misses = Math.min(misses + 1, MISSES_MAX);
-      onPeersChanged();
+      onDeclined(welcome.mayFound());
       return;
     }
     var _ = replica.merge(peerVector, welcome.rows(), false);
@@ -207,11 +240,25 @@ final class Enrolment {
     }
   }
 
+  private void onDeclined(boolean mayFound) {
+    restartWait();
+    if (mayFound && !firstLineage.exists()) {
+      inheritOrCreateLineage();
+    } else if (misses < MISSES_MAX) {
+      misses++;
+      onPeersChanged();
+    } else {
+      retry.set(true, RETRY_NANOS);
+    }
+  }
+
   /// Handles a failed enrolment request. It is retried immediately only if the peer is no longer
   /// live. A retry to the same peer could fail at once, and cause a busy loop.
   private void onFailed(NodeId peer) {
     requestInFlight = false;
-    if (!peers.isLive(peer)) {
+    if (peers.isLive(peer)) {
+      retry.set(true, RETRY_NANOS);
+    } else {
       onPeersChanged();
     }
   }
@@ -260,12 +307,12 @@ final class Enrolment {
         || resigned
         || fence.isAway()
         || !localWriter.refusal().isEmpty()) {
-      return new Welcome(0, List.of());
+      return new Welcome(0, List.of(), request.wouldFound() && firstLineage.tryPermit());
     }
     enrol(self.name(), self.id());
     enrol(request.name(), from);
     List<Key> both = List.of(Roster.key(self.name()), Roster.key(request.name()));
-    return new Welcome(replica.lineage(), both.stream().map(replica::get).toList());
+    return new Welcome(replica.lineage(), both.stream().map(replica::get).toList(), false);
   }
 
   /// Adds a member to the roster. If the same node id is listed under another name, the node has
@@ -396,6 +443,12 @@ final class Enrolment {
     }
   }
 
+  /// Returns the number of writers above which departed members lose their grace period. A rolling
+  /// restart adds up to two writers for each member: one records its departure, and one its return.
+  private static int writersHighWatermark(int members) {
+    return Math.min(2 * members + SURPLUS_WRITERS_MAX, Limits.WRITERS_MAX - SURPLUS_WRITERS_MAX);
+  }
+
   void onPeriod() {
     resigned &= host.nowNanos() - resignedAtNanos < RESIGNATION_NANOS;
     if (replica.lineage() != 0 && !hasEstablishedLineage() && misses == MISSES_MAX) {
@@ -410,7 +463,7 @@ final class Enrolment {
     int writers = replica.seen().dots().size();
     if (roster.departed().size() + writers - roster.size() > SURPLUS_MAX) {
       List<String> overdue = new ArrayList<>(roster.departed());
-      if (writers <= WRITERS_HIGH_WATERMARK) {
+      if (writers <= writersHighWatermark(roster.size())) {
         overdue.removeAll(roster.departedAfter(host.wallMillis() - absenceMillisMax));
       }
       overdue.forEach(this::remove);

@@ -24,7 +24,7 @@ import java.util.function.Function;
 ///   'r' | …           Stored            a row: the concurrent values of one key; see Key
 /// ```
 ///
-/// Every atomic write includes the header, so the rows always match the version vector.
+/// Every write of rows includes the header, so the rows always match the version vector.
 ///
 /// A *residual* is an extra causal context. It lists updates that a row has seen but that the
 /// replica's version vector does not cover yet. A row may refer to a residual that no longer

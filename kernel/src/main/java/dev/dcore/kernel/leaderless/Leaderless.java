@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 /// Read [Replica] and [Row] first, then [Deltas] and [Repair]: those four are a complete eventually
 /// consistent store. [Quorums] adds consistency levels, and [Retirement] bounds the metadata.
 /// [HandOver] and [CatchUp] keep quorums overlapping while members stop and return. [Expiry]
-/// deletes values with a time to live. [Parts] wires all these components together.
+/// deletes values with a time to live. [Digests] keeps idle replicas cheap. [Parts] wires all these
+/// components together.
 ///
 /// This class manages the life cycle. The service is *dormant* until the first update or quorum
 /// read on any member. While dormant, it creates no files, sets no timers and sends no messages.
@@ -108,6 +109,7 @@ public final class Leaderless implements Service {
     this.period = host.timers(_ -> onPeriod());
     this.firstCopy = new FirstCopy(host, storage, config.replicasMin(), this::wakeAndGetParts);
     host.serve(Peers.SUBJECT, this::onRequest);
+    host.serve(DatagramMessage.DIGEST, this::onDigest);
     host.serve(FirstCopy.SUBJECT, (_, _, answer) -> answer.accept(firstCopy.reply(mayHaveData())));
     host.answer(Questions.AwaitFirstCopy.class, this::onAwaitFirstCopy);
     host.answer(Questions.Update.class, this::onUpdate);
@@ -354,6 +356,15 @@ public final class Leaderless implements Service {
       answer.accept(new Outcome.Rejected(ErrorCode.OVERLOADED, "the replica's disk is busy"));
     } else {
       whenRunning(() -> parts().onRequest(from, body, answer));
+    }
+  }
+
+  /// A dormant replica declines, and is woken by the round of anti-entropy that follows.
+  private void onDigest(NodeId from, byte[] digest, Consumer<Outcome> answer) {
+    if (state == State.RUNNING && !storage.overloaded()) {
+      parts().digests.onRequest(from, digest, answer);
+    } else {
+      answer.accept(Digests.DIFFERENT);
     }
   }
 

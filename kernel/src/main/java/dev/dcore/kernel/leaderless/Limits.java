@@ -31,7 +31,17 @@ public final class Limits {
   /// Maximum number of entries in the version vector, which most messages carry. Each time a member
   /// starts, its first write adds an entry. If the vector is full, that write is refused until old
   /// entries have been removed ([Retirement]).
-  public static final int WRITERS_MAX = 2_048;
+  ///
+  /// A rolling restart of 1,000 members needs up to 3,000: each has an old entry, one for its
+  /// departure, and one for its return.
+  public static final int WRITERS_MAX = 4_096;
+
+  /// Replaces [#WRITERS_MAX] while a member runs release 0.5 or earlier, which rejects vectors that
+  /// are much larger.
+  static final int OLD_RELEASE_WRITERS_MAX = 2_048;
+
+  /// How many members may each add a writer concurrently, just below a limit.
+  static final int CONCURRENT_WRITERS_MAX = 1_024;
 
   /// Maximum number of calls that wait for the disk or for a quorum, so that a stall cannot fill
   /// the heap.

@@ -118,7 +118,10 @@ sealed interface Message {
   record Difference(int probe, long[] children, List<Row> rows) {}
 
   /// Asks to be added to the roster; answered by [Welcome].
-  record Enrol(String name) implements Message {
+  ///
+  /// @param wouldFound whether the sender has found no lineage, and asks for permission to create
+  ///   the [FirstLineage]
+  record Enrol(String name, boolean wouldFound) implements Message {
     public Enrol {
       MemberName.require("a member's name", name);
     }
@@ -129,7 +132,8 @@ sealed interface Message {
   /// @param lineage the id of the group of writers that the new member joins ([Enrolment]), or 0 if
   ///   the request was declined
   /// @param rows the roster entries of the new member and of the member that replies
-  record Welcome(long lineage, List<Row> rows) implements Message {}
+  /// @param mayFound whether the new member may create the [FirstLineage]
+  record Welcome(long lineage, List<Row> rows, boolean mayFound) implements Message {}
 
   /// An empty request that [Retirement] sends only to exchange the version vectors and minimum
   /// epochs in the envelopes; answered by [Surveyed].

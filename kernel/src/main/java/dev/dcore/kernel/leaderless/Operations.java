@@ -164,9 +164,17 @@ record Operations(
     long added = 0;
     for (int i = 0; i < changes.size(); i++) {
       if (changes.get(i) instanceof Change.Add(long amount)) {
+        Row counter = replica.get(keys.get(i));
+        if (!localWriter.canAddTo(counter.siblings())) {
+          return new Refusal(
+              ErrorCode.LIMIT_EXCEEDED,
+              "the counter has reached its limit of "
+                  + Shares.SHARES_MAX
+                  + " writers; start the absent members or forget them, so that it can be compacted");
+        }
         try {
           added = Math.addExact(added, amount);
-          var _ = Math.addExact(replica.get(keys.get(i)).entry().count(), added);
+          var _ = Math.addExact(counter.entry().count(), added);
         } catch (ArithmeticException _) {
           return new Refusal(ErrorCode.LIMIT_EXCEEDED, "the counter would exceed 64 bits");
         }

@@ -44,6 +44,7 @@ final class Parts {
   private final Deltas deltas;
   private final LocalWriter localWriter;
   private final Repair repair;
+  final Digests digests;
   final Enrolment enrolment;
   private final Retirement retirement;
   private final Quorums quorums;
@@ -80,6 +81,7 @@ final class Parts {
     localWriter =
         new LocalWriter(host, identity, storage, replica, deltas, folding, clock, counters);
     repair = new Repair(host, replica, peers, deltas, folding, counters);
+    digests = new Digests(host, storage, replica, peers, repair);
     fence = new Fence(self, storage, roster);
     enrolment =
         new Enrolment(host, self, replica, roster, localWriter, peers, fence, config.absenceMax());
@@ -127,12 +129,12 @@ final class Parts {
     enrolment.onLoaded();
     catchUp.poll();
     if (replica.seen().size() > 0) {
-      repair.onPeriod();
+      peers.random().ifPresent(repair::schedulePull);
     }
   }
 
   void onPeriod() {
-    repair.onPeriod();
+    digests.onPeriod();
     enrolment.onPeriod();
     retirement.onPeriod();
     localWriter.onPeriod();

@@ -13,6 +13,7 @@ import dev.dcore.kernel.messaging.RequestMessage;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,6 +87,9 @@ final class Peers {
   private final Map<NodeId, Peer> peers = new LinkedHashMap<>();
   private @Nullable List<Member> live;
 
+  /// The members that [#nextInTurn] has yet to return in this pass.
+  private final List<Member> awaitingTurn = new ArrayList<>();
+
   /// Creates an instance that has not heard from any member yet.
   ///
   /// @param rosterSize supplies the size of this replica's roster, its list of configured replicas
@@ -147,6 +151,19 @@ final class Peers {
     return all.isEmpty()
         ? Optional.empty()
         : Optional.of(all.get(randomPeer.below(all.size())).id());
+  }
+
+  /// Returns each live member once, in random order, and then starts again. [Folding] waits for a
+  /// round with every member, which independent draws would take log n times longer to reach.
+  Optional<NodeId> nextInTurn() {
+    while (!awaitingTurn.isEmpty()) {
+      NodeId id = awaitingTurn.remove(randomPeer.below(awaitingTurn.size())).id();
+      if (isLive(id)) {
+        return Optional.of(id);
+      }
+    }
+    live().stream().filter(member -> isLive(member.id())).forEach(awaitingTurn::add);
+    return awaitingTurn.isEmpty() ? Optional.empty() : nextInTurn();
   }
 
   /// Returns true with a probability of about `members` divided by the cluster's size. Callers use
@@ -304,6 +321,17 @@ final class Peers {
   /// Decodes a request or a reply, and notes what its envelope says about the sender.
   Envelope open(NodeId from, byte[] body) throws MalformedFrame {
     Envelope envelope = Messages.ENVELOPE.decode(body);
+    recordState(from, envelope);
+    return envelope;
+  }
+
+  /// Returns an envelope that only describes this replica, and thus any peer with the same digest.
+  Envelope ownState() {
+    return envelope(Message.Exchange.GREETING);
+  }
+
+  /// Notes what an envelope says about a member.
+  void recordState(NodeId from, Envelope envelope) {
     Peer peer = peer(from);
     if (peer.lacksReplica) {
       peer.lacksReplica = false;
@@ -316,7 +344,6 @@ final class Peers {
     if (!envelope.abridged()) {
       compare(from, envelope.seen());
     }
-    return envelope;
   }
 
   /// Notes how far the member's vector differs from this replica's.
@@ -361,7 +388,7 @@ final class Peers {
         replica.seen(), replica.epochMin(), rosterSize.getAsInt(), message, true, false);
   }
 
-  private void count(byte[] body) {
+  void count(byte[] body) {
     counters.messagesSent++;
     counters.bytesSent += body.length;
   }

@@ -66,10 +66,8 @@ final class Repair {
 
   // -------------------------------------------------------------------------------------- pulling
 
-  void onPeriod() {
-    if (!running) {
-      peers.random().ifPresent(this::schedulePull);
-    }
+  boolean isRunning() {
+    return running;
   }
 
   /// Pulls from the peer now, or after the current round.
@@ -99,6 +97,14 @@ final class Repair {
   /// @param done a callback that receives true if the round completed, and false if it was aborted
   void pull(NodeId peer, Consumer<Boolean> done) {
     new Round(peer, done).ask(List.of(probe(Range.ALL)));
+  }
+
+  /// Records a completed round: this replica has all that the peer had when its vector was
+  /// `theirs`.
+  void onPulled(NodeId peer, VersionVector theirs) {
+    folding.onPulled(peer, theirs);
+    counters.rounds++;
+    peers.recordInSync(peer);
   }
 
   private Probe probe(Range range) {
@@ -162,7 +168,7 @@ final class Repair {
       if (inFlight == 0) {
         replica.advance(start);
         deltas.onRepaired();
-        folding.onPulled(peer, start);
+        onPulled(peer, start);
         peers.compare(peer, theirs);
         end(true);
       }
@@ -210,10 +216,6 @@ final class Repair {
         return;
       }
       ended = true;
-      if (completed) {
-        counters.rounds++;
-        peers.recordInSync(peer);
-      }
       if (changed > 0) {
         host.trace(new LeaderlessTrace.ReplicaRepaired(peers.name(peer), changed));
       }
@@ -249,12 +251,17 @@ final class Repair {
                 ? new Difference(compared, NO_CHILDREN, rows)
                 : new Difference(compared, children(probe.range()), List.of()));
       } else if (probe.range().equals(Range.ALL)) {
-        peers.recordInSync(from);
-        counters.updatesAtLastSync = counters.updates;
+        onSameRows(from);
       }
       compared++;
     }
     return new Differences(compared, differences);
+  }
+
+  /// Records that the peer has saved the rows that this replica has now.
+  void onSameRows(NodeId peer) {
+    peers.recordInSync(peer);
+    counters.updatesAtLastSync = counters.updates;
   }
 
   /// Returns whether to send all rows of a range instead of subdividing it. That is the case if all

@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
 /// order, any number of times. Only [#advance] needs care, because it extends the context of all
 /// rows at once.
 final class Replica {
-  /// Maximum number of entries in a vector or a residual, so that both fit in one disk write with
-  /// the largest row. It exceeds [Limits#WRITERS_MAX] because several members may each add a writer
-  /// concurrently just below that limit.
-  private static final int VECTOR_ENTRIES_MAX = Limits.WRITERS_MAX + 512;
+  /// Maximum number of entries in a vector or a residual, so that either fits in one disk write
+  /// with the largest row. It exceeds [Limits#WRITERS_MAX] because several members may each add a
+  /// writer concurrently just below that limit.
+  private static final int VECTOR_ENTRIES_MAX = Limits.WRITERS_MAX + Limits.CONCURRENT_WRITERS_MAX;
 
   /// The number of rows that one step loads or sweeps, which takes a few milliseconds.
   private static final int STEP_ROWS = 4_096;

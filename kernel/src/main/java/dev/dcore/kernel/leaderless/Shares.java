@@ -30,6 +30,10 @@ final class Shares {
   private static final int LINEAGE_AT = 8;
   private static final int FLOOR_AT = 16;
 
+  /// A counter with this many shares accepts no new one, so that concurrent ones still fit its row.
+  static final int SHARES_MAX =
+      Limits.ROW_BYTES_MAX / (Row.SIBLING_BYTES + SHARE_BYTES) - Limits.CONCURRENT_WRITERS_MAX;
+
   private Shares() {}
 
   static long total(List<Sibling> siblings) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Stores the data of a leaderless [Replica] in [DurableKeys], using group commit. Edits are
@@ -155,8 +156,20 @@ final class Storage {
       open = new Batch();
       inFlight.add(batch);
       backlogBytes += batch.bytes;
-      keys.write(List.copyOf(batch.edits.values()), failure -> onWritten(batch, failure));
+      List<Edit> edits = List.copyOf(batch.edits.values());
+      keys.write(
+          batch.bytes > DurableKeys.WRITE_BYTES_MAX ? writeResiduals(edits) : edits,
+          failure -> onWritten(batch, failure));
     }
+  }
+
+  /// Writes a batch's new [Residuals] ahead of it, and returns the other edits. The largest row,
+  /// vector and residual do not fit in one write together. A crash in between is harmless, because
+  /// a residual has no effect until a row refers to it. If this write fails, so does the batch.
+  private List<Edit> writeResiduals(List<Edit> edits) {
+    Predicate<Edit> isResidual = edit -> edit.key()[0] == Formats.RESIDUAL && edit.value() != null;
+    keys.write(edits.stream().filter(isResidual).toList(), _ -> {});
+    return edits.stream().filter(isResidual.negate()).toList();
   }
 
   private void onWritten(Batch batch, String failure) {

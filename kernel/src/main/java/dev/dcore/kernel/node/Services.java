@@ -56,6 +56,7 @@ final class Services implements Part {
   private final Predicate<NodeId> isWrittenOff;
   private final FrameRouter router;
   private final Requests requests;
+  private final DatagramCalls datagramCalls;
   private final EffectQueue<Runnable> queue;
   private final Choices choices;
   private final SharedDisk disk;
@@ -102,6 +103,7 @@ final class Services implements Part {
     this.requests = requests;
     this.queue = queue;
     this.choices = choices;
+    this.datagramCalls = new DatagramCalls(host("datagrams"), router, requests, queue::handle);
   }
 
   /// Creates the services, in order.
@@ -386,6 +388,8 @@ final class Services implements Part {
       } else if (body.length > RequestMessage.BODY_BYTES_MAX) {
         String why = "the body has more than " + RequestMessage.BODY_BYTES_MAX + " bytes";
         queue.handle(() -> done.accept(new Outcome.Rejected(ErrorCode.LIMIT_EXCEEDED, why)));
+      } else if (DatagramCalls.carries(subject)) {
+        datagramCalls.call(member, subject, body, timeoutNanos, done);
       } else {
         requests.call(to, member.address(), subject, body, timeoutNanos, done);
       }

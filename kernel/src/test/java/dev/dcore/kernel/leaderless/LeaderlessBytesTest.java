@@ -10,6 +10,7 @@ import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.crdt.Dot;
 import dev.dcore.kernel.crdt.VersionVector;
 import dev.dcore.kernel.crdt.Writer;
+import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.kernel.wire.Golden;
 import java.util.List;
 import java.util.Locale;
@@ -46,6 +47,17 @@ class LeaderlessBytesTest {
     var envelope = new Message.Envelope(SEEN, 2, 3, delta, true, true);
     Golden.check("crdt-abridged", Messages.ENVELOPE.encode(envelope));
     assertEquals(envelope, Messages.ENVELOPE.decode(Golden.read("crdt-abridged")));
+  }
+
+  @Test
+  void theDatagramsArePinned() throws Exception {
+    var table = new MessageTable.Typed<>(DatagramMessage.TABLE);
+    int subject = DatagramMessage.SUBJECTS.indexOf(DatagramMessage.VOUCH);
+    Golden.check(
+        "crdt-datagrams",
+        Bytes.joined(
+            table.encode(new DatagramMessage.Query(7, subject, new byte[] {1})),
+            table.encode(new DatagramMessage.Response(7, true, new byte[] {2}))));
   }
 
   @Test

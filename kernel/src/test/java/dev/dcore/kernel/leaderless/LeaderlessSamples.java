@@ -46,8 +46,8 @@ public final class LeaderlessSamples {
             List.of(
                 new Difference(0, children, List.of()),
                 new Difference(1, new long[0], List.of(ROW)))),
-        new Message.Enrol("n1"),
-        new Message.Welcome(-3, List.of(Row.absent(Roster.key("n1")))),
+        new Message.Enrol("n1", false),
+        new Message.Welcome(-3, List.of(Row.absent(Roster.key("n1"))), false),
         new Message.Survey(),
         new Message.Surveyed(1_900_000_000_000L, 13),
         new Message.Copy(List.of(Row.absent(Roster.key("n1"))), KEY.bytes()),

@@ -54,7 +54,8 @@ public final class Samples {
           N2,
           Incarnation.MAX,
           true,
-          SwimMessages.PROFILE.encode(new Profile("n2", OTHER_ADDRESS, Metadata.EMPTY)));
+          SwimMessages.PROFILE.encode(
+              new Profile("n2", OTHER_ADDRESS, Metadata.EMPTY, false, new ProtocolRange(1, 1))));
 
   private static final List<SwimMessage.StateEntry> ENTRIES =
       List.of(

@@ -39,6 +39,7 @@ import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.crdt.CrdtFeature;
+import dev.dcore.node.gossip.VouchDatagrams;
 import dev.dcore.node.members.CommonOptions;
 import dev.dcore.node.messaging.MessagingFeature;
 import dev.dcore.node.security.AuthorityDirectory;
@@ -536,6 +537,7 @@ public final class MemberBuilder extends NodeBuilder {
     all.addAll(messaging.services());
     all.add(CrdtFeature.service(context, crdtReplicasMin()));
     all.add(Aggregation::new);
+    all.add(host -> new VouchDatagrams(host, context));
     if (agent) {
       all.add(MemberKind.AGENT::service);
     }

@@ -187,6 +187,7 @@ public final class GossipStore implements KvStore {
   /// Neither step activates a replica that was never used. Must be called once, before the store is
   /// used.
   public void start() {
+    witness.listen();
     boolean _ = context.tell(new Questions.Subscribe(MAP, this::onChanged), _ -> {});
     boolean _ =
         context.tell(

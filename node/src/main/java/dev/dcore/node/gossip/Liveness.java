@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -88,7 +89,8 @@ final class Liveness {
   /// @param rollCall whether the round also checks if this member is cut off
   record Round(long nanos, MemberSets membership, Set<String> targets, boolean rollCall) {}
 
-  private record Confirmation(long run, long untilNanos) {}
+  /// @param renewalNanos when to query the owner again, or empty to query it in every interval
+  private record Confirmation(long run, long untilNanos, OptionalLong renewalNanos) {}
 
   private final String self;
   private final Map<String, Confirmation> trusted = new TreeMap<>();
@@ -167,13 +169,40 @@ final class Liveness {
     // Sort by a hash that includes this member's name, so that each member samples different peers.
     List<String> rollCallTargets =
         targets.stream()
-            .sorted(Comparator.comparingLong(name -> Mix.combine(Mix.combine(0, self), name)))
+            .sorted(Comparator.comparingLong(this::hash))
             .limit(!rollCall ? 0 : cutOff || inconclusive ? targets.size() : SAMPLE)
             .toList();
     targets.retainAll(owners);
-    targets.removeIf(name -> !due && trusted.containsKey(name) && !urgentOwners.contains(name));
+    targets.removeIf(name -> !needsQuery(name, nowNanos, due) && !urgentOwners.contains(name));
     targets.addAll(rollCallTargets);
     return new Round(nowNanos, membership, targets, rollCall);
+  }
+
+  private boolean needsQuery(String owner, long nowNanos, boolean intervalEnded) {
+    Confirmation confirmation = trusted.get(owner);
+    if (confirmation == null) {
+      return true;
+    }
+    OptionalLong renewal = confirmation.renewalNanos;
+    return renewal.isPresent() ? nowNanos - renewal.getAsLong() >= 0 : intervalEnded;
+  }
+
+  /// Queries an owner that has confirmed in this round only twice per lifetime of its confirmation,
+  /// and then in every round until it replies. That suffices for an owner that announces its
+  /// changes. The confirmation expires as before. Each pair of members has its own phase, to avoid
+  /// bursts.
+  void renewAtHalfLife(String owner, Round round) {
+    trusted.computeIfPresent(
+        owner,
+        (_, it) -> {
+          long halfNanos = (it.untilNanos - round.nanos) / 2;
+          long waitNanos = halfNanos - Math.floorMod(round.nanos + hash(owner), halfNanos);
+          return new Confirmation(it.run, it.untilNanos, OptionalLong.of(round.nanos + waitNanos));
+        });
+  }
+
+  private long hash(String member) {
+    return Mix.combine(Mix.combine(0, self), member);
   }
 
   /// Ends a round: updates the trusted owners, and decides whether this member is cut off.
@@ -226,7 +255,7 @@ final class Liveness {
         || vouch.digest() == digests.getOrDefault(name, 0L)
         || (since != null && nowNanos - since >= CATCH_UP_NANOS)) {
       long untilNanos = nowNanos + VOUCH_PERIODS * periodNanos(digests.size());
-      trusted.put(name, new Confirmation(vouch.run(), untilNanos));
+      trusted.put(name, new Confirmation(vouch.run(), untilNanos, OptionalLong.empty()));
     } else {
       behindSinceNanos.put(name, since == null ? nowNanos : since);
     }

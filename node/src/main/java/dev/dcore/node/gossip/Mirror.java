@@ -137,8 +137,13 @@ final class Mirror {
     return new Vouch(
         true,
         run,
-        owners.getOrDefault(context.name(), new OwnerSummary(0, 0)).digest,
+        digest(context.name()),
         leases.dormant().stream().map(Vouch.Dormant::new).toList());
+  }
+
+  /// Returns the digest of an owner's leased rows, or 0 if it has none.
+  synchronized long digest(String owner) {
+    return owners.getOrDefault(owner, new OwnerSummary(0, 0)).digest;
   }
 
   /// Returns a digest of each owner's leased rows.

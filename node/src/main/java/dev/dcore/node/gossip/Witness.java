@@ -1,25 +1,24 @@
 package dev.dcore.node.gossip;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.leaderless.Questions.Answer;
 import dev.dcore.kernel.leaderless.Status;
-import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Subscription;
-import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Scheduler;
-import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +30,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// This class has two tasks:
 ///
-/// - It answers other members' requests for confirmation, as long as the local replica works.
+/// - It answers other members' requests for confirmation, as long as the local replica works. When
+///   its answer changes, it prompts them to ask again.
 /// - It queries the other owners in rounds. From their replies, [Liveness] decides which owners to
 ///   trust. The `Mirror`, which is the local copy of the store, then shows only their leased rows.
 ///
@@ -40,12 +40,9 @@ import org.slf4j.LoggerFactory;
 final class Witness {
   private static final Logger LOG = LoggerFactory.getLogger(Witness.class);
 
-  /// The name of the message that requests a [Vouch]. The body says for how many nanoseconds the
-  /// sender has been hiding the receiver's rows.
-  private static final String REQUEST = "dcore-vouch";
-
-  /// How long a round waits for a member's reply.
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  /// For how long a changed answer is announced to members that appear. After a restart, this
+  /// member may not know them all yet.
+  private static final Duration ANNOUNCEMENT_TIME = Duration.ofSeconds(5);
 
   /// The pause between rounds doubles up to the maximum, and is reset when members or owners
   /// change.
@@ -65,7 +62,7 @@ final class Witness {
 
   private final NodeContext context;
   private final Scheduler scheduler;
-  private final Messages messages;
+  private final VouchRequests requests;
   private final Mirror mirror;
   private final KeyView view;
   private final OwnLeases leases;
@@ -87,16 +84,23 @@ final class Witness {
   private final Liveness liveness;
   private @Nullable CompletableFuture<Answer<Long>> probe;
   private long probedNanos;
+  private final Set<String> announcedTo = new TreeSet<>();
+  private long announcedRun;
+  private long announceUntilNanos = Long.MIN_VALUE;
 
   Witness(NodeContext context, Messages messages, Mirror mirror, KeyView view, OwnLeases leases) {
     this.context = context;
     this.scheduler = context.scheduler();
-    this.messages = messages;
     this.mirror = mirror;
     this.view = view;
     this.leases = leases;
     this.liveness = new Liveness(context.name(), scheduler.nanoTime());
-    messages.onUnordered(REQUEST, (request, _) -> Vouch.CODEC.encode(vouch(request)));
+    this.requests = new VouchRequests(context, messages, mirror, this::vouch);
+  }
+
+  /// Starts to answer datagrams. Even a member that does not use the store answers roll calls.
+  void listen() {
+    requests.listen(owner -> querySoon(Set.of(owner)));
   }
 
   synchronized void start() {
@@ -155,14 +159,18 @@ final class Witness {
     return scratch.cutOff();
   }
 
-  private Vouch vouch(byte[] request) {
-    leases.onAbsence(request.length < Long.BYTES ? 0 : ByteBuffer.wrap(request).getLong());
+  private Vouch vouch(long hiddenNanos) {
+    leases.onAbsence(hiddenNanos);
     mirror.hideOwnDormant();
     if (!requestReceived) {
       requestReceived = true;
       wake();
     }
-    return loaded && view.failure() == null ? mirror.vouch() : Vouch.REFUSED;
+    return canVouch() ? mirror.vouch() : Vouch.REFUSED;
+  }
+
+  private boolean canVouch() {
+    return loaded && view.failure() == null;
   }
 
   private synchronized void wake() {
@@ -193,6 +201,7 @@ final class Witness {
           }
           Set<String> urgent = takeUrgentOwners();
           checkReplica();
+          announceChange();
           round(urgent);
         } catch (KvStoreFailed | IllegalStateException e) {
           LOG.debug("cannot query the owners of leases; will retry", e);
@@ -238,15 +247,40 @@ final class Witness {
     probe = context.ask(new Questions.Size(GossipStore.MAP));
   }
 
+  /// Prompts the others to ask again if this owner has restarted or has stopped vouching. In a
+  /// large cluster, their next regular query may be minutes away.
+  private void announceChange() throws InterruptedException {
+    long run = canVouch() ? mirror.run() : 0;
+    if (run != announcedRun && mirror.digest(context.name()) != 0) {
+      announcedTo.clear();
+      announceUntilNanos = scheduler.nanoTime() + ANNOUNCEMENT_TIME.toNanos();
+    }
+    announcedRun = run;
+    if (scheduler.nanoTime() < announceUntilNanos) {
+      List<Member> rest = runningOthers(context.members(), name -> !announcedTo.contains(name));
+      rest.forEach(member -> announcedTo.add(member.name()));
+      requests.announce(rest);
+    }
+  }
+
+  private static List<Member> runningOthers(List<Member> members, Predicate<String> byName) {
+    return members.stream()
+        .skip(1)
+        .filter(member -> member.state().participates() && byName.test(member.name()))
+        .toList();
+  }
+
   private void round(Set<String> urgent) throws KvStoreFailed, InterruptedException {
-    Liveness.MemberSets membership = Liveness.MemberSets.of(context.members(), mirror.status());
+    List<Member> members = context.members();
+    Liveness.MemberSets membership = Liveness.MemberSets.of(members, mirror.status());
     Set<String> owners = mirror.digests().keySet();
     urgent.addAll(mirror.ownersOfDormant());
     Liveness.Round round = liveness.begin(scheduler.nanoTime(), membership, owners, urgent);
     // Show the leased rows of only those owners that have confirmed recently. runs() maps each such
     // owner to an id that changes when it restarts.
     mirror.setTrustedOwners(liveness.runs());
-    Map<String, Vouch> answers = ask(round.targets());
+    VouchRequests.Answers replies = requests.ask(runningOthers(members, round.targets()::contains));
+    Map<String, Vouch> answers = replies.all();
     answers.forEach(
         (name, vouch) -> {
           if (vouch.given()) {
@@ -260,6 +294,7 @@ final class Witness {
       liveness.distrustAll();
     }
     liveness.end(round, answers, mirror.digests());
+    replies.byDatagram().forEach(owner -> liveness.renewAtHalfLife(owner, round));
     cutOff = liveness.cutOff();
     Map<String, Long> runs = liveness.runs();
     mirror.setTrustedOwners(runs);
@@ -271,27 +306,5 @@ final class Witness {
       resolved = known;
       notifyAll();
     }
-  }
-
-  private Map<String, Vouch> ask(Set<String> members) throws InterruptedException {
-    Map<String, CompletableFuture<byte[]>> requests = new TreeMap<>();
-    for (String name : members) {
-      byte[] hidden = ByteBuffer.allocate(Long.BYTES).putLong(mirror.hiddenNanos(name)).array();
-      requests.put(name, messages.request(name, REQUEST, hidden, byte[].class, TIMEOUT));
-    }
-    Map<String, Vouch> answers = new TreeMap<>();
-    for (var each : requests.entrySet()) {
-      try {
-        answers.put(each.getKey(), Vouch.CODEC.decode(each.getValue().get()));
-      } catch (MalformedFrame _) {
-        answers.put(each.getKey(), Vouch.REFUSED);
-      } catch (ExecutionException e) {
-        if (ErrorCode.of(Failures.causeOf(e)) == ErrorCode.UNSUPPORTED) {
-          // Release 0.4 does not know this request, but its reply shows that the member is running.
-          answers.put(each.getKey(), Vouch.IMPLIED);
-        }
-      }
-    }
-    return answers;
   }
 }

@@ -21,6 +21,7 @@ class LivenessTest {
   private Set<String> gone = Set.of();
   private long nowNanos;
   private int questions;
+  private boolean byDatagram;
 
   @Test
   void membersThatDieOneByOneCutNobodyOff() {
@@ -96,6 +97,14 @@ class LivenessTest {
     assertEquals(1 + 60 / 5, questions);
   }
 
+  @Test
+  void aVouchByDatagramIsRenewedLessOftenButExpiresAsSoon() {
+    byDatagram = true;
+    assertEquals("b", believedAfter(61, "abx", "bx"));
+    assertEquals(1 + 8, questions);
+    assertFalse(believedAfter(15, "abx", "x").contains("b"));
+  }
+
   private String believedAfter(int seconds, String running, String answering) {
     Set<String> names = new TreeSet<>(List.of(running.split("", 0)));
     for (int i = 0; i < seconds; i++) {
@@ -106,6 +115,9 @@ class LivenessTest {
       Map<String, Vouch> answers = new TreeMap<>();
       round.targets().stream().filter(answering::contains).forEach(it -> answers.put(it, answer));
       liveness.end(round, answers, DIGESTS);
+      if (byDatagram) {
+        answers.keySet().forEach(owner -> liveness.renewAtHalfLife(owner, round));
+      }
     }
     return String.join("", liveness.runs().keySet());
   }

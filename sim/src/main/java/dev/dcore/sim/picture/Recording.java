@@ -9,6 +9,7 @@ import dev.dcore.kernel.cluster.swim.SwimMessages;
 import dev.dcore.kernel.consensus.RaftMessages;
 import dev.dcore.kernel.consensus.RaftTrace;
 import dev.dcore.kernel.consensus.Role;
+import dev.dcore.kernel.leaderless.DatagramMessage;
 import dev.dcore.kernel.messaging.RequestMessages;
 import dev.dcore.kernel.monitoring.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent;
@@ -80,6 +81,7 @@ public final class Recording implements Observer, NetworkTap {
               StableMessages.TABLE,
               EventMessages.TABLE,
               RequestMessages.TABLE,
+              DatagramMessage.TABLE,
               RaftMessages.TABLE,
               ClientMessages.TABLE));
   private final Set<String> userProtocols = new TreeSet<>();

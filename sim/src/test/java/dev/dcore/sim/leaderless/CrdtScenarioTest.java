@@ -33,6 +33,15 @@ class CrdtScenarioTest {
     campaign.assertEveryFaultHappened();
   }
 
+  /// Sampling hides in small clusters.
+  @Test
+  @Tag("soak")
+  @Tag("soak-only")
+  void guaranteesHoldWith24Members() {
+    new Campaign()
+        .scenario(2, "./dcore sim crdt --swarm --nodes 24 --seed ", seed -> run(seed, 24, true));
+  }
+
   @Test
   void theFinalStateIsReadAfterTheLastDelayedCall() {
     assertEquals(List.of(), run(100_012, 3, true).violations());

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.cluster.ProtocolRange;
 import dev.dcore.kernel.crdt.Writer;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
@@ -68,14 +69,68 @@ class ReplicaLimitsTest {
   @Test
   void aFullVectorRefusesNewWritersButNotDeletions() {
     Trio trio = new Trio(DEFAULT);
-    List<SavedDot> dots =
-        IntStream.rangeClosed(1, Limits.WRITERS_MAX)
-            .mapToObj(i -> new SavedDot(0, i, 0, 1))
-            .toList();
-    Forged.plant(trio, new SavedHeader(1, new SavedVector(dots), 7, 0, new SavedVector(List.of())));
+    plantWriters(trio, Limits.WRITERS_MAX);
 
     assertEquals(ErrorCode.LIMIT_EXCEEDED, trio.update(trio.n1, MAP, ONE, put("k", "v")).code());
     trio.apply(trio.n1, MAP, delete("k"));
+  }
+
+  @Test
+  void theWritersOfAThousandRestartedMembersFitOnceAllAreUpgraded() {
+    Trio trio = new Trio(DEFAULT);
+    plantWriters(trio, 3_000);
+    trio.restartWith(trio.n3, Trio.OF_RELEASE_05);
+    Refusal refusal = trio.update(trio.n1, MAP, ONE, put("k", "v"));
+    assertTrue(
+        refusal.sentence().contains("2048 writers; upgrade or write off n3"), refusal::sentence);
+
+    trio.restartWith(trio.n3, ProtocolRange.OURS);
+    trio.put(trio.n1, "k", "v");
+    trio.await("n3 has all writers", () -> trio.status(trio.n3).writers() > 3_000);
+  }
+
+  private static void plantWriters(Trio trio, int writers) {
+    List<SavedDot> dots =
+        IntStream.rangeClosed(1, writers).mapToObj(i -> new SavedDot(0, i, 0, 1)).toList();
+    Forged.plant(trio, new SavedHeader(1, new SavedVector(dots), 7, 0, new SavedVector(List.of())));
+  }
+
+  @Test
+  void theLargestRowVectorAndResidualAreSavedTogether() {
+    Trio trio = new Trio(DEFAULT);
+    trio.n3.losePower();
+    SavedVector none = new SavedVector(List.of());
+    Forged.plant(trio, new SavedHeader(1, largeDots(0, 0, 4_000), 7, 0, none));
+    ObjectId last = new ObjectId("last", Kind.MAP);
+    assertEquals(11, fill(trio, trio.n1, last));
+    SentRow row = new SentRow(Bytes.utf8("rlast\0mk"), List.of(), none);
+
+    Forged.sendFromN2(trio, List.of(new SentDelta(List.of(row), none, 0, largeDots(8, 9, 5_000))));
+
+    trio.restart(trio.n1);
+    assertEquals(1, trio.status(trio.n1).residualRows());
+    assertEquals(11, trio.read(trio.n1, last, "k", ONE).get().siblings().size());
+  }
+
+  private static SavedVector largeDots(long lineage, long id, int writers) {
+    return new SavedVector(
+        IntStream.range(0, writers)
+            .mapToObj(i -> new SavedDot(lineage, (1L << 61) + i, id, 1L << 61))
+            .toList());
+  }
+
+  @Test
+  void aCounterRefusesANewShareBeforeItsRowOverflows() {
+    Trio trio = Trio.enrolled(DEFAULT);
+    trio.apply(trio.n3, COUNTER, new Change.Add(1));
+    SavedVector shares = largeDots(8, 9, 4_500);
+    SavedVector none = new SavedVector(List.of());
+    SentRow row = new SentRow(Bytes.utf8("rcounter\0c"), shares.dots(), none);
+    Forged.sendFromN2(trio, List.of(new SentDelta(List.of(row), none, 0, shares)));
+
+    assertEquals(
+        ErrorCode.LIMIT_EXCEEDED, trio.update(trio.n1, COUNTER, ONE, new Change.Add(1)).code());
+    trio.apply(trio.n3, COUNTER, new Change.Add(1));
   }
 
   @Test

@@ -447,7 +447,9 @@ class RetirementTest {
         IntStream.range(0, Limits.WRITERS_MAX / 2 + 10)
             .mapToObj(i -> SentDelta.of(new SavedDot(lineage, 1, i, 1)))
             .toList());
-    assertTrue(trio.status(trio.n1).writers() > Limits.WRITERS_MAX / 2);
+    assertTrue(
+        trio.status(trio.n1).writers() > Limits.WRITERS_MAX / 2,
+        () -> trio.cluster.lately().toString());
 
     trio.cluster.runFor(Duration.ofSeconds(10));
 

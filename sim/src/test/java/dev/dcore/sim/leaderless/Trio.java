@@ -3,6 +3,8 @@ package dev.dcore.sim.leaderless;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.cluster.ProtocolRange;
+import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.leaderless.Change;
@@ -15,6 +17,7 @@ import dev.dcore.kernel.leaderless.ObjectId;
 import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.leaderless.Questions.Answer;
 import dev.dcore.kernel.leaderless.Status;
+import dev.dcore.kernel.runtime.NodeConfig;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.service.SimulatedCluster;
@@ -30,6 +33,7 @@ import java.util.stream.Stream;
 final class Trio {
   static final ObjectId MAP = new ObjectId("map", Kind.MULTI_MAP);
   static final ObjectId COUNTER = new ObjectId("counter", Kind.COUNTER);
+  static final ProtocolRange OF_RELEASE_05 = new ProtocolRange(1, 1);
   static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
   /// Retires writers after 2 seconds, and may forget a member a minute after its departure.
@@ -145,6 +149,21 @@ final class Trio {
   void restart(SimProcess node) {
     node.losePower();
     start(node);
+  }
+
+  /// Restarts a member so that it announces these protocol versions.
+  void restartWith(SimProcess node, ProtocolRange protocol) {
+    NodeConfig old = node.config();
+    Swim.Settings it = old.settings();
+    node.losePower();
+    node.configure(
+        new NodeConfig(
+            old.cluster(),
+            old.swim(),
+            new Swim.Settings(
+                it.name(), it.address(), it.metadata(), it.seeds(), false, protocol)));
+    start(node);
+    cluster.runFor(Duration.ofSeconds(2));
   }
 
   /// Shuts members down gracefully and concurrently. Returns whether each delivered its updates.

@@ -73,12 +73,17 @@ final class AnswerChecker {
     }
   }
 
+  private final List<String> agents;
   private final Map<String, Fact> facts = new ConcurrentSkipListMap<>();
   private final Map<String, Supplier<Dcore>> readers = new ConcurrentSkipListMap<>();
 
   private volatile String situation = "the cluster is healthy";
   private volatile BiPredicate<String, Fact> mayErr = (_, _) -> false;
   private volatile BiPredicate<String, Fact> mayRefuse = (_, _) -> false;
+
+  AnswerChecker(List<String> agents) {
+    this.agents = agents;
+  }
 
   /// Replaces the fact about this subject.
   void expect(Kind kind, String subject, String owner, Question question) {
@@ -156,7 +161,7 @@ final class AnswerChecker {
 
   private void check(String name, Dcore reader, Fact fact) {
     boolean known =
-        fact.confirmed.containsAll(GossipCluster.AGENTS)
+        fact.confirmed.containsAll(agents)
             || (reader instanceof Node && fact.confirmed.contains(name));
     try {
       if (isDown(reader)) {

@@ -20,11 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.IntStream;
 
 /// Simulated agents under gossip. Unlike a `LocalCluster`, it has no voters and takes new members.
 final class GossipCluster {
-  /// The permanent members, which serve the clients.
-  static final List<String> AGENTS = List.of("n1", "n2", "n3");
 
   /// More than the preallocated space of a log takes.
   private static final int WRITES_MAX = 1_000;
@@ -32,14 +31,18 @@ final class GossipCluster {
   /// A generated token would change at each restart.
   private static final String TOKEN = "the-token-of-all-simulated-agents";
 
+  /// The permanent members, which serve the clients.
+  final List<String> agents;
+
   final boolean sharedKeys;
 
   private final Path root = Files.createTempDirectory("cluster");
   private final Map<String, Node> nodes = new ConcurrentSkipListMap<>();
 
-  GossipCluster(boolean sharedKeys) throws IOException {
+  GossipCluster(int size, boolean sharedKeys) throws IOException {
+    this.agents = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
     this.sharedKeys = sharedKeys;
-    for (String name : AGENTS) {
+    for (String name : agents) {
       Files.writeString(Files.createDirectories(root.resolve(name)).resolve("token"), TOKEN);
     }
   }
@@ -62,25 +65,25 @@ final class GossipCluster {
             .dataDirectory(root.resolve(name))
             .coordinator(Coordinators.gossip())
             .sharedKeys(sharedKeys)
-            .crdtReplicas(AGENTS.size())
+            .crdtReplicas(agents.size())
             .seeds(
-                AGENTS.stream()
+                agents.stream()
                     .filter(other -> !other.equals(name) && nodes.containsKey(other))
                     .map(other -> node(other).address().toString())
                     .toArray(String[]::new));
-    Node node = (AGENTS.contains(name) ? builder.admin(adminAddress(name)) : builder).start();
+    Node node = (agents.contains(name) ? builder.admin(adminAddress(name)) : builder).start();
     nodes.put(name, node);
     return node;
   }
 
   /// Returns a client that knows all agents, and begins with this one.
   DcoreClient connect(String first) throws IOException {
-    List<DcoreClient.Agent> agents = new ArrayList<>();
-    for (String name : AGENTS) {
-      agents.add(new DcoreClient.Agent(adminAddress(name), TOKEN));
+    List<DcoreClient.Agent> known = new ArrayList<>();
+    for (String name : agents) {
+      known.add(new DcoreClient.Agent(adminAddress(name), TOKEN));
     }
-    Collections.rotate(agents, -AGENTS.indexOf(first));
-    return DcoreClient.connect(agents.toArray(DcoreClient.Agent[]::new));
+    Collections.rotate(known, -agents.indexOf(first));
+    return DcoreClient.connect(known.toArray(DcoreClient.Agent[]::new));
   }
 
   void crash(String name) {
@@ -116,8 +119,8 @@ final class GossipCluster {
     process(name).disk().capacity(Long.MAX_VALUE);
   }
 
-  private static String adminAddress(String name) {
-    return "127.0.0.1:" + (21_101 + AGENTS.indexOf(name));
+  private String adminAddress(String name) {
+    return "127.0.0.1:" + (21_101 + agents.indexOf(name));
   }
 
   static SimProcess process(String name) {

@@ -1,6 +1,5 @@
 package dev.dcore.sim.program;
 
-import static dev.dcore.sim.program.GossipCluster.AGENTS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,42 +26,50 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// Three agents under gossip and their clients go through the simulator's faults, and through
-/// faults that outlast every timeout. The [AnswerChecker] judges their answers throughout.
+/// Agents under gossip and their clients go through the simulator's faults, and through faults that
+/// outlast every timeout. The [AnswerChecker] judges their answers throughout.
 ///
 /// Each member and client has an instance of a service with its own name. Each excuse states a rule
 /// of `docs/guides/gossip.md`.
 public final class GossipScenario {
   private static final Duration TTL = Duration.ofSeconds(5);
 
+  /// The usual number of agents. In a larger cluster, only this many have a client.
+  private static final int FEW = 3;
+
   private final long seed;
   private final GossipCluster cluster;
-  private final AnswerChecker checker = new AnswerChecker();
+  private final AnswerChecker checker;
   private final Random random;
   private final IdentityHashMap<Dcore, Setting<String>> settings = new IdentityHashMap<>();
 
   /// Shuffled before each fault, which strikes the first ones.
-  private final List<String> agents = new ArrayList<>(AGENTS);
+  private final List<String> agents;
 
   /// Makes names and values unique.
   private int serial;
 
-  private GossipScenario(long seed) throws IOException {
+  private GossipScenario(long seed, int size) throws IOException {
     this.seed = seed;
-    cluster = new GossipCluster(seed % 2 != 0);
+    cluster = new GossipCluster(size, seed % 2 != 0);
+    checker = new AnswerChecker(cluster.agents);
+    agents = new ArrayList<>(cluster.agents);
     random = new Random(new SplittableRandom(seed).nextLong());
   }
 
   /// The agents share their keys if the seed is odd. Each pair of seeds begins with the next fault,
   /// whatever the schedule, so a mutant's recorded seed keeps finding it early.
   public static Simulated.Program of(long seed) {
-    return () -> new GossipScenario(seed).run();
+    return of(seed, FEW);
+  }
+
+  static Simulated.Program of(long seed, int size) {
+    return () -> new GossipScenario(seed, size).run();
   }
 
   static LocalCluster start(Consumer<NodeBuilder> more) throws Exception {
     return LocalCluster.start(
-        AGENTS.size(),
-        node -> more.accept(node.coordinator(Coordinators.gossip()).sharedKeys(true)));
+        FEW, node -> more.accept(node.coordinator(Coordinators.gossip()).sharedKeys(true)));
   }
 
   private void run() throws Exception {
@@ -86,10 +93,13 @@ public final class GossipScenario {
 
   private void setUp() throws Exception {
     Simulated.heal();
-    for (String name : AGENTS) {
+    for (String name : cluster.agents) {
       cluster.start(name);
     }
-    for (String agent : AGENTS) {
+    for (String agent : agents.subList(FEW, agents.size())) {
+      admit(agent);
+    }
+    for (String agent : agents.subList(0, FEW)) {
       admit(agent);
       String name = "client-of-" + agent;
       Dcore client = cluster.connect(agent).withName(name);
@@ -144,23 +154,24 @@ public final class GossipScenario {
   }
 
   private void loseMajority() throws Exception {
-    String first = agents.getFirst();
-    String second = agents.get(1);
+    List<String> victims = List.copyOf(agents.subList(0, agents.size() / 2 + 1));
     boolean atOnce = random.nextBoolean();
-    checker.during(first + " and " + second + (atOnce ? " die at once" : " die in turn"));
-    crash(first);
+    checker.during(String.join(" and ", victims) + (atOnce ? " die at once" : " die in turn"));
     if (atOnce) {
-      // The survivor believes itself cut off, and keeps the last known health.
-      checker.excuse(
-          (_, fact) -> fact.kind == Kind.DEAD && List.of(first, second).contains(fact.owner));
-    } else {
-      awaitDeclaredDead(first);
-      checker.awaitRightAnswers();
+      // The survivors believe themselves cut off, and keep the last known health.
+      checker.excuse((_, fact) -> fact.kind == Kind.DEAD && victims.contains(fact.owner));
     }
-    crash(second);
+    for (String victim : victims) {
+      crash(victim);
+      if (!atOnce && !victim.equals(victims.getLast())) {
+        awaitDeclaredDead(victim);
+        checker.awaitRightAnswers();
+      }
+    }
     outlastBound();
-    restart(second);
-    restart(first);
+    for (String victim : victims.reversed()) {
+      restart(victim);
+    }
   }
 
   private void partition() throws Exception {
@@ -179,7 +190,7 @@ public final class GossipScenario {
     cluster.cutOff(victim);
     failCheck.run();
     outlastBound();
-    assertNotEquals(AGENTS.size(), cluster.node(victim).cluster().alive().size());
+    assertNotEquals(cluster.agents.size(), cluster.node(victim).cluster().alive().size());
     cluster.reconnect();
     checker.during(victim + " is reconnected");
   }
@@ -201,9 +212,9 @@ public final class GossipScenario {
     restart(victim);
   }
 
-  /// With the one that dies before the partition, the dead outnumber the living.
+  /// With the one that dies before the partition, the dead outnumber a small cluster.
   private void loseNewMembers() throws Exception {
-    for (int i = 0; i < AGENTS.size(); i++) {
+    for (int i = 0; i < FEW; i++) {
       loseNewMember();
     }
     outlastBound();

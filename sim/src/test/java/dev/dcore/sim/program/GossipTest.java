@@ -50,6 +50,14 @@ class GossipTest {
     Simulated.run(seed, GossipScenario.of(seed));
   }
 
+  /// Roll calls query only a sample of such a cluster.
+  @Seeds(1)
+  @Tag("soak")
+  @Tag("soak-only")
+  void wrongAnswersAreBoundedWith24Members(long seed) {
+    Simulated.run(seed, GossipScenario.of(seed, 24));
+  }
+
   @Test
   @ExtendWith(InSimulator.class)
   void onlyTheLargerSideGivesUpOnTheOtherSidesServices() throws Exception {
@@ -197,7 +205,7 @@ class GossipTest {
   @Test
   @ExtendWith(InSimulator.class)
   void membersThatDiedEarlierDoNotProlongAPartition() throws Exception {
-    GossipCluster cluster = new GossipCluster(false);
+    GossipCluster cluster = new GossipCluster(3, false);
     cluster.start("n1");
     cluster.start("n2");
     for (int i = 0; i < 6; i++) {

@@ -1,6 +1,5 @@
 package dev.dcore.sim.program;
 
-import static dev.dcore.sim.program.GossipCluster.AGENTS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -83,14 +82,14 @@ final class GossipWrites {
     Platform.current().beginFaults();
     long end = Simulated.nanos() + WORK.toNanos();
     List<Thread> writers = new ArrayList<>();
-    for (String member : AGENTS) {
+    for (String member : cluster.agents) {
       writers.add(Thread.startVirtualThread(() -> work(member, end)));
     }
     for (Thread writer : writers) {
       writer.join();
     }
     Simulated.heal();
-    for (String member : AGENTS) {
+    for (String member : cluster.agents) {
       try {
         cluster.node(member).keyValues().put("probe", "");
         cluster.node(member).crdts().map("probe", String.class).put(member, "");
@@ -109,7 +108,7 @@ final class GossipWrites {
       Thread.sleep(Duration.ofSeconds(1));
     }
     assertEquals("", difference());
-    List<Node> nodes = AGENTS.stream().map(cluster::node).toList();
+    List<Node> nodes = cluster.agents.stream().map(cluster::node).toList();
     for (Node writer : nodes) {
       writer.keyValues().put("key/last", writer.name());
       for (Node reader : cluster.sharedKeys ? nodes : List.of(writer)) {
@@ -181,7 +180,7 @@ final class GossipWrites {
   /// Returns the first discrepancy that may still converge, or an empty string if there is none.
   private String difference() throws Exception {
     Set<Object> states = new LinkedHashSet<>();
-    for (String member : AGENTS) {
+    for (String member : cluster.agents) {
       Follower follower = follower(member);
       Node node = follower.node;
       SortedMap<String, String> listed = node.keyValues().list("key/");
