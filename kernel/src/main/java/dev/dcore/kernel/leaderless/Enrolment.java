@@ -445,7 +445,7 @@ final class Enrolment {
 
   /// Returns the number of writers above which departed members lose their grace period. A rolling
   /// restart adds up to two writers for each member: one records its departure, and one its return.
-  private static int writersHighWatermark(int members) {
+  static int writersHighWatermark(int members) {
     return Math.min(2 * members + SURPLUS_WRITERS_MAX, Limits.WRITERS_MAX - SURPLUS_WRITERS_MAX);
   }
 

@@ -442,14 +442,13 @@ class RetirementTest {
   void aRecentDepartureDoesNotLetWritersReachTheirLimit() {
     Trio trio = withN3Departed();
     long lineage = Forged.writerOfN1(trio).lineage();
+    long tooYoungToRetire = Forged.writerOfN1(trio).epoch() + 2_000;
     Forged.sendFromN2(
         trio,
         IntStream.range(0, Limits.WRITERS_MAX / 2 + 10)
-            .mapToObj(i -> SentDelta.of(new SavedDot(lineage, 1, i, 1)))
+            .mapToObj(i -> SentDelta.of(new SavedDot(lineage, tooYoungToRetire, i, 1)))
             .toList());
-    assertTrue(
-        trio.status(trio.n1).writers() > Limits.WRITERS_MAX / 2,
-        () -> trio.cluster.lately().toString());
+    assertTrue(trio.status(trio.n1).writers() > Limits.WRITERS_MAX / 2);
 
     trio.cluster.runFor(Duration.ofSeconds(10));
 
