@@ -203,7 +203,7 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
       case RaftMessage.Appended appended -> {
         if (isLeaderFor(appended)) {
           replication.onAppended(from, appended);
-          reconfiguration.maybeEnterJoint();
+          reconfiguration.onAppended(from);
           transfer.sendTimeoutNowIfCaughtUp();
         }
       }
@@ -265,7 +265,8 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
           replication.tick();
         }
         if (replica.leads()) {
-          reads.startRound();
+          replication.broadcastHeartbeat();
+          reads.onRoundStarted();
         }
       }
       // Send the commit index to followers if no append has carried it.

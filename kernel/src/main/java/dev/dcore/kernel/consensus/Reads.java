@@ -114,15 +114,14 @@ final class Reads {
   /// there is always such a heartbeat, so waiting for it would delay every read.
   private void startRoundIfNeeded() {
     if (!unconfirmed.isEmpty() && unconfirmed.getFirst().round() > replication.round()) {
-      startRound();
+      replication.heartbeatVoters();
+      onRoundStarted();
     }
   }
 
-  /// Starts a heartbeat round. A sole voter confirms it immediately.
-  void startRound() {
-    long round = replication.broadcastHeartbeat();
-    long confirmed = replication.confirmedRound();
-    if (confirmed >= round) {
+  /// Called when a heartbeat round has been sent. A sole voter confirms it immediately.
+  void onRoundStarted() {
+    if (replication.confirmedRound() >= replication.round()) {
       releaseConfirmed();
     }
   }

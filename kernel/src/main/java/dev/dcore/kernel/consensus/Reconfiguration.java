@@ -151,6 +151,13 @@ final class Reconfiguration {
     return Refusal.NONE;
   }
 
+  /// Called when a peer has acknowledged entries.
+  void onAppended(NodeId peer) {
+    if (pending != null && pending.target().votes(peer)) {
+      maybeEnterJoint();
+    }
+  }
+
   /// Appends the joint configuration once every new voter has caught up and supports the commands
   /// in use.
   void maybeEnterJoint() {

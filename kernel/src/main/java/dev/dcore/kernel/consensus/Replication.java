@@ -8,6 +8,7 @@ import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -202,15 +203,23 @@ final class Replication {
     }
   }
 
-  /// Sends a new round of heartbeats.
-  ///
-  /// @return the round's number
-  long broadcastHeartbeat() {
+  /// Sends a new round of heartbeats to all peers.
+  void broadcastHeartbeat() {
     round++;
     for (Progress peer : peers.values()) {
       heartbeat(peer, round);
     }
-    return round;
+  }
+
+  /// Sends a new round of heartbeats to the voters only, since no other reply confirms a round.
+  void heartbeatVoters() {
+    round++;
+    for (NodeId voter : replica.log.configuration().all()) {
+      Progress peer = peers.get(voter);
+      if (peer != null) {
+        heartbeat(peer, round);
+      }
+    }
   }
 
   /// Sends the commit index to one peer. This is skipped if the index has already been sent and
@@ -255,18 +264,20 @@ final class Replication {
   ///
   /// Learners take priority, since they exist to serve reads and watches. If there are any, the
   /// voters always wait for the timer.
-  private void noticeSoon() {
+  private void noticeSoon(Collection<Progress> recipients) {
     if (replica.config.noticeNanos() == 0) {
       return;
     }
     boolean hasLearners = anyPeer(this::isDeferredLearner);
-    for (Progress peer : peers.values()) {
+    boolean anyWaits = false;
+    for (Progress peer : recipients) {
       boolean hasPriority = !hasLearners || isDeferredLearner(peer);
       if (hasPriority && !busy) {
         noticeNow(peer);
       }
+      anyWaits |= lacksNotice(peer);
     }
-    if ((busy || hasLearners) && !noticeArmed && anyPeer(this::lacksNotice)) {
+    if ((busy || hasLearners) && !noticeArmed && anyWaits) {
       noticeArmed = true;
       if (noticeDueNanos <= replica.now()) {
         noticeDueNanos = replica.now() + replica.config.noticeNanos();
@@ -441,7 +452,8 @@ final class Replication {
       maybeCommit();
     }
     replicate(peer);
-    noticeSoon();
+    // A learner's reply commits nothing, and there may be hundreds of them for each entry.
+    noticeSoon(isDeferredLearner(peer) ? List.of(peer) : peers.values());
   }
 
   void onRefused(NodeId from, RaftMessage.Refused message) {
@@ -581,7 +593,7 @@ final class Replication {
       onCommit.run();
       // A follower's reply normally triggers the notice. But if the leader's own disk write
       // completed the quorum, there might be no further reply, so trigger it here too.
-      noticeSoon();
+      noticeSoon(peers.values());
     }
   }
 

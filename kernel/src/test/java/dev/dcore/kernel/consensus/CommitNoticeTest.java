@@ -115,6 +115,30 @@ final class CommitNoticeTest {
     assertEquals(List.of(new RaftMessage.Heartbeat(TERM, 2, 0)), sentTo(OTHER));
   }
 
+  /// Otherwise a write would take time quadratic in the number of learners.
+  @Test
+  void aLearnersAcknowledgementConcernsOnlyThatLearner() {
+    List<NodeId> learners = List.of(new NodeId(1, 4), new NodeId(1, 5));
+    lead();
+    for (NodeId learner : learners) {
+      step(new RaftInput.Received(learner, new RaftMessage.Learn(TERM, learner)));
+      step(new RaftInput.Received(learner, new RaftMessage.Appended(TERM, 1)));
+    }
+    nowNanos += 100 * NOTICE_NANOS;
+    step(new RaftInput.Propose(List.of(new RaftInput.Proposal("write", new byte[1]))));
+    step(new RaftInput.LogDurable(2, TERM));
+    step(new RaftInput.Received(OTHER, new RaftMessage.Appended(TERM, 2)));
+    // These heartbeats carry an older commit index, so each learner is due a notice.
+    step(new RaftInput.TimerFired(RaftTimer.HEARTBEAT));
+
+    for (NodeId learner : learners) {
+      effects.clear();
+      step(new RaftInput.Received(learner, new RaftMessage.Appended(TERM, 2)));
+      assertEquals(
+          List.of(new RaftEffect.Send(learner, new RaftMessage.Heartbeat(TERM, 2, 0))), effects);
+    }
+  }
+
   @Test
   void aLeaderThatRemovesItselfFirstTellsTheOthersThatLoseTheirVote() {
     lead();

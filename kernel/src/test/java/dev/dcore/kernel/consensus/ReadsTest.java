@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.identity.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Tests the checks that a node makes before it answers a read.
 final class ReadsTest {
   private static final Abilities ABLE = new Abilities(1, 9, List.of());
+  private static final NodeId LEARNER = new NodeId(1, 4);
 
   /// The leader's first heartbeat round cannot confirm a read that arrived after the round began:
   /// by then another leader may have committed more entries.
@@ -52,6 +54,41 @@ final class ReadsTest {
 
     leader.receive(OTHER, new RaftMessage.HeartbeatAnswered(TERM, 2, ABLE));
     assertEquals(new RaftMessage.IndexIs(TERM, 7, 1), leader.sentTo(OTHER).getLast());
+  }
+
+  @Test
+  void onlyPeriodicHeartbeatsGoToLearners() {
+    DrivenRaft leader = leaderWithLearner();
+
+    leader.step(new RaftInput.Read(7));
+    assertEquals(List.of(new RaftMessage.Heartbeat(TERM, 1, 2)), leader.sentTo(OTHER));
+    assertEquals(List.of(), leader.sentTo(LEARNER));
+
+    leader.step(new RaftInput.TimerFired(RaftTimer.HEARTBEAT));
+    assertEquals(List.of(new RaftMessage.Heartbeat(TERM, 1, 3)), leader.sentTo(LEARNER));
+  }
+
+  @Test
+  void learnerGetsTheCommitIndexThatItsReadWaitsFor() {
+    DrivenRaft leader = leaderWithLearner();
+    leader.step(new RaftInput.Propose(List.of(new RaftInput.Proposal("write", new byte[1]))));
+    leader.step(new RaftInput.LogDurable(2, TERM));
+    leader.receive(LEARNER, new RaftMessage.Appended(TERM, 2));
+    leader.receive(OTHER, new RaftMessage.Appended(TERM, 2));
+
+    leader.receive(LEARNER, new RaftMessage.AskIndex(TERM, 7));
+    leader.receive(OTHER, new RaftMessage.HeartbeatAnswered(TERM, 2, ABLE));
+
+    assertEquals(
+        List.of(new RaftMessage.Heartbeat(TERM, 2, 0), new RaftMessage.IndexIs(TERM, 7, 2)),
+        leader.sentTo(LEARNER));
+  }
+
+  private static DrivenRaft leaderWithLearner() {
+    DrivenRaft leader = new DrivenRaft().lead();
+    leader.receive(LEARNER, new RaftMessage.Learn(TERM, LEARNER));
+    leader.receive(LEARNER, new RaftMessage.Appended(TERM, 1));
+    return leader;
   }
 
   @Test
