@@ -16,6 +16,9 @@ public final class AgentCalls {
   /// answers.
   static final Duration STORE_TIMEOUT = Duration.ofSeconds(60);
 
+  /// The timeout of a call for which the agent queries every member, a few dozen at a time.
+  public static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(70);
+
   private static final int BAD_REQUEST = 400;
   private static final int TOO_LARGE = 413;
 

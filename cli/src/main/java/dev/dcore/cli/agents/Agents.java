@@ -116,6 +116,14 @@ public final class Agents {
     return call(endpoint, None.NONE);
   }
 
+  /// Like [#call(Endpoint)], for an endpoint that queries every member.
+  public <A> A survey(Endpoint<None, A> endpoint) throws CommandFailed, InterruptedException {
+    return failOver(
+        endpoint.isIdempotent(),
+        this::any,
+        agent -> AgentCalls.call(agent.within(AgentCalls.SURVEY_TIMEOUT), endpoint, None.NONE));
+  }
+
   /// Calls the agent that [#ofStore] selects, as [#askStore(Question)] does.
   public <Q, A> A callStore(Endpoint<Q, A> endpoint, Q request)
       throws CommandFailed, InterruptedException {

@@ -37,7 +37,7 @@ public final class AppCommand extends CommandGroup {
   static final class ListCommand extends AskingCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return output.lines(listing(agents.call(MembersApi.OVERVIEW)), ListCommand::table);
+      return output.lines(listing(agents.survey(MembersApi.OVERVIEW)), ListCommand::table);
     }
 
     // One instance of an application, and the node that it runs on.

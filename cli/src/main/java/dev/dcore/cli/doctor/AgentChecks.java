@@ -1,5 +1,6 @@
 package dev.dcore.cli.doctor;
 
+import dev.dcore.cli.agents.AgentCalls;
 import dev.dcore.cli.agents.AgentProcess;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
@@ -337,7 +338,7 @@ final class AgentChecks {
       return;
     }
     try {
-      Caller longTimeoutCaller = Caller.of(client.within(COORDINATOR_TIMEOUT));
+      Caller longTimeoutCaller = Caller.of(client.within(AgentCalls.SURVEY_TIMEOUT));
       for (var each : Output.shown(longTimeoutCaller.call(MembersApi.MISMATCHES)).mismatches()) {
         dataSplitReported |= each.splitsData();
         allFindings.add(

@@ -1,5 +1,6 @@
 package dev.dcore.cli.doctor;
 
+import dev.dcore.cli.agents.AgentCalls;
 import dev.dcore.cli.command.Output;
 import dev.dcore.cli.monitoring.MetricsCommand;
 import dev.dcore.cli.monitoring.MetricsTable;
@@ -76,7 +77,8 @@ final class AlertChecks {
     }
     try {
       if (!versionsKnown) {
-        Overview overview = Caller.of(agentClient).call(MembersApi.OVERVIEW);
+        Overview overview =
+            Caller.of(client.within(AgentCalls.SURVEY_TIMEOUT)).call(MembersApi.OVERVIEW);
         nonAlertFindings.addAll(TimingChecks.findings(Output.shown(overview)));
         versions(
                 overview.members().stream()

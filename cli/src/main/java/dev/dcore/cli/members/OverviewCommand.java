@@ -30,7 +30,7 @@ public final class OverviewCommand extends AskingCommand {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    return output.lines(agents.call(MembersApi.OVERVIEW), OverviewCommand::text);
+    return output.lines(agents.survey(MembersApi.OVERVIEW), OverviewCommand::text);
   }
 
   static String text(Overview overview) {

@@ -1,18 +1,14 @@
 package dev.dcore.cli.members;
 
-import dev.dcore.cli.agents.AgentCalls;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.NaturalOrder;
 import dev.dcore.cli.command.Output;
 import dev.dcore.node.Reachability;
-import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.endpoints.None;
 import dev.dcore.node.members.NetworkApi;
 import dev.dcore.node.members.NetworkApi.PathInfo;
 import dev.dcore.node.members.NetworkApi.ReachabilityInfo;
 import dev.dcore.node.members.NetworkApi.Silent;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,17 +25,11 @@ import picocli.CommandLine.Command;
           + "members, lists only the failing paths."
     })
 public final class ReachabilityCommand extends AskingCommand {
-  /// The request timeout. It is long because the agent has to query every member, as it does for
-  /// `dcore topology`.
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
-
   private static final int MATRIX_MEMBERS_MAX = 16;
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    AdminClient agent = agents.any().within(TIMEOUT);
-    return output.lines(
-        AgentCalls.call(agent, NetworkApi.REACHABILITY, None.NONE), ReachabilityCommand::text);
+    return output.lines(agents.survey(NetworkApi.REACHABILITY), ReachabilityCommand::text);
   }
 
   static String text(ReachabilityInfo reachability) {

@@ -1,18 +1,14 @@
 package dev.dcore.cli.members;
 
-import dev.dcore.cli.agents.AgentCalls;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.NaturalOrder;
 import dev.dcore.cli.command.Output;
-import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.endpoints.None;
 import dev.dcore.node.members.NetworkApi;
 import dev.dcore.node.members.NetworkApi.Place;
 import dev.dcore.node.members.NetworkApi.Position;
 import dev.dcore.node.members.NetworkApi.TopologyInfo;
 import dev.dcore.node.members.NetworkApi.ZonePair;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,11 +28,6 @@ import picocli.CommandLine.Command;
           + "`zone` tag."
     })
 public final class TopologyCommand extends AskingCommand {
-  /// The request timeout. It is long because the agent queries the members in batches, and an
-  /// unresponsive member delays its batch by two seconds. A cluster of 500 members takes eight
-  /// batches.
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
-
   /// The maximum number of names to list per zone.
   private static final int NAMES_MAX = 8;
 
@@ -44,9 +35,7 @@ public final class TopologyCommand extends AskingCommand {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    AdminClient agent = agents.any().within(TIMEOUT);
-    return output.lines(
-        AgentCalls.call(agent, NetworkApi.TOPOLOGY, None.NONE), TopologyCommand::text);
+    return output.lines(agents.survey(NetworkApi.TOPOLOGY), TopologyCommand::text);
   }
 
   static String text(TopologyInfo topology) {

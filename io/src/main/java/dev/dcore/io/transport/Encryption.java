@@ -39,6 +39,9 @@ public record Encryption(
   private static final String PEER_WITHOUT_TLS =
       "the connection ended during the handshake, so the peer may be a node without encryption";
 
+  static final String PEER_OVERLOADED =
+      "the peer declined the handshake, probably because too many nodes are connecting to it at once";
+
   /// Whether this node encrypts the streams that it opens.
   boolean sends() {
     return protection != Protection.PREPARED;
@@ -115,8 +118,11 @@ public record Encryption(
           new Mismatch(Mismatch.Kind.PROTOCOL, PEER_WITHOUT_TLS, failure);
       case SslHandshakeTimeoutException _ ->
           new IOException("the handshake took too long", failure);
-      case SSLException tlsError when isCertificateAlert(tlsError) ->
+      case SSLException tlsError
+          when isAlert(tlsError, "certificate") || isAlert(tlsError, "unknown_ca") ->
           new Mismatch(Mismatch.Kind.OWN_CERTIFICATE, CERTIFICATE_REJECTED, failure);
+      case SSLException tlsError when isAlert(tlsError, "alert: internal_error") ->
+          new IOException(PEER_OVERLOADED, failure);
       case SSLException tlsError ->
           new IOException(
               "the two nodes disagree on encryption: " + tlsError.getMessage(), failure);
@@ -124,10 +130,9 @@ public record Encryption(
     };
   }
 
-  /// Whether the peer sent a TLS alert about a certificate. This matches the exception's message,
+  /// Whether the peer sent a TLS alert with this in its name. This matches the exception's message,
   /// the only place where the JDK reports the alert's name (RFC 8446).
-  private static boolean isCertificateAlert(SSLException tlsError) {
-    String alert = String.valueOf(tlsError.getMessage());
-    return alert.contains("certificate") || alert.contains("unknown_ca");
+  private static boolean isAlert(SSLException tlsError, String name) {
+    return String.valueOf(tlsError.getMessage()).contains(name);
   }
 }

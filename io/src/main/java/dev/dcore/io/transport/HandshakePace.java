@@ -1,6 +1,8 @@
 package dev.dcore.io.transport;
 
 import dev.dcore.kernel.base.Invariant;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -34,6 +36,9 @@ final class HandshakePace {
   /// More waiting handshakes than this count as a flood.
   private static final int IN_ORDER_MAX = NettyTransport.HANDSHAKES_MAX / 4;
 
+  /// The fatal TLS alert `internal_error`, with which a server reports a lack of resources.
+  private static final byte[] OVERLOAD_ALERT = {21, 3, 3, 0, 2, 2, 80};
+
   private final LongSupplier nanos;
   private final BiConsumer<Duration, Runnable> timer;
   private final SequencedSet<Gate> notStarted = new LinkedHashSet<>();
@@ -50,6 +55,15 @@ final class HandshakePace {
   /// Returns a handler that throttles the input of a TLS handler until its handshake is done.
   ChannelHandler until(Future<?> handshake) {
     return new Gate(handshake);
+  }
+
+  /// Tells a peer that still awaits its first step that it will not be served. It would otherwise
+  /// mistake the closed connection for a node without encryption.
+  static void reportOverload(Channel channel) {
+    Gate gate = channel.pipeline().get(Gate.class);
+    if (gate != null && gate.context != null && !gate.started) {
+      var _ = gate.context.writeAndFlush(Unpooled.wrappedBuffer(OVERLOAD_ALERT));
+    }
   }
 
   private void step() {

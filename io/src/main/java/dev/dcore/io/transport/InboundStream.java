@@ -93,6 +93,12 @@ final class InboundStream extends LengthFieldBasedFrameDecoder {
     }
   }
 
+  /// Closes the stream to make room for another handshake.
+  void evictHandshake() {
+    HandshakePace.reportOverload(channel);
+    refuse("too many handshakes at once");
+  }
+
   /// Whether an incomplete frame is buffered.
   boolean holdsPartial() {
     return partialFrameBytes > 0;

@@ -64,17 +64,21 @@ public final class NettyTransport implements NodeTransport {
   /// after [#OUTBOUND_IDLE], so the peer must be gone.
   static final Duration INBOUND_IDLE = OUTBOUND_IDLE.multipliedBy(2);
 
-  /// Maximum number of inbound streams, so that outsiders cannot exhaust the file descriptors. At
-  /// the limit, a new stream evicts the oldest stream that has sent no frame yet. If there is none,
-  /// it evicts the least recently used stream. The evicted peer reconnects.
-  static final int INBOUND_STREAMS_MAX = 2_048;
+  /// Maximum number of inbound streams: two from each of a thousand members, and from each of their
+  /// replacements. At the limit, a new stream evicts the oldest stream that has sent no frame yet.
+  /// If there is none, it evicts the least recently used stream. The evicted peer reconnects.
+  static final int INBOUND_STREAMS_MAX = 4_096;
+
+  /// Maximum number of inbound streams that have sent neither a frame nor a certificate, so that
+  /// outsiders cannot exhaust the file descriptors. A further stream evicts the oldest.
+  static final int UNIDENTIFIED_MAX = 2_048;
 
   /// Maximum number of outbound streams. Further ones fail as if the peer were unreachable.
   static final int OUTBOUND_STREAMS_MAX = 4_096;
 
   /// Maximum number of inbound connections in a TLS handshake or a certificate request; a further
   /// connection evicts the oldest. Each takes tens of kilobytes before the peer is authenticated.
-  /// Real members finish in milliseconds, so they are rarely evicted.
+  /// An evicted member retries. A higher limit would not serve it sooner: see [HandshakePace].
   static final int HANDSHAKES_MAX = 256;
 
   /// Memory limit for the incomplete frames of all inbound streams. Above it, streams that have
@@ -201,7 +205,7 @@ public final class NettyTransport implements NodeTransport {
   /// Called when a peer starts a TLS handshake.
   SslHandler onHandshake(InboundStream stream, Channel channel) {
     if (handshakes.size() >= HANDSHAKES_MAX) {
-      handshakes.values().iterator().next().refuse("too many handshakes at once");
+      handshakes.values().iterator().next().evictHandshake();
     }
     handshakes.put(stream.id(), stream);
     return security().called(handshakeTimeoutOf(channel));
@@ -400,7 +404,7 @@ public final class NettyTransport implements NodeTransport {
       var _ = channel.close();
       return;
     }
-    if (inbound.size() >= INBOUND_STREAMS_MAX) {
+    if (inbound.size() >= INBOUND_STREAMS_MAX || unidentified.size() >= UNIDENTIFIED_MAX) {
       Map<Long, InboundStream> first = unidentified.isEmpty() ? inbound : unidentified;
       first.values().iterator().next().refuse("too many streams at once");
     }

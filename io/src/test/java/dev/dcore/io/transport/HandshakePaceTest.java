@@ -2,17 +2,22 @@ package dev.dcore.io.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.Test;
 
 /// Checks that a flood of handshakes uses at most half of the event loop's time.
@@ -113,6 +118,23 @@ final class HandshakePaceTest {
     timers.remove().run();
 
     assertEquals(List.of("hello", LAST, "frame"), computed);
+  }
+
+  @Test
+  void callerThatIsNotServedLearnsOfTheOverload() throws Exception {
+    SSLEngine engine = SSLContext.getDefault().createSSLEngine();
+    engine.setUseClientMode(true);
+    EmbeddedChannel member = new EmbeddedChannel(new SslHandler(engine));
+    EmbeddedChannel waiting = caller();
+    caller().writeInbound("first");
+    waiting.writeInbound("hello");
+
+    HandshakePace.reportOverload(waiting);
+
+    Object alert = waiting.readOutbound();
+    Exception failure = assertThrows(DecoderException.class, () -> member.writeInbound(alert));
+    assertEquals(Encryption.PEER_OVERLOADED, Encryption.translate(failure).getMessage());
+    var _ = member.finishAndReleaseAll();
   }
 
   private EmbeddedChannel caller() {

@@ -2,6 +2,7 @@ package dev.dcore.io.transport;
 
 import static dev.dcore.io.transport.RealNetwork.nativeBytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.RealTime;
@@ -146,8 +147,7 @@ final class HostilePeersTest {
   void silentConnectionsCannotLockPeersOut() throws IOException {
     List<Socket> strangers = new ArrayList<>();
     try {
-      // The friend already has a stream open, so these exceed the limit by one.
-      for (int i = 0; i < NettyTransport.INBOUND_STREAMS_MAX; i++) {
+      for (int i = 0; i <= NettyTransport.UNIDENTIFIED_MAX; i++) {
         strangers.add(connect());
       }
       assertClosed(strangers.getFirst());
@@ -159,6 +159,31 @@ final class HostilePeersTest {
     } finally {
       closeAll(strangers);
     }
+  }
+
+  @Test
+  void streamsOfAThousandMembersAndTheirReplacementsFitButNoMore() throws IOException {
+    List<Socket> members = new ArrayList<>();
+    try {
+      addStreams(members, 2_000);
+      addStreams(members, 2_000);
+      assertFalse(net.refused("too many streams at once"));
+
+      addStreams(members, NettyTransport.INBOUND_STREAMS_MAX - members.size() - 1);
+      members.add(connect()); // The friend has a stream too.
+      assertTrue(net.await(() -> net.refused("too many streams at once")));
+    } finally {
+      closeAll(members);
+    }
+  }
+
+  private void addStreams(List<Socket> open, int count) throws IOException {
+    int expectedFrames = victim.frameCount() + count;
+    for (int i = 0; i < count; i++) {
+      open.add(connect());
+      open.getLast().getOutputStream().write(TestFrames.frame(7, 100));
+    }
+    assertTrue(net.await(() -> victim.frameCount() == expectedFrames));
   }
 
   @Test

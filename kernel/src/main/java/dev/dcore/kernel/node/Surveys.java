@@ -27,9 +27,9 @@ final class Surveys {
   /// The name under which every member registers its handler for survey queries.
   static final String SUBJECT = "peers";
 
-  /// Maximum number of members that one survey queries. Each reply arrives on its own stream, and a
-  /// node accepts at most a thousand streams.
-  static final int MEMBERS_MAX = 512;
+  /// Maximum number of members that one survey queries. Each needs a stream in both directions, so
+  /// this is half of the streams that a node may have.
+  static final int MEMBERS_MAX = 2_048;
 
   /// Limits the concurrent queries of one survey, so that the replies do not fill this node's
   /// sockets.
@@ -86,7 +86,7 @@ final class Surveys {
       } else if (!member.state().participates()) {
         recordReply(survey, member, null, "it is " + member.state().label());
       } else if (survey.waiting.size() >= MEMBERS_MAX) {
-        recordReply(survey, member, null, "at most " + MEMBERS_MAX + " members are asked at once");
+        recordReply(survey, member, null, "a survey queries at most " + MEMBERS_MAX + " members");
       } else {
         survey.waiting.add(member);
       }

@@ -19,6 +19,7 @@ import dev.dcore.node.audit.AuditApi.Filter;
 import dev.dcore.node.audit.AuditApi.Silent;
 import dev.dcore.node.audit.AuditApi.Trail;
 import dev.dcore.node.base.Failures;
+import dev.dcore.node.context.FanOut;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.endpoints.Served;
@@ -201,11 +202,15 @@ public final class AuditFeature implements Feature, Served {
     List<Silent> unansweredMembers = new ArrayList<>();
     Map<Member, CompletableFuture<byte[]>> responses = new LinkedHashMap<>();
     List<Member> members = context.members();
+    FanOut fanOut = new FanOut(context.scheduler());
     for (Member member : members) {
       if (member.state().participates()) {
         String id = member.id().toString();
         responses.put(
-            member, messages.request(id, SEARCH_MESSAGE, request, byte[].class, AuditApi.TIMEOUT));
+            member,
+            fanOut.submit(
+                () ->
+                    messages.request(id, SEARCH_MESSAGE, request, byte[].class, AuditApi.TIMEOUT)));
       } else {
         boolean dead = member.state() == MemberState.DEAD;
         unansweredMembers.add(new Silent(member.name(), dead ? "it is dead" : "it has left"));

@@ -10,6 +10,7 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.Chaos.Begun;
 import dev.dcore.node.Group;
 import dev.dcore.node.Messages;
+import dev.dcore.node.context.FanOut;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.endpoints.Served;
@@ -227,18 +228,17 @@ public final class ChaosFeature implements Feature, Served {
   private List<String> broadcast(String command) throws InterruptedException {
     Map<String, CompletableFuture<byte[]>> responses = new TreeMap<>();
     List<String> missing = new ArrayList<>();
+    byte[] request = command.getBytes(StandardCharsets.UTF_8);
+    FanOut fanOut = new FanOut(context.scheduler());
     for (Member member : context.members()) {
       if (member.state() == MemberState.DEAD) {
         missing.add(member.name()); // It may be paused, or cut off.
       } else if (member.state().participates() && !member.name().equals(context.name())) {
+        String id = member.id().toString();
         responses.put(
             member.name(),
-            messages.request(
-                member.id().toString(),
-                NAME,
-                command.getBytes(StandardCharsets.UTF_8),
-                byte[].class,
-                RESPONSE_TIMEOUT));
+            fanOut.submit(
+                () -> messages.request(id, NAME, request, byte[].class, RESPONSE_TIMEOUT)));
       }
     }
     for (var each : responses.entrySet()) {

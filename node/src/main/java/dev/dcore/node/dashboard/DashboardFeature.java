@@ -14,6 +14,7 @@ import dev.dcore.node.Subscription;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.base.Failures;
+import dev.dcore.node.context.FanOut;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Pass;
@@ -158,12 +159,13 @@ public final class DashboardFeature implements Feature, Served {
     }
     String leader = leaderOrEmpty();
     Map<String, CompletableFuture<byte[]>> answers = new TreeMap<>();
+    FanOut fanOut = new FanOut(context.scheduler());
     context.members().stream()
         .filter(Member::alive)
         // Always include the leader, because only it knows the replicas' progress.
         .sorted(Comparator.comparing(member -> !member.id().toString().equals(leader)))
         .limit(QUERIED_AGENTS_MAX)
-        .forEach(member -> answers.put(member.name(), askForDetails(member)));
+        .forEach(member -> answers.put(member.name(), fanOut.submit(() -> askForDetails(member))));
     List<AgentInfo> agents = new ArrayList<>();
     answers.forEach((name, answer) -> agents.add(agent(name, answer)));
     cached = new Cached(context.scheduler().nanoTime(), agents);

@@ -4,6 +4,7 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.node.MemberChange;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Subscription;
+import dev.dcore.node.context.FanOut;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.endpoints.Served;
@@ -105,7 +106,7 @@ public final class OptionComparison implements Feature, Served {
     }
     for (int attempt = 0; attempt < ATTEMPTS_MAX && !context.isStopped(); attempt++) {
       try {
-        var _ = compare(member, ask(member).get());
+        var _ = compare(member, ask(member, JsonRecords.MESSAGES.encode(localOptions)).get());
         return true;
       } catch (ExecutionException _) {
         context.scheduler().sleep(RETRY_DELAY);
@@ -116,8 +117,10 @@ public final class OptionComparison implements Feature, Served {
 
   private Mismatches askAll() throws IOException, InterruptedException {
     Map<Member, CompletableFuture<byte[]>> responses = new LinkedHashMap<>();
+    byte[] request = JsonRecords.MESSAGES.encode(localOptions);
+    FanOut fanOut = new FanOut(context.scheduler());
     for (Member member : others()) {
-      responses.put(member, ask(member));
+      responses.put(member, fanOut.submit(() -> ask(member, request)));
     }
     SortedMap<String, CommonOptions> all = new TreeMap<>(Map.of(context.name(), localOptions));
     for (var each : responses.entrySet()) {
@@ -135,8 +138,7 @@ public final class OptionComparison implements Feature, Served {
     return context.members().stream().skip(1).filter(it -> it.state().participates()).toList();
   }
 
-  private CompletableFuture<byte[]> ask(Member member) throws IOException {
-    byte[] request = JsonRecords.MESSAGES.encode(localOptions);
+  private CompletableFuture<byte[]> ask(Member member, byte[] request) {
     return messages.request(member.id().toString(), NAME, request, byte[].class, TIMEOUT);
   }
 

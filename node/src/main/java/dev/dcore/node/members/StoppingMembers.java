@@ -4,6 +4,7 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.Group;
 import dev.dcore.node.Messages;
+import dev.dcore.node.context.FanOut;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
@@ -93,8 +94,9 @@ public final class StoppingMembers implements Feature {
 
   private List<NodeId> stopping(List<NodeId> members) throws InterruptedException {
     Map<NodeId, CompletableFuture<byte[]>> answers = new LinkedHashMap<>();
+    FanOut fanOut = new FanOut(context.scheduler());
     for (NodeId id : members) {
-      answers.put(id, messages.request(id.toString(), NAME, new byte[0], byte[].class, TIMEOUT));
+      answers.put(id, fanOut.submit(() -> askUnlessOverdue(id)));
     }
     List<NodeId> stopping = new ArrayList<>();
     for (var answer : answers.entrySet()) {
@@ -107,5 +109,11 @@ public final class StoppingMembers implements Feature {
       }
     }
     return stopping;
+  }
+
+  private CompletableFuture<byte[]> askUnlessOverdue(NodeId member) {
+    return stop.isOverdue()
+        ? CompletableFuture.completedFuture(new byte[0])
+        : messages.request(member.toString(), NAME, new byte[0], byte[].class, TIMEOUT);
   }
 }

@@ -14,6 +14,7 @@ import dev.dcore.node.Reachability;
 import dev.dcore.node.RoundTrip;
 import dev.dcore.node.Topology;
 import dev.dcore.node.base.Failures;
+import dev.dcore.node.context.FanOut;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.json.JsonRecords;
 import java.io.IOException;
@@ -84,15 +85,10 @@ public final class Surveyor {
   private CompletableFuture<Overview> overview(List<Member> members) {
     Map<String, Long> clockOffsets = new ConcurrentSkipListMap<>();
     Map<Member, CompletableFuture<MemberReport>> pending = new LinkedHashMap<>();
+    FanOut fanOut = new FanOut(context.scheduler());
     for (Member member : members) {
       if (member.state().participates()) {
-        long sentMillis = context.scheduler().currentMillis();
-        pending.put(
-            member,
-            messages
-                .request(
-                    member.id().toString(), Reports.NAME, new byte[0], byte[].class, REPORT_TIMEOUT)
-                .thenApply(answer -> report(answer, sentMillis, clockOffsets)));
+        pending.put(member, fanOut.submit(() -> requestReport(member, clockOffsets)));
       }
     }
     return CompletableFuture.allOf(pending.values().toArray(CompletableFuture[]::new))
@@ -115,6 +111,14 @@ public final class Surveyor {
               return new Overview(
                   context.name(), reports, errors, Conflicts.of(members, reports, clockOffsets));
             });
+  }
+
+  private CompletableFuture<MemberReport> requestReport(
+      Member member, Map<String, Long> clockOffsets) {
+    long sentMillis = context.scheduler().currentMillis();
+    return messages
+        .request(member.id().toString(), Reports.NAME, new byte[0], byte[].class, REPORT_TIMEOUT)
+        .thenApply(answer -> report(answer, sentMillis, clockOffsets));
   }
 
   /// Decodes a member's report, and checks the member's clock for skew.
