@@ -259,6 +259,14 @@ public final class SimNetwork {
     return counters;
   }
 
+  /// Counts the open streams on which a process has sent a frame since the given time. Simulated
+  /// streams stay open when they are idle, unlike real ones.
+  public long streamsUsedSince(int from, long nanos) {
+    return streams.values().stream()
+        .filter(stream -> stream.from().index() == from && stream.usedNanos() >= nanos)
+        .count();
+  }
+
   /// Sets the tap that observes all traffic from now on.
   public void tap(NetworkTap next) {
     tap = next;

@@ -45,6 +45,7 @@ final class SimStream {
   private int unconsumedBytes;
   private boolean full;
   private int retransmissions;
+  private long usedNanos;
 
   SimStream(
       SimNetwork network,
@@ -80,7 +81,13 @@ final class SimStream {
     return receiver;
   }
 
+  /// When the last frame was sent.
+  long usedNanos() {
+    return usedNanos;
+  }
+
   void send(long ticket, byte[] frame) {
+    usedNanos = queue.nowNanos();
     if (outboxBytes + frame.length > Transport.OUTBOX_BYTES_MAX) {
       full = true;
       notifySender(new TransportEvent.StreamFull(to, ticket));

@@ -1,0 +1,152 @@
+package dev.dcore.sim.scale;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.dcore.io.identity.Credentials;
+import dev.dcore.io.identity.Peer;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.monitoring.Tracer;
+import dev.dcore.node.Dcore;
+import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
+import dev.dcore.node.assembly.MemberNode;
+import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.program.Simulated;
+import dev.dcore.sim.service.Trial;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+
+/// Many whole nodes with certificates, in a simulation without random faults.
+final class LargeCluster {
+  /// How long any change may take to reach every member.
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  @FunctionalInterface
+  interface Call<A, R> {
+    R on(A argument) throws Exception;
+  }
+
+  @FunctionalInterface
+  interface Action {
+    void on(Node node) throws Exception;
+  }
+
+  /// The running nodes, oldest first. The first is the seed.
+  final List<Node> nodes = new ArrayList<>();
+
+  private final Path root = Files.createTempDirectory("cluster");
+  private final Path authority = root.resolve("authority");
+  private int created;
+
+  private LargeCluster() throws IOException {
+    Credentials.makeAuthority(authority, "dcore");
+  }
+
+  /// Runs a scenario on an empty cluster, and returns its result.
+  static <R> R simulate(Call<LargeCluster, R> scenario) {
+    List<R> result = new ArrayList<>();
+    FaultChoice none = new FaultChoice(List.of(), FaultChoice.Strength.NONE);
+    Simulated.Outcome outcome =
+        Simulated.attempt(
+            new Trial(1, 0, none, _ -> {}),
+            () -> {
+              Simulated.turnLimit(Integer.MAX_VALUE);
+              result.add(scenario.on(new LargeCluster()));
+            });
+    assertEquals("", outcome.why(), outcome::details);
+    return result.getFirst();
+  }
+
+  /// Starts more nodes, without waiting for any of them to join.
+  void start(int count, Consumer<NodeBuilder> configure) throws Exception {
+    for (int i = 0; i < count; i++) {
+      String name = "n" + ++created;
+      Path home = root.resolve(name);
+      Peer peer = new Peer("dcore", name, Node.identity(home));
+      Credentials.issue(authority, peer, List.of(), home.resolve(Credentials.DIRECTORY));
+      NodeBuilder builder = Node.builder().name(name).dataDirectory(home).tracer(Tracer.NONE);
+      if (!nodes.isEmpty()) {
+        builder.seeds(nodes.getFirst().address().toString());
+      }
+      configure.accept(builder);
+      nodes.add(builder.start());
+    }
+  }
+
+  void crash(Node node) {
+    nodes.remove(node);
+    MemberNode.of(node).platform().crash();
+  }
+
+  /// Returns the leader, as the oldest node knows it.
+  Node leader() throws Exception {
+    var id = Dcore.await(nodes.getFirst().group().orElseThrow().status()).raft().leader();
+    return nodes.stream()
+        .filter(it -> it.members().getFirst().id().equals(id))
+        .findAny()
+        .orElseThrow();
+  }
+
+  /// Makes a call on all nodes concurrently.
+  void onEach(Action action) throws Exception {
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      List<Future<?>> calls = new ArrayList<>();
+      for (Node node : nodes) {
+        calls.add(
+            threads.submit(
+                () -> {
+                  action.on(node);
+                  return node;
+                }));
+      }
+      for (Future<?> each : calls) {
+        var _ = each.get();
+      }
+    }
+  }
+
+  /// Waits until a condition has held on each node.
+  void awaitOnEach(String failure, Call<Node, Boolean> condition) throws Exception {
+    Queue<Node> waiting = new ArrayDeque<>(nodes);
+    Simulated.await(
+        failure,
+        PATIENCE,
+        () -> {
+          while (!waiting.isEmpty() && condition.on(waiting.element())) {
+            waiting.remove();
+          }
+          return waiting.isEmpty();
+        });
+  }
+
+  /// Waits until each node lists exactly the running nodes as alive, and knows their certificates.
+  void awaitMembers() throws Exception {
+    awaitOnEach(
+        "the member lists differ",
+        node -> node.members().stream().filter(Member::alive).count() == nodes.size());
+    awaitOnEach(
+        "a member lacks certificates",
+        node -> node.security().certificates().size() >= nodes.size());
+  }
+
+  /// Registers an instance of the same service on each node, and waits until all list them all.
+  void registerServices() throws Exception {
+    onEach(node -> node.services().register("web", 8_000 + nodes.indexOf(node), () -> true));
+    awaitServices();
+  }
+
+  void awaitServices() throws Exception {
+    awaitOnEach(
+        "the healthy instances are not those of the running members",
+        node -> node.services().healthy("web").size() == nodes.size());
+  }
+}
