@@ -20,7 +20,6 @@ import dev.dcore.kernel.leaderless.Entry;
 import dev.dcore.kernel.leaderless.Kind;
 import dev.dcore.kernel.leaderless.Leaderless;
 import dev.dcore.kernel.leaderless.LeaderlessConfig;
-import dev.dcore.kernel.leaderless.Limits;
 import dev.dcore.kernel.leaderless.ObjectId;
 import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.sim.leaderless.Forged.SavedDot;
@@ -442,13 +441,12 @@ class RetirementTest {
   void aRecentDepartureDoesNotLetWritersReachTheirLimit() {
     Trio trio = withN3Departed();
     long lineage = Forged.writerOfN1(trio).lineage();
-    long tooYoungToRetire = Forged.writerOfN1(trio).epoch() + 2_000;
     Forged.sendFromN2(
         trio,
-        IntStream.range(0, Limits.WRITERS_MAX / 2 + 10)
-            .mapToObj(i -> SentDelta.of(new SavedDot(lineage, tooYoungToRetire, i, 1)))
+        IntStream.range(0, 1_024 + 10)
+            .mapToObj(i -> SentDelta.of(new SavedDot(lineage, 1, i, 1)))
             .toList());
-    assertTrue(trio.status(trio.n1).writers() > Limits.WRITERS_MAX / 2);
+    assertTrue(trio.status(trio.n1).writers() > 1_024);
 
     trio.cluster.runFor(Duration.ofSeconds(10));
 
