@@ -46,7 +46,8 @@ public final class Revocations {
     SortedMap<String, byte[]> stored = secrets.all(Secrets.REVOKED);
     stored.keySet().removeIf(name -> FormerHolders.isBlock(Secrets.REVOKED + name));
     stored.forEach((name, value) -> entries.put(name, new String(value, StandardCharsets.UTF_8)));
-    announced = Announced.in(secrets);
+    // Announcements only extend revocations, and a large cluster has many to parse.
+    announced = entries.isEmpty() ? List.of() : Announced.in(secrets);
     entries.forEach(
         (entry, value) -> {
           if (!nameOf(entry).isEmpty() && !value.startsWith(ADMITTED)) {

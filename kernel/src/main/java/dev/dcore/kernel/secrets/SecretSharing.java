@@ -1,62 +1,35 @@
 package dev.dcore.kernel.secrets;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
-import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.service.Timers;
-import dev.dcore.kernel.transport.MalformedFrame;
-import dev.dcore.kernel.transport.RecordCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Replicates the [Secrets] (encryption keys, tokens, certificates and revocations) to all members.
-/// A change is pushed to every live member at once. Anti-entropy repairs missed changes: two
-/// members compare digests, and exchange entries if the digests differ. Such a comparison runs
-/// periodically, and when a member joins or returns.
+/// This class makes local changes and compacts the map. `Dissemination` spreads the changes.
 @Internal
 public final class SecretSharing implements Service {
-  private static final String SUBJECT = "secrets";
-
-  /// The delay until the first comparison after a failed push. It doubles with each comparison.
-  private static final long COMPARE_NANOS_MIN = Duration.ofSeconds(20).toNanos();
-
-  /// The longest delay between comparisons. Each comparison opens a connection, so they should be
-  /// rare while nothing changes.
-  private static final long COMPARE_NANOS_MAX = Duration.ofHours(1).toNanos();
-
-  private static final long TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
-
-  /// How many members, on average, compare secrets with a joining member. One successful comparison
-  /// is enough, and having every member compare would burden a large cluster.
-  private static final int COMPARISONS_PER_JOIN = 8;
-
   /// Above this many tombstones, a change starts a compaction, which queries every member.
   private static final int TOMBSTONES_MAX = 512;
 
   /// The backoff after a failed compaction. Compaction fails while any member is unresponsive or
   /// runs release 0.2.
   private static final long COMPACTION_BACKOFF_NANOS = Duration.ofMinutes(1).toNanos();
-
-  /// How long a member of an older release prevents a fold after it has left. It may only be
-  /// restarting.
-  private static final long RESTART_NANOS = Duration.ofMinutes(10).toNanos();
 
   /// Minimum time between certificate announcements. Without it, two nodes with the same name would
   /// overwrite each other's entry in a tight loop.
@@ -101,35 +74,6 @@ public final class SecretSharing implements Service {
   /// @param secrets the member's secrets, or null if it did not answer
   public record Holder(Member member, @Nullable Secrets secrets) {}
 
-  /// The protocol's only message: a comparison request, its reply, or a push of changes.
-  ///
-  /// @param digest the digest of all the sender's secrets
-  /// @param secrets encoded entries. A push carries the entries that the receiver lacks, and a
-  ///   reply carries all entries if the digests differ. Otherwise empty
-  /// @param compacts whether the sender supports tombstone compaction. Release 0.2 does not, and
-  ///   may write versions that others treat as already compacted
-  /// @param after03 whether the sender runs a release after 0.3
-  /// @param folds whether the sender reads the filter of former holders, as releases after 0.5 do
-  private record SyncMessage(
-      long digest, byte[] secrets, boolean compacts, boolean after03, boolean folds) {
-    private static final byte[] NONE = {};
-
-    SyncMessage(long digest, byte[] secrets) {
-      this(digest, secrets, true, true, true);
-    }
-
-    private static final RecordCodec<SyncMessage> CODEC =
-        RecordCodec.<SyncMessage>of("talk about secrets")
-            .fixed(1, SyncMessage::digest)
-            .bytes(2, SyncMessage::secrets)
-            .flag(3, SyncMessage::compacts)
-            .flag(4, SyncMessage::after03)
-            .flag(5, SyncMessage::folds)
-            .build(
-                in ->
-                    new SyncMessage(in.number(1), in.bytes(2), in.flag(3), in.flag(4), in.flag(5)));
-  }
-
   /// Starts exchanging secrets with other members. Do not submit this request while the node still
   /// accepts unencrypted traffic.
   public record Begin() implements Question<Secrets> {}
@@ -137,27 +81,11 @@ public final class SecretSharing implements Service {
   private final Host host;
   private Consumer<Secrets> changeListener;
 
-  /// Schedules the next comparison. Only one such timer exists, so its key is always `true`.
-  private final Timers<Boolean> timer;
-
   private final Timers<Boolean> announceTimer;
-  private final Choice partner;
-  private final Choice newcomers;
+  private final OlderMembers older;
+  private final Dissemination dissemination;
   private Secrets secrets;
   private NodeId self = NodeId.NONE;
-  private boolean sharingEnabled;
-  private long compareDelayNanos = COMPARE_NANOS_MAX;
-
-  /// The members that have not acknowledged a push from this node.
-  private final SortedSet<NodeId> unacknowledgedMembers = new TreeSet<>();
-
-  /// Members that run release 0.2 or 0.3, according to their latest reply.
-  private final SortedSet<NodeId> oldReleaseMembers = new TreeSet<>();
-
-  /// Members that run release 0.5 or earlier, according to their latest reply, each with the time
-  /// until which it prevents a fold.
-  private final SortedMap<NodeId, Long> membersWithoutFilter = new TreeMap<>();
-
   private long foldFromNanos = Long.MIN_VALUE;
 
   private @Nullable Announced certificate;
@@ -168,9 +96,6 @@ public final class SecretSharing implements Service {
 
   private long compactFromNanos = Long.MIN_VALUE;
 
-  /// Whether a member without compaction support has answered since the last compaction began.
-  private boolean compactionUnsupported;
-
   /// @param initial the secrets from the node's data directory
   /// @param sharingEnabled whether to exchange secrets from the start. Pass true if the node
   ///   already rejects unencrypted traffic
@@ -180,13 +105,13 @@ public final class SecretSharing implements Service {
       Host host, Secrets initial, boolean sharingEnabled, Consumer<Secrets> changeListener) {
     this.host = host;
     this.secrets = initial;
-    this.sharingEnabled = sharingEnabled;
     this.changeListener = changeListener;
-    this.timer = host.timers(_ -> compareAgain());
     this.announceTimer = host.timers(_ -> announce());
-    this.partner = host.choices().choice("partner");
-    this.newcomers = host.choices().choice("newcomers");
-    host.serve(SUBJECT, this::onSyncMessage);
+    this.older = new OlderMembers(host);
+    this.dissemination = new Dissemination(host, () -> secrets, this::adopt, older);
+    if (sharingEnabled) {
+      dissemination.enable();
+    }
     host.answer(Read.class, (_, answer) -> answer.accept(secrets));
     host.answer(Change.class, this::change);
     host.answer(Raise.class, this::onRaise);
@@ -198,8 +123,8 @@ public final class SecretSharing implements Service {
     host.answer(
         Begin.class,
         (_, answer) -> {
-          this.sharingEnabled = true;
-          others().forEach(member -> compare(member.id(), _ -> {}));
+          dissemination.enable();
+          compareWithAll(_ -> dissemination.forwardSoon());
           answer.accept(secrets);
         });
     changeListener.accept(initial);
@@ -208,25 +133,13 @@ public final class SecretSharing implements Service {
   @Override
   public void start(NodeIdentity identity) {
     self = identity.id();
-    timer.set(true, compareDelayNanos);
+    dissemination.start();
   }
 
   @Override
   public void onMember(MemberEvent event) {
-    switch (event.kind()) {
-      case JOINED, REVIVED, RESTARTED -> {
-        if (newcomers.below(host.members().size()) < COMPARISONS_PER_JOIN) {
-          compare(event.member().id(), _ -> {});
-        }
-      }
-      case REAPED -> {
-        oldReleaseMembers.remove(event.member().id());
-        membersWithoutFilter.remove(event.member().id());
-      }
-      case LEFT ->
-          membersWithoutFilter.replace(event.member().id(), host.nowNanos() + RESTART_NANOS);
-      case SUSPECTED, REFUTED, UPDATED, DIED, REPLACED -> {}
-    }
+    older.onMember(event);
+    dissemination.onMember(event);
   }
 
   private void change(Change change, Consumer<String> answer) {
@@ -244,7 +157,11 @@ public final class SecretSharing implements Service {
   }
 
   private void onRaise(Raise raise, Consumer<Secrets> answer) {
-    adoptAndPush(secrets.raised(raise.name(), raise.expected(), raise.version()));
+    Secrets raised = secrets.raised(raise.name(), raise.expected(), raise.version());
+    if (raised != secrets) {
+      adopt(raised);
+      dissemination.onWritten(List.of(raise.name()));
+    }
     answer.accept(secrets);
   }
 
@@ -255,13 +172,10 @@ public final class SecretSharing implements Service {
   }
 
   private List<String> olderNames() {
-    return others().stream()
-        .filter(each -> oldReleaseMembers.contains(each.id()))
-        .map(Member::name)
-        .toList();
+    return others().stream().filter(each -> !older.isAfter03(each.id())).map(Member::name).toList();
   }
 
-  /// Applies the changes locally, and pushes them to the other members.
+  /// Applies the changes locally, and sends them to the other members.
   ///
   /// @return the reason why the changes were refused, or [Refusal#NONE] if they were made
   private Refusal write(SortedMap<String, byte[]> changes) {
@@ -271,39 +185,27 @@ public final class SecretSharing implements Service {
     } catch (IllegalArgumentException e) {
       return new Refusal(ErrorCode.LIMIT_EXCEEDED, String.valueOf(e.getMessage()));
     }
-    adoptAndPush(newer, newer.only(changes.keySet()));
-    return Refusal.NONE;
-  }
-
-  private void adoptAndPush(Secrets newer) {
-    adoptAndPush(newer, newer.since(secrets));
-  }
-
-  private void adoptAndPush(Secrets newer, Secrets delta) {
+    // All nodes of a mass start may create a first key, so that one is only forwarded.
+    boolean isFirstKey = changes.containsKey(Secrets.KEY) && secrets.get(Secrets.KEY) == null;
     adopt(newer);
-    others().forEach(member -> push(member.id(), delta));
+    if (!isFirstKey) {
+      dissemination.onWritten(changes.keySet());
+    }
+    return Refusal.NONE;
   }
 
   private void adopt(Secrets newer) {
     if (newer == secrets) {
       return;
     }
-    if (newer.all(Secrets.REVOKED).size() > secrets.all(Secrets.REVOKED).size()) {
-      // Run anti-entropy soon after a new revocation, in case its author crashes before pushing it
-      // to all members.
-      compareSoon();
-    }
+    Secrets before = secrets;
     secrets = newer;
+    dissemination.onChanged(before);
     changeListener.accept(newer);
     if (certificateToAnnounce() != null) {
       long now = host.nowNanos();
       announceTimer.set(true, Math.max(now, announceFromNanos) - now);
     }
-  }
-
-  private void compareSoon() {
-    compareDelayNanos = COMPARE_NANOS_MIN;
-    timer.set(true, compareDelayNanos);
   }
 
   private void onAnnounce(Announce announcement, Consumer<Announced> answer) {
@@ -348,12 +250,12 @@ public final class SecretSharing implements Service {
     if (afterCompaction.size() > 1) {
       return;
     }
-    compactionUnsupported = false;
     compareWithAll(
         holders -> {
-          Secrets compacted = secrets.compacted(compactionUnsupported ? 0 : lowestClock(holders));
+          boolean supported = holders.stream().allMatch(each -> older.compacts(each.member().id()));
+          Secrets compacted = secrets.compacted(supported ? lowestClock(holders) : 0);
           if (compacted.tombstones() < secrets.tombstones()) {
-            adoptAndPush(compacted);
+            adopt(compacted);
           } else {
             compactFromNanos = host.nowNanos() + COMPACTION_BACKOFF_NANOS;
           }
@@ -371,18 +273,13 @@ public final class SecretSharing implements Service {
     compareWithAll(
         holders -> {
           long upTo = lowestClock(holders);
-          if (upTo == 0 || host.members().stream().anyMatch(this::needsMarks)) {
+          if (upTo == 0 || older.preventFold()) {
             foldFromNanos = host.nowNanos() + COMPACTION_BACKOFF_NANOS;
           } else if (secrets.isFoldDue()) {
-            adoptAndPush(secrets.folded(upTo));
+            adopt(secrets.folded(upTo));
           }
           answer.accept(secrets);
         });
-  }
-
-  /// A member that is considered dead counts too, because it may only be cut off.
-  private boolean needsMarks(Member member) {
-    return host.nowNanos() < membersWithoutFilter.getOrDefault(member.id(), Long.MIN_VALUE);
   }
 
   /// Returns the version that all holders have reached, or 0 if one did not answer.
@@ -401,27 +298,6 @@ public final class SecretSharing implements Service {
         .toList();
   }
 
-  /// Compares with the members that may have missed a change, or else with a random member.
-  private void compareAgain() {
-    compareDelayNanos = Math.min(COMPARE_NANOS_MAX, 2 * compareDelayNanos);
-    timer.set(true, compareDelayNanos);
-    List<NodeId> others = others().stream().map(Member::id).toList();
-    // A member that is down catches up when it returns.
-    unacknowledgedMembers.retainAll(others);
-    for (NodeId id : List.copyOf(unacknowledgedMembers)) {
-      compare(
-          id,
-          peerSecrets -> {
-            if (peerSecrets != null) {
-              unacknowledgedMembers.remove(id);
-            }
-          });
-    }
-    if (unacknowledgedMembers.isEmpty() && !others.isEmpty()) {
-      compare(others.get(partner.below(others.size())), _ -> {});
-    }
-  }
-
   /// Answers once every other member has replied or timed out.
   private void compareWithAll(Consumer<List<Holder>> answer) {
     List<Holder> holders = new ArrayList<>();
@@ -431,7 +307,7 @@ public final class SecretSharing implements Service {
       answer.accept(holders);
     }
     for (Member member : others) {
-      compare(
+      dissemination.compare(
           member.id(),
           peerSecrets -> {
             holders.add(new Holder(member, peerSecrets));
@@ -439,90 +315,6 @@ public final class SecretSharing implements Service {
               answer.accept(holders);
             }
           });
-    }
-  }
-
-  /// Runs anti-entropy with one member, after which both have the same secrets.
-  ///
-  /// @param onResult receives the member's secrets before the exchange, or null if it failed
-  private void compare(NodeId peer, Consumer<@Nullable Secrets> onResult) {
-    if (!sharingEnabled) {
-      onResult.accept(null);
-      return;
-    }
-    Secrets secretsAtRequest = secrets;
-    host.call(
-        peer,
-        SUBJECT,
-        SyncMessage.CODEC.encode(new SyncMessage(secretsAtRequest.digest(), SyncMessage.NONE)),
-        TIMEOUT_NANOS,
-        outcome -> {
-          Secrets peerSecrets = read(peer, outcome, secretsAtRequest);
-          if (peerSecrets != null && peerSecrets != secrets) {
-            adopt(secrets.merge(peerSecrets));
-            push(peer, secrets.since(peerSecrets));
-            push(peer, secrets.removalsFor(peerSecrets));
-          }
-          onResult.accept(peerSecrets);
-        });
-  }
-
-  private @Nullable Secrets read(NodeId from, Outcome outcome, Secrets secretsAtRequest) {
-    if (!(outcome instanceof Outcome.Ok(byte[] body))) {
-      return null;
-    }
-    try {
-      SyncMessage message = SyncMessage.CODEC.decode(body);
-      compactionUnsupported |= !message.compacts();
-      var _ = message.after03() ? oldReleaseMembers.remove(from) : oldReleaseMembers.add(from);
-      var _ =
-          message.folds()
-              ? membersWithoutFilter.remove(from)
-              : membersWithoutFilter.put(from, Long.MAX_VALUE);
-      return message.digest() == secretsAtRequest.digest()
-          ? secretsAtRequest
-          : Secrets.decode(message.secrets());
-    } catch (MalformedFrame _) {
-      return null;
-    }
-  }
-
-  private void push(NodeId to, Secrets delta) {
-    if (sharingEnabled && delta != Secrets.NONE) {
-      host.call(
-          to,
-          SUBJECT,
-          SyncMessage.CODEC.encode(new SyncMessage(secrets.digest(), delta.encode())),
-          TIMEOUT_NANOS,
-          outcome -> {
-            if (!(outcome instanceof Outcome.Ok)) {
-              unacknowledgedMembers.add(to);
-              compareSoon();
-            }
-          });
-    }
-  }
-
-  private void onSyncMessage(NodeId from, byte[] body, Consumer<Outcome> answer) {
-    if (!sharingEnabled) {
-      answer.accept(
-          new Outcome.Rejected(
-              ErrorCode.FAILED_PRECONDITION, "this node still accepts unencrypted traffic"));
-      return;
-    }
-    try {
-      SyncMessage message = SyncMessage.CODEC.decode(body);
-      if (message.secrets().length > 0) {
-        adopt(secrets.merge(Secrets.decode(message.secrets())));
-      }
-      boolean same = message.digest() == secrets.digest();
-      byte[] payload = same || message.secrets().length > 0 ? SyncMessage.NONE : secrets.encode();
-      answer.accept(
-          new Outcome.Ok(SyncMessage.CODEC.encode(new SyncMessage(secrets.digest(), payload))));
-    } catch (MalformedFrame e) {
-      answer.accept(
-          new Outcome.Rejected(
-              ErrorCode.INVALID_ARGUMENT, "the secrets cannot be read: " + e.reason()));
     }
   }
 }

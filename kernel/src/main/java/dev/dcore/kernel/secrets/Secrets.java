@@ -2,6 +2,7 @@ package dev.dcore.kernel.secrets;
 
 import dev.dcore.kernel.access.FormerHolders;
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Mix;
 import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.identity.Crypto;
@@ -9,6 +10,7 @@ import dev.dcore.kernel.identity.Keyring;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -88,6 +90,10 @@ public final class Secrets {
   /// may have reached that limit. This size still fits in one reply.
   private static final int MERGED_BYTES_MAX = 2 * BYTES_MAX;
 
+  /// Names are hashed into this many buckets, so that two replicas exchange only those that differ.
+  /// A set of buckets is a bit mask.
+  private static final int BUCKETS = Long.SIZE;
+
   public static final Secrets NONE = new Secrets(new TreeMap<>(), 0);
 
   /// The prefixes of the entries that a backup includes. Any other entry may be confidential.
@@ -100,7 +106,9 @@ public final class Secrets {
   /// @param writer the node that wrote the entry. It breaks ties between equal versions
   /// @param lift how much the version was raised by restores from backup. If two versions are
   ///   equal, the entry with the smaller lift had the higher original version, and wins
-  private record Entry(String name, byte[] value, long version, NodeId writer, long lift) {
+  /// @param bytes the size that counts toward the limits. Like `hash`, it is computed only once
+  private record Entry(
+      String name, byte[] value, long version, NodeId writer, long lift, int bytes, long hash) {
     private static final RecordCodec<Entry> CODEC =
         RecordCodec.<Entry>of("secret")
             .text(1, Entry::name)
@@ -127,18 +135,25 @@ public final class Secrets {
       this(name, value, version, writer, 0);
     }
 
+    Entry(String name, byte[] value, long version, NodeId writer, long lift) {
+      int bytes = Bytes.utf8(name).length + value.length + OVERHEAD_BYTES;
+      long origin = Mix.combine(Mix.combine(version, name), writer.high() ^ writer.low());
+      long hash = Mix.combine(origin, Arrays.hashCode(value));
+      this(name, value, version, writer, lift, FormerHolders.isBlock(name) ? 0 : bytes, hash);
+    }
+
     Entry liftedAbove(long other) {
       // The maximum guards against overflow.
       long lifted = Math.max(other, other + 1);
       return new Entry(name, value, lifted, writer, lift + lifted - version);
     }
 
-    /// The size that counts toward the limits.
-    int bytes() {
-      if (isBlock()) {
-        return 0;
-      }
-      return name.getBytes(StandardCharsets.UTF_8).length + value.length + OVERHEAD_BYTES;
+    int bucket() {
+      return Math.floorMod(Mix.finish(name.hashCode()), BUCKETS);
+    }
+
+    boolean isIn(long buckets) {
+      return (buckets >>> bucket() & 1) != 0;
     }
 
     boolean isBlock() {
@@ -171,11 +186,6 @@ public final class Secrets {
       order = order != 0 ? order : writer.compareTo(other.writer);
       return order != 0 ? order > 0 : Arrays.compareUnsigned(value, other.value) > 0;
     }
-
-    long hash() {
-      long hash = Mix.combine(Mix.combine(version, name), writer.high() ^ writer.low());
-      return Mix.combine(hash, Arrays.hashCode(value));
-    }
   }
 
   private record Encoded(List<Entry> entries, long horizon) {
@@ -192,11 +202,25 @@ public final class Secrets {
   private final long horizon;
 
   private final int bytes;
+  private final long digest;
+  private final long certificatesDigest;
+  private final long[] bucketDigests = new long[BUCKETS];
 
   private Secrets(SortedMap<String, Entry> entries, long horizon) {
     this.entries = Collections.unmodifiableSortedMap(entries);
     this.horizon = horizon;
-    this.bytes = entries.values().stream().mapToInt(Entry::bytes).sum();
+    int size = 0;
+    long all = horizon;
+    long certificates = 0;
+    for (Entry entry : entries.values()) {
+      size += entry.bytes();
+      all += entry.hash();
+      certificates += entry.name().startsWith(CERTIFICATE) ? entry.hash() : 0;
+      bucketDigests[entry.bucket()] += entry.hash();
+    }
+    this.bytes = size;
+    this.digest = all;
+    this.certificatesDigest = certificates;
   }
 
   /// @throws MalformedFrame if the bytes are not a result of [#encode]
@@ -332,6 +356,9 @@ public final class Secrets {
   ///
   /// @return this instance if nothing changes
   public Secrets merge(Secrets peer) {
+    if (peer.horizon == 0 && peer.entries.values().stream().allMatch(this::contains)) {
+      return this;
+    }
     SortedMap<String, Entry> merged = new TreeMap<>(entries);
     merged.values().removeIf(peer::hasCompacted);
     int size = merged.values().stream().mapToInt(Entry::bytes).sum();
@@ -353,6 +380,11 @@ public final class Secrets {
             .toList();
     changed |= addFormerHolders(merged, droppedMarks);
     return changed ? new Secrets(merged, Math.max(horizon, peer.horizon)) : this;
+  }
+
+  private boolean contains(Entry entry) {
+    Entry local = entries.get(entry.name());
+    return local != null && !local.isLaterThan(entry) && !entry.isLaterThan(local);
   }
 
   /// Returns the delta for another replica: the entries that it lacks or has in an earlier version.
@@ -444,11 +476,44 @@ public final class Secrets {
 
   /// Returns a hash that is equal for replicas with equal contents.
   public long digest() {
-    long digest = horizon;
-    for (Entry entry : entries.values()) {
-      digest += entry.hash();
-    }
     return digest;
+  }
+
+  /// Returns whether the replicas differ in more than members' certificates.
+  boolean differsBeyondCertificates(Secrets other) {
+    return digest - certificatesDigest != other.digest - other.certificatesDigest;
+  }
+
+  // --------------------------------------------------------------------------------------- buckets
+
+  byte[] bucketDigests() {
+    ByteBuffer out = ByteBuffer.allocate(BUCKETS * Long.BYTES);
+    out.asLongBuffer().put(bucketDigests);
+    return out.array();
+  }
+
+  /// Returns the buckets that match another replica's [#bucketDigests]; none if it sent none.
+  long equalBuckets(byte[] digests) {
+    long equal = 0;
+    for (int i = 0; i < BUCKETS && digests.length == BUCKETS * Long.BYTES; i++) {
+      equal |= Bytes.getLong(digests, i * Long.BYTES) == bucketDigests[i] ? 1L << i : 0;
+    }
+    return equal;
+  }
+
+  byte[] encodeWithout(long buckets) {
+    List<Entry> rest = entries.values().stream().filter(each -> !each.isIn(buckets)).toList();
+    return Encoded.CODEC.encode(new Encoded(rest, horizon));
+  }
+
+  /// Reconstructs a peer's replica from the result of its [#encodeWithout], by adding this
+  /// replica's entries in the omitted buckets. A merge would take their absence for a removal.
+  Secrets completing(byte[] encoded, long omitted) throws MalformedFrame {
+    Secrets part = decode(encoded);
+    SortedMap<String, Entry> whole = new TreeMap<>(entries);
+    whole.values().removeIf(entry -> !entry.isIn(omitted));
+    whole.putAll(part.entries);
+    return new Secrets(whole, part.horizon);
   }
 
   // ------------------------------------------------------------------------------------ compaction

@@ -1,0 +1,76 @@
+package dev.dcore.kernel.secrets;
+
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.transport.RecordCodec;
+
+/// The only message of an [Exchange]: a comparison, a push of changes, or the reply to either.
+/// Releases up to 0.5 skip all fields after `after03`.
+///
+/// @param digest the digest of all the sender's secrets
+/// @param secrets encoded entries: the changes in a push, or the differing buckets in the reply to
+///   a comparison. Otherwise empty
+/// @param compacts whether the sender supports tombstone compaction. Release 0.2 does not, and may
+///   write versions that others treat as already compacted
+/// @param after03 whether the sender runs a release after 0.3
+/// @param after05 whether the sender forwards changes, and reads the filter of former holders
+/// @param buckets in a comparison, the digest of each bucket
+/// @param omitted in a reply, the buckets that are equal, and so are not in `secrets`
+/// @param relayTo in a comparison, a member that the sender cannot reach, or [NodeId#NONE]. The
+///   receiver passes its secrets on to that member
+/// @param awaitsOlder in a reply, whether the sender knows of an absent member that prevents a fold
+record SyncMessage(
+    long digest,
+    byte[] secrets,
+    boolean compacts,
+    boolean after03,
+    boolean after05,
+    byte[] buckets,
+    long omitted,
+    NodeId relayTo,
+    boolean awaitsOlder) {
+  private static final byte[] EMPTY = {};
+
+  static final RecordCodec<SyncMessage> CODEC =
+      RecordCodec.<SyncMessage>of("talk about secrets")
+          .fixed(1, SyncMessage::digest)
+          .bytes(2, SyncMessage::secrets)
+          .flag(3, SyncMessage::compacts)
+          .flag(4, SyncMessage::after03)
+          .flag(5, SyncMessage::after05)
+          .bytes(6, SyncMessage::buckets)
+          .fixed(7, SyncMessage::omitted)
+          .id(8, SyncMessage::relayTo)
+          .flag(9, SyncMessage::awaitsOlder)
+          .build(
+              in ->
+                  new SyncMessage(
+                      in.number(1),
+                      in.bytes(2),
+                      in.flag(3),
+                      in.flag(4),
+                      in.flag(5),
+                      in.bytes(6),
+                      in.number(7),
+                      in.id(8),
+                      in.flag(9)));
+
+  static SyncMessage comparison(Secrets own, NodeId relayTo) {
+    return new SyncMessage(
+        own.digest(), EMPTY, true, true, true, own.bucketDigests(), 0, relayTo, false);
+  }
+
+  static SyncMessage push(Secrets own, Secrets delta) {
+    return new SyncMessage(
+        own.digest(), delta.encode(), true, true, true, EMPTY, 0, NodeId.NONE, false);
+  }
+
+  boolean isPush() {
+    return secrets.length > 0;
+  }
+
+  SyncMessage reply(Secrets own, boolean awaits) {
+    long equal = own.equalBuckets(buckets);
+    byte[] rest = isPush() || digest == own.digest() ? EMPTY : own.encodeWithout(equal);
+    return new SyncMessage(own.digest(), rest, true, true, true, EMPTY, equal, NodeId.NONE, awaits);
+  }
+}
