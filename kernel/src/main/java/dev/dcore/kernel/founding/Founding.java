@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// node is an acceptor, a learner and a potential proposer.
 ///
 /// ```text
-///   QUERY     every undecided node polls the members for their acceptor state
+///   QUERY     every undecided node polls a few members (Polling) for their acceptor state
 ///   PREPARE   phase 1: the lowest id among N waiting nodes asks all members for a promise
 ///   ACCEPT    phase 2: it asks the N proposed voters to accept the list
 ///   COMMIT    all N have accepted; the list is decided once a majority has committed
@@ -86,9 +86,6 @@ public final class Founding implements Service {
   /// for a node to restart causes no warning.
   private static final long BLOCKED_WARNING_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /// The most members polled in one query. A sample is enough to find an existing store.
-  private static final int QUERIED_MAX = 64;
-
   private final Host host;
   private final Timers<Step> timers;
 
@@ -101,7 +98,7 @@ public final class Founding implements Service {
   private final @Nullable RestoreRules restoring;
 
   private final Choice queryJitter;
-  private final Choice sampling;
+  private final Polling polling;
   private final List<Consumer<List<NodeId>>> votersCallbacks = new ArrayList<>();
   private final List<Consumer<Era>> eraCallbacks = new ArrayList<>();
   private NodeId self = NodeId.NONE;
@@ -147,7 +144,7 @@ public final class Founding implements Service {
     this.knownHolders = persists ? new KnownHolders(host) : null;
     this.timers = host.timers(_ -> query());
     this.queryJitter = host.choices().choice("pace");
-    this.sampling = host.choices().choice("left-out");
+    this.polling = new Polling(host);
     host.serve(SUBJECT, (_, body, answer) -> serve(body, answer));
     host.answer(Surroundings.Attach.class, (attach, _) -> onAttached(attach.surroundings()));
     host.answer(
@@ -356,7 +353,7 @@ public final class Founding implements Service {
     timers.set(Step.QUERY, queryJitter.between(PERIOD_NANOS, 2 * PERIOD_NANOS));
     if (!proposing) {
       digest = currentDigest();
-      List<NodeId> asked = sampleMembers();
+      List<NodeId> asked = polling.next(state.voters(), restoring != null);
       broadcast(asked, request(Step.QUERY, Round.NONE), census -> onQueried(asked, census));
     }
   }
@@ -396,20 +393,6 @@ public final class Founding implements Service {
     return members;
   }
 
-  private List<NodeId> sampleMembers() {
-    List<NodeId> members = new ArrayList<>();
-    for (Member member : host.members()) {
-      if (member.state() == MemberState.ALIVE && !member.id().equals(self)) {
-        members.add(member.id());
-      }
-    }
-    while (members.size() >= QUERIED_MAX) {
-      members.remove(sampling.below(members.size()));
-    }
-    members.add(self);
-    return members;
-  }
-
   /// Learns the decision if there is one. Otherwise completes a partial commit, or proposes once
   /// enough candidates are waiting.
   private void onQueried(List<NodeId> asked, Census census) {
@@ -417,6 +400,7 @@ public final class Founding implements Service {
     if (state.decided() || learnDecision(states.values())) {
       return;
     }
+    polling.onQueried(census, self, state.expected());
     if (hasLostMajority(state.voters())) {
       persist(state.withdraw(), () -> {});
       return;

@@ -143,13 +143,7 @@ public final class NodeRuntime implements Loop {
     this.events = new EventService(this, swim, router);
     this.group =
         new GroupPart(this, config, disk, ports.state(), swim, router, choices.of("raft"), steps);
-    this.requests =
-        new Requests(
-            config.settings().address(),
-            this::nowNanos,
-            router::nextRequest,
-            (to, ticket, message) -> router.data(to, ticket, RequestMessages.TABLE, message),
-            queue::handle);
+    this.requests = requests(config.settings().address(), router);
     routeRequests();
     this.services =
         new Services(
@@ -184,6 +178,16 @@ public final class NodeRuntime implements Loop {
     services.add(factories);
     this.parts = List.of(requests, snapshotter, events, group, services);
     this.crashBetweenEffects = choices.of("runtime").buggify("crash-between-effects", 0.000_02);
+  }
+
+  private Requests requests(Address self, FrameRouter frames) {
+    return new Requests(
+        self,
+        this::nowNanos,
+        frames::nextRequest,
+        (to, ticket, message) -> frames.stream(to, ticket, RequestMessages.TABLE, message),
+        (to, ticket, message) -> frames.data(to, ticket, RequestMessages.TABLE, message),
+        queue::handle);
   }
 
   private void routeRequests() {

@@ -27,6 +27,11 @@ final class Requests implements Part {
   /// Limits the calls in flight, so that a target that hangs cannot fill the heap.
   public static final int PENDING_MAX = 10_000;
 
+  /// The subjects that a node uses when it joins. They carry little data, so they share the
+  /// protocols' stream, which saves the handshakes of a data stream.
+  private static final List<String> CONTROL_SUBJECTS =
+      List.of("secrets", "founding", "store-number", "store-era", "dcore-kind", "dcore.crdt.copy");
+
   /// Sends a message on the stream to an address.
   @FunctionalInterface
   interface Sender {
@@ -39,7 +44,8 @@ final class Requests implements Part {
   private final Address self;
   private final LongSupplier clock;
   private final LongSupplier ids;
-  private final Sender sender;
+  private final Sender control;
+  private final Sender data;
   private final Consumer<Runnable> executor;
   private final Map<String, Handler> handlers = new LinkedHashMap<>();
   private final Map<Long, Pending> pending = new LinkedHashMap<>();
@@ -53,12 +59,14 @@ final class Requests implements Part {
       Address self,
       LongSupplier clock,
       LongSupplier ids,
-      Sender sender,
+      Sender control,
+      Sender data,
       Consumer<Runnable> executor) {
     this.self = self;
     this.clock = clock;
     this.ids = ids;
-    this.sender = sender;
+    this.control = control;
+    this.data = data;
     this.executor = executor;
   }
 
@@ -91,7 +99,8 @@ final class Requests implements Part {
     track(
         new Pending(to, address, done),
         timeoutNanos,
-        id -> sender.send(address, id, new RequestMessage.Request(id, subject, self, body)));
+        id ->
+            sender(subject).send(address, id, new RequestMessage.Request(id, subject, self, body)));
   }
 
   /// Like [#call], for a request to this node itself. The timeout applies here too.
@@ -118,13 +127,17 @@ final class Requests implements Part {
 
   /// Sends a one-way message, which gets no reply.
   void tell(Address address, String subject, byte[] body) {
-    sender.send(address, 0, new RequestMessage.Notice(subject, body));
+    sender(subject).send(address, 0, new RequestMessage.Notice(subject, body));
   }
 
   void onMessage(NodeId from, RequestMessage message) {
     switch (message) {
       case RequestMessage.Request(long id, String subject, Address replyTo, byte[] body) ->
-          serve(from, subject, body, outcome -> sender.send(replyTo, 0, replyOf(id, outcome)));
+          serve(
+              from,
+              subject,
+              body,
+              outcome -> sender(subject).send(replyTo, 0, replyOf(id, outcome)));
       case RequestMessage.Notice(String subject, byte[] body) ->
           serve(from, subject, body, _ -> {});
       case RequestMessage.Reply reply -> {
@@ -172,6 +185,10 @@ final class Requests implements Part {
     for (TimerQueue.Due<Long> due = timers.poll(now); due != null; due = timers.poll(now)) {
       complete(due.key(), new Outcome.Indeterminate("no answer in time"));
     }
+  }
+
+  private Sender sender(String subject) {
+    return CONTROL_SUBJECTS.contains(subject) ? control : data;
   }
 
   private void fail(Predicate<Pending> filter, String why) {

@@ -25,6 +25,7 @@ class RequestsTest {
   /// Wraps `Requests` with ids that start at 1, and records the messages sent and the outcomes.
   private static final class Node {
     final List<RequestMessage> sent = new ArrayList<>();
+    final List<RequestMessage> control = new ArrayList<>();
     final List<Address> to = new ArrayList<>();
     final List<Outcome> outcomes = new ArrayList<>();
     long nowNanos;
@@ -34,6 +35,7 @@ class RequestsTest {
             SELF,
             () -> nowNanos,
             () -> ++ids,
+            (_, _, message) -> control.add(message),
             (address, _, message) -> {
               to.add(address);
               sent.add(message);
@@ -52,6 +54,15 @@ class RequestsTest {
 
   private static RequestMessage reply(boolean accepted) {
     return new RequestMessage.Reply(1, accepted, BODY, "no");
+  }
+
+  @Test
+  void requestsAndRepliesOfAJoinShareTheProtocolsStream() {
+    Node node = new Node();
+    node.requests.call(NodeId.NONE, SELF, "secrets", BODY, 50, _ -> {});
+    node.requests.onMessage(NodeId.NONE, new RequestMessage.Request(1, "secrets", SELF, BODY));
+    assertEquals(2, node.control.size());
+    assertEquals(List.of(), node.sent);
   }
 
   @Test

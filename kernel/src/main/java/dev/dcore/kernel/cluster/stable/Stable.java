@@ -278,7 +278,8 @@ public final class Stable implements Protocol<StableInput, StableEffect> {
         adopt(step, firstViewOfNewLineage(), "founding");
       }
     } else {
-      checkAgain = heldView.isMember() && proposer.consider(step);
+      checkAgain =
+          heldView.isMember() && (dissemination.awaitsAdmission(step) || proposer.consider(step));
     }
     if (checkAgain) {
       scheduleCheck(step);

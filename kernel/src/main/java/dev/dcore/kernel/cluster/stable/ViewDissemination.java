@@ -25,6 +25,9 @@ final class ViewDissemination {
 
   private static final long PULL_TIMEOUT_NANOS = 2 * Proposer.RETRANSMIT_NANOS;
 
+  /// How long a lone founder waits to be admitted by a winning lineage.
+  private static final long ADMISSION_NANOS = CutDetector.DELAY_NANOS_MAX;
+
   private final HeldView heldView;
   private final ViewFactory views;
 
@@ -36,6 +39,9 @@ final class ViewDissemination {
   private long rejectedLineage;
 
   private long rejectedNumber;
+
+  /// The end of that wait, or [Long#MIN_VALUE] if it has not begun for the installed view.
+  private long admissionDeadlineNanos = Long.MIN_VALUE;
 
   ViewDissemination(HeldView heldView, ViewFactory views) {
     this.heldView = heldView;
@@ -56,6 +62,7 @@ final class ViewDissemination {
   /// Called after a view was installed. If the view admitted this process, announces the view to
   /// this process's children in the tree of new members.
   void onInstalled(Step step) {
+    admissionDeadlineNanos = Long.MIN_VALUE;
     pullDeadlineNanos = Long.MIN_VALUE;
     StableView view = heldView.view();
     if (view == null || !heldView.isMember()) {
@@ -65,6 +72,12 @@ final class ViewDissemination {
     if (position >= 0) {
       announceToNewcomers(step, (position + 1) * FANOUT);
     }
+  }
+
+  /// Returns whether this process is alone in its view, and has recently met a lineage that wins.
+  /// If every node that started alone admitted all others, each would pull many losing views.
+  boolean awaitsAdmission(Step step) {
+    return step.nowNanos() < admissionDeadlineNanos;
   }
 
   /// Announces the installed view to one node.
@@ -108,9 +121,13 @@ final class ViewDissemination {
     boolean peerWins = peer.lineage() != 0 && peer.lineage() < view.lineage();
     if (!peerWins) {
       announceTo(step, sender);
+    } else if (view.size() == 1 && admissionDeadlineNanos == Long.MIN_VALUE) {
+      admissionDeadlineNanos = step.nowNanos() + ADMISSION_NANOS;
     }
+    // A member moves only to a view that lists it, and a first view lists only its founder.
+    boolean mayMove = peerWins && (peer.number() > 1 || formerView != null);
     boolean alreadyRejected = peer.lineage() == rejectedLineage && peer.number() <= rejectedNumber;
-    if (peer.lineage() != 0 && !alreadyRejected && (peerWins || stuck || !heldView.isMember())) {
+    if (peer.lineage() != 0 && !alreadyRejected && (mayMove || stuck || !heldView.isMember())) {
       pull(step, sender);
     }
     return false;

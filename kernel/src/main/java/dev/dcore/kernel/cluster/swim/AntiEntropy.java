@@ -21,7 +21,7 @@ import java.util.Set;
 /// This corresponds to push/pull in HashiCorp's memberlist. The [Reconciler] performs the exchange.
 /// Pings and acks carry a hash of the view, its *digest*. A node reconciles
 ///
-/// - with random members after it has joined, until it has caught up;
+/// - with its seed or a few random members after it has joined, until it has caught up;
 /// - with a peer whose digest keeps differing although there is nothing left to gossip;
 /// - with a peer that has restarted;
 /// - periodically with a dead member or a missing seed, so that partitions heal.
@@ -45,6 +45,9 @@ final class AntiEntropy {
   /// Maximum number of catch-up rounds. Without a limit, catch-up might never end under constant
   /// churn.
   private static final int CATCH_UPS_MAX = 60;
+
+  /// A random catch-up partner is kept for this many rounds, because each costs two handshakes.
+  private static final int ROUNDS_PER_PARTNER = 8;
 
   /// The number of recent digest comparisons in [#agreements].
   private static final int AGREEMENTS_MAX = 16;
@@ -108,6 +111,11 @@ final class AntiEntropy {
 
   /// The remaining catch-up rounds; 0 once this node has caught up.
   private int catchUpsLeft;
+
+  /// The partner of the next [#partnerRoundsLeft] catch-up rounds.
+  private NodeId partner = NodeId.NONE;
+
+  private int partnerRoundsLeft;
 
   /// The local digest when it was last checked. It has not changed since [#digestSinceNanos].
   private long digest;
@@ -353,6 +361,9 @@ final class AntiEntropy {
     if (!corrections.isEmpty()) {
       send(step, known.profile().address(), "contradiction", reconciler.opening(true, corrections));
     }
+    // A seed serves the catch-up only of those few joiners whose welcome lists all members.
+    partner = sender;
+    partnerRoundsLeft = welcome.entries().size() <= WELCOME_MEMBERS ? CATCH_UPS_MAX : 0;
     return !seed.left();
   }
 
@@ -365,13 +376,25 @@ final class AntiEntropy {
   void onCatchUpRound(Step step) {
     if (catchUpsLeft > 0) {
       catchUpsLeft--;
-      MemberTable table = view.table();
-      for (int partner :
-          table.pick(1, partnerChoice, slot -> table.state(slot) == MemberState.ALIVE)) {
-        open(step, table.address(partner), "catch-up", true);
+      for (int slot : catchUpPartner()) {
+        open(step, view.table().address(slot), "catch-up", true);
       }
       armCatchUp(step);
     }
+  }
+
+  /// Returns the slot of this round's partner, or nothing if no member is alive.
+  private List<Integer> catchUpPartner() {
+    MemberTable table = view.table();
+    int kept = table.slot(partner);
+    if (--partnerRoundsLeft > 0 && kept != MemberTable.NONE && table.participates(kept)) {
+      return List.of(kept);
+    }
+    List<Integer> picked =
+        table.pick(1, partnerChoice, slot -> table.state(slot) == MemberState.ALIVE);
+    picked.forEach(slot -> partner = table.id(slot));
+    partnerRoundsLeft = ROUNDS_PER_PARTNER;
+    return picked;
   }
 
   private void armCatchUp(Step step) {
@@ -407,7 +430,8 @@ final class AntiEntropy {
     long interval = config.reconciliation().intervalNanos();
     // A rumor in flight also makes digests differ, but for less than an interval.
     boolean quiescent = view.rumors().isEmpty() && step.nowNanos() - differsSinceNanos >= interval;
-    boolean overdue = step.nowNanos() - agreedNanos >= CHURN_INTERVALS * interval;
+    boolean overdue =
+        catchUpsLeft == 0 && step.nowNanos() - agreedNanos >= CHURN_INTERVALS * interval;
     if (quiescent || overdue) {
       nextReconcileNanos = step.nowNanos() + (quiescent ? interval : CHURN_INTERVALS * interval);
       open(step, view.table().address(slot), "difference", true);
@@ -643,6 +667,10 @@ final class AntiEntropy {
 
   void onStreamClosed(Step step, Address to, String reason) {
     pending.endFirstStart(to::equals);
+    int slot = view.table().slot(partner);
+    if (slot != MemberTable.NONE && view.table().address(slot).equals(to)) {
+      partnerRoundsLeft = 0;
+    }
     if (awaitingReply.remove(to) != null && self.phase() == Phase.JOINING) {
       traceOutcome(step, to, "no answer: " + reason);
     }

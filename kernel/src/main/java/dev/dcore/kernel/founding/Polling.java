@@ -1,0 +1,96 @@
+package dev.dcore.kernel.founding;
+
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.founding.KnownHolders.Holder;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.service.Host;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses the members that a waiting node queries, so that a mass start opens few connections.
+///
+/// A node that has found a candidate with a lower id will not propose. It queries only that node,
+/// its *guide*, and learns the decision from there. A node without a guide queries the lowest ids,
+/// and more of them in each round. So the lowest candidate soon queries everybody.
+///
+/// Invariant: this choice affects only who proposes and when. Phase 1 always asks every member.
+final class Polling {
+  /// With up to this many other members, a node queries them all.
+  private static final int FEW_MEMBERS = 6;
+
+  private static final int GROWTH = 4;
+
+  /// Once in this many rounds, a node also queries a random member, in case its guide cannot reach
+  /// the store.
+  private static final int ROUNDS_PER_RANDOM = 16;
+
+  private final Host host;
+  private final Choice sampling;
+  private @Nullable NodeId guide;
+
+  /// The nodes that hold a store, according to the last responses.
+  private List<NodeId> holders = List.of();
+
+  /// How many of the lowest ids a node without a guide queries.
+  private int width = 1;
+
+  private int rounds;
+
+  Polling(Host host) {
+    this.host = host;
+    this.sampling = host.choices().choice("left-out");
+  }
+
+  /// Returns the nodes to query, ending with this one.
+  ///
+  /// @param accepted the voters of the value that this node has accepted
+  /// @param all whether this node needs every member's state, as it does for a restore
+  List<NodeId> next(List<NodeId> accepted, boolean all) {
+    List<Member> members = host.members();
+    List<NodeId> asked = new ArrayList<>();
+    members.stream().skip(1).filter(Member::alive).forEach(each -> asked.add(each.id()));
+    if (!all && asked.size() > FEW_MEMBERS) {
+      Set<NodeId> chosen = choose(asked);
+      chosen.addAll(accepted);
+      asked.retainAll(chosen);
+    }
+    asked.add(members.getFirst().id());
+    return asked;
+  }
+
+  private Set<NodeId> choose(List<NodeId> others) {
+    Set<NodeId> chosen = new TreeSet<>(holders);
+    if (guide != null) {
+      chosen.add(guide);
+    } else {
+      chosen.add(others.getFirst()); // Usually the seed, to which a stream is open.
+      others.stream().sorted().limit(width).forEach(chosen::add);
+    }
+    if (++rounds % ROUNDS_PER_RANDOM == 0) {
+      chosen.add(others.get(sampling.below(others.size())));
+    }
+    return chosen;
+  }
+
+  /// @param expected the number of nodes that this node waits for, or 0 if it never proposes
+  void onQueried(Census census, NodeId self, int expected) {
+    if (rounds == 0) {
+      return; // The cluster has been small so far.
+    }
+    holders = census.holders().stream().map(Holder::id).toList();
+    guide =
+        census.acceptors().entrySet().stream()
+            .filter(each -> expected == 0 || each.getValue().expected() == expected)
+            .map(Map.Entry::getKey)
+            .filter(id -> expected == 0 || id.compareTo(self) < 0)
+            .min(Comparator.naturalOrder())
+            .orElse(null);
+    width = guide == null ? Math.min(GROWTH * width, host.members().size()) : 1;
+  }
+}
