@@ -38,6 +38,7 @@ class CostPerNodeTest {
     Census all = new Census(cluster.nodes);
     cluster.start(MEMBERS, node -> node.expect(3));
     cluster.awaitMembers();
+    cluster.awaitCertificates();
     Thread.sleep(SETTLING);
     Cost start = all.cost();
 

@@ -128,11 +128,14 @@ final class LargeCluster {
         });
   }
 
-  /// Waits until each node lists exactly the running nodes as alive, and knows their certificates.
+  /// Waits until each node lists exactly the running nodes as alive.
   void awaitMembers() throws Exception {
     awaitOnEach(
         "the member lists differ",
         node -> node.members().stream().filter(Member::alive).count() == nodes.size());
+  }
+
+  void awaitCertificates() throws Exception {
     awaitOnEach(
         "a member lacks certificates",
         node -> node.security().certificates().size() >= nodes.size());

@@ -92,6 +92,7 @@ class ThousandNodesTest {
       cluster.start(members - REPLICAS, node -> node.expect(REPLICAS)); // THIN
       others.addAll(cluster.nodes.subList(REPLICAS, members));
       cluster.awaitMembers();
+      cluster.awaitCertificates();
     }
 
     private void followSetting() throws Exception {
