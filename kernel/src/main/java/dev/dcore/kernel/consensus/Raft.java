@@ -265,7 +265,7 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
           replication.tick();
         }
         if (replica.leads()) {
-          replication.broadcastHeartbeat();
+          replication.heartbeatPeriodically();
           reads.onRoundStarted();
         }
       }

@@ -49,6 +49,10 @@ final class Replication {
   /// after the last commit.
   private static final int BUSY_NOTICES = 4;
 
+  /// With more peers than this, heartbeats are most of an idle leader's work, so a learner gets
+  /// only every second one. An election timeout still spans at least two of those.
+  static final int FULL_RATE_PEERS_MAX = 32;
+
   private final RaftState replica;
   private final SnapshotSender snapshotSender;
   private final BuggifyPoint forceSingleEntry;
@@ -62,6 +66,9 @@ final class Replication {
 
   /// The last heartbeat round sent in this term.
   private long round;
+
+  /// Whether the last periodic round left out the learners.
+  private boolean learnersSkipped;
 
   /// The index of the no-op entry that starts this leader's term.
   private long termStartIndex;
@@ -200,6 +207,16 @@ final class Replication {
       // nothing.
       noticeArmed = false;
       replica.emit(new RaftEffect.CancelTimer(RaftTimer.NOTICE));
+    }
+  }
+
+  /// Sends the round that is due once per heartbeat interval.
+  void heartbeatPeriodically() {
+    learnersSkipped = !learnersSkipped && peers.size() > FULL_RATE_PEERS_MAX;
+    if (learnersSkipped) {
+      heartbeatVoters();
+    } else {
+      broadcastHeartbeat();
     }
   }
 

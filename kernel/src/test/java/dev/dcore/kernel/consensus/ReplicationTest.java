@@ -63,6 +63,22 @@ final class ReplicationTest {
   }
 
   @Test
+  void manyLearnersGetEverySecondHeartbeat() {
+    node.lead();
+    for (int i = 0; i < Replication.FULL_RATE_PEERS_MAX; i++) {
+      NodeId learner = new NodeId(2, i);
+      node.receive(learner, new RaftMessage.Learn(TERM, learner));
+      node.receive(learner, new RaftMessage.Appended(TERM, 1));
+    }
+
+    for (int tick = 0; tick < 4; tick++) {
+      node.step(new RaftInput.TimerFired(RaftTimer.HEARTBEAT));
+      assertEquals(1, node.sentTo(OTHER).size());
+      assertEquals(tick % 2, node.sentTo(new NodeId(2, 0)).size());
+    }
+  }
+
+  @Test
   void refusalIsFollowedAtOnceAndOnlyOnce() {
     write(node.lead());
     write(node);
