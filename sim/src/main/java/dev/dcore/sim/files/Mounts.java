@@ -123,13 +123,14 @@ final class Mounts implements FileTree {
   }
 
   private Location locate(String key) {
-    for (Map.Entry<String, DirectFiles> disk : disks.descendingMap().entrySet()) {
-      if (prefix(key).startsWith(disk.getKey())) {
-        return new Location(
-            disk.getValue(), key.substring(Math.min(key.length(), disk.getKey().length())));
+    // The search ends at the root, where a disk is always mounted.
+    for (String ancestor = key; ; ancestor = parent(ancestor)) {
+      String mount = prefix(ancestor);
+      DirectFiles disk = disks.get(mount);
+      if (disk != null) {
+        return new Location(disk, key.substring(Math.min(key.length(), mount.length())));
       }
     }
-    throw new IllegalStateException("no disk is mounted at the root");
   }
 
   private byte[] read(String key) {
@@ -175,7 +176,8 @@ final class Mounts implements FileTree {
         source.disk.delete(source.name);
       }
     }
-    for (String directory : List.copyOf(directories)) {
+    for (String directory :
+        List.copyOf(directories.subSet(from, prefix(from) + Character.MAX_VALUE))) {
       if (prefix(directory).startsWith(prefix(from))) {
         directories.remove(directory);
         String moved = to + directory.substring(from.length());
