@@ -72,6 +72,8 @@ module dev.dcore.kernel {
       dev.dcore.cli,
       dev.dcore.io,
       dev.dcore.node;
+  exports dev.dcore.kernel.upstream to
+      dev.dcore.node;
   exports dev.dcore.kernel.voters to
       dev.dcore.node;
   exports dev.dcore.kernel.durablekeys to

@@ -103,6 +103,13 @@ public abstract class NodeBuilder {
     throw new UnsupportedOperationException("this builder cannot start temporary members");
   }
 
+  /// Makes the node use the cluster's store through other members' replicas, which it finds by
+  /// itself. It has the whole API except backups and checkpoints, and never votes, even with
+  /// [#expect] or [#voters]. [#start] fails if the data directory holds a store.
+  public NodeBuilder withoutReplica() {
+    throw new UnsupportedOperationException("this builder cannot start members without a replica");
+  }
+
   /// Sets the failure detector's probe intervals and timeouts, which must be the same on all
   /// members.
   public abstract NodeBuilder swim(SwimConfig value);
@@ -149,8 +156,8 @@ public abstract class NodeBuilder {
   /// @throws IllegalArgumentException if the number is not positive
   public abstract NodeBuilder crdtReplicas(int minReplicas);
 
-  /// Makes the node a client of the group with these voters, without a replica of its own. Use it
-  /// instead of [#voters].
+  /// Makes the node a client of the group with these voters, without a replica of its own. Such a
+  /// node cannot watch keys, so prefer [#withoutReplica].
   public abstract NodeBuilder clientOf(String... voters);
 
   /// Adds a named state machine, which the group replicates in the same log as its keys and values.

@@ -17,11 +17,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the [DcoreContract] against members and against clients of one cluster of three agents.
@@ -53,6 +55,12 @@ class DcoreTest {
         .stateMachine("words", new NamedMachineTest.Asked());
   }
 
+  private static Node guest(UnaryOperator<NodeBuilder> kind) throws Exception {
+    Path home = Files.createTempDirectory(directory, "guest");
+    String name = String.valueOf(home.getFileName());
+    return awaitStore(kind.apply(builder(name)).dataDirectory(home).start());
+  }
+
   private static Node awaitStore(Node node) throws Exception {
     node.awaitUp(PATIENCE);
     var _ =
@@ -80,9 +88,40 @@ class DcoreTest {
 
     @Override
     Dcore another() throws Exception {
-      Path home = Files.createTempDirectory(directory, "guest");
-      String name = String.valueOf(home.getFileName());
-      return awaitStore(builder(name).dataDirectory(home).start());
+      return guest(builder -> builder);
+    }
+
+    @Override
+    Node member() {
+      return AGENTS.getFirst().node();
+    }
+  }
+
+  @Nested
+  @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+  class AsMemberWithoutReplica extends DcoreContract {
+    private final List<Node> members = new ArrayList<>();
+
+    @BeforeAll
+    void join() throws Exception {
+      for (int i = 0; i < 3; i++) {
+        members.add(another());
+      }
+    }
+
+    @AfterAll
+    void leave() {
+      members.forEach(Node::close);
+    }
+
+    @Override
+    Dcore at(int agent) {
+      return members.get(agent - 1);
+    }
+
+    @Override
+    Node another() throws Exception {
+      return guest(NodeBuilder::withoutReplica);
     }
 
     @Override

@@ -250,14 +250,13 @@ public final class Agents {
     }
   }
 
-  /// Like [#ofStore], but avoids an agent whose replica has stopped. Such an agent cannot serve the
+  /// Like [#ofStore], but avoids an agent without a running replica. Such an agent cannot serve the
   /// store's state.
   public AdminClient withState() throws CommandFailed {
     AdminClient agent = ofStore("");
     try {
-      boolean stopped =
-          Caller.of(agent.within(AgentCalls.STORE_TIMEOUT)).call(GroupApi.STATUS).stopped() != null;
-      return stopped ? ofStore(agent.name()) : agent;
+      var status = Caller.of(agent.within(AgentCalls.STORE_TIMEOUT)).call(GroupApi.STATUS);
+      return status.stopped() != null || status.upstream() != null ? ofStore(agent.name()) : agent;
     } catch (IOException _) {
       return agent; // Its store is standalone, or the next call reports the error.
     }

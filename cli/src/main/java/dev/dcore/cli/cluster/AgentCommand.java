@@ -220,6 +220,12 @@ public final class AgentCommand implements Callable<Integer> {
   private @Nullable String temporary;
 
   @Option(
+      names = "--no-replica",
+      description =
+          "Uses the replicated store through other agents, without holding a copy. The agent never votes.")
+  private boolean noReplica;
+
+  @Option(
       names = "--election-timeout",
       paramLabel = "TIME",
       converter = ElectionTimeoutConverter.class,
@@ -510,6 +516,9 @@ public final class AgentCommand implements Callable<Integer> {
     if (voterCount != null) {
       builder.expect(voterCount);
     }
+    if (noReplica) {
+      builder.withoutReplica();
+    }
     if (temporary != null) {
       try {
         StartProperties.temporary(temporary).ifPresent(builder::temporary);
@@ -553,6 +562,10 @@ public final class AgentCommand implements Callable<Integer> {
     }
     if (gossips && (hasServerOptions || expected != null || !voters.isEmpty())) {
       throw CommandFailed.usage("--coordinator gossip takes no --endpoints, --expect or --voters");
+    }
+    if (gossips && noReplica) {
+      throw CommandFailed.usage(
+          "--no-replica needs a replicated store, which --coordinator gossip lacks");
     }
     if (!gossips && hasServerOptions != (coordinator != null)) {
       throw CommandFailed.usage("--coordinator and --endpoints must be used together");

@@ -70,6 +70,9 @@ final class StoreChecks {
                   + "`dcore quorum set none`"));
     } else if (notes != null) {
       findings.add(Finding.note(check, "the store of " + label + ": " + notes));
+    } else if (group.upstream() != null) {
+      findings.add(
+          Finding.ok(check, label + " has no replica, and uses that of " + group.upstream()));
     }
     String conflict = group.conflict();
     if (conflict != null) {

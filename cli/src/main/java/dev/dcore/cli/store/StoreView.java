@@ -183,6 +183,9 @@ public record StoreView(
     Map<String, Replica> replicas = new TreeMap<>(NaturalOrder.BY_NAME);
     lags.forEach((name, lag) -> replicas.put(name, Replica.unresponsive(name, lag)));
     for (GroupStatus group : groups) {
+      if (group.upstream() != null) {
+        continue;
+      }
       String name = group.name();
       replicas.put(
           name,

@@ -8,7 +8,9 @@ import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The keys of the service catalogue, and the encoding of their values. Field numbers are
 /// append-only.
@@ -78,7 +80,20 @@ public final class CatalogueKeys {
 
   /// Removes all instances of a service.
   public static KvMutation remove(String service) {
-    return new KvOp.Delete(KeyRange.ofPrefix(Bytes.utf8(ROOT + service + "/")));
+    return new KvOp.Delete(ofService(service));
+  }
+
+  /// Returns the keys of all instances of a service.
+  public static KeyRange ofService(String service) {
+    return KeyRange.ofPrefix(Bytes.utf8(ROOT + service + "/"));
+  }
+
+  /// Returns the keys of one instance.
+  public static List<KeyRange> ofInstance(String service, Address address) {
+    return Stream.of(AT, GONE, HEALTH)
+        .map(kind -> key(service, kind, address.toString()))
+        .map(key -> new KeyRange(key, Arrays.copyOf(key, key.length + 1)))
+        .toList();
   }
 
   /// Removes one instance.

@@ -4,9 +4,14 @@ import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.coordinators.Duty;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvItem;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The background task through which a program (a member or a client) takes part in the shared
 /// configuration. Values are changed by two-phase commit.
@@ -40,8 +45,21 @@ public final class ConfigurationDuty implements Duty {
   /// Whether the program was denied a session, without which it cannot judge changes.
   private boolean readOnly;
 
+  /// Null unless this duty is selective.
+  private final @Nullable NeededKeys needed;
+
+  /// A selective duty's proposals, with their eras, until it has read all keys.
+  private final Map<Proposal, Long> postponed = new LinkedHashMap<>();
+
   /// @param member the name of this program
   public ConfigurationDuty(String member, ConfigurationListener listener) {
+    this(member, listener, false);
+  }
+
+  /// @param selective whether to read other programs' verdicts only when it must count them. That
+  ///   needs a store whose watches report all changes in order
+  public ConfigurationDuty(String member, ConfigurationListener listener, boolean selective) {
+    this.needed = selective ? new NeededKeys() : null;
     this.member = member;
     this.listener = listener;
   }
@@ -83,6 +101,14 @@ public final class ConfigurationDuty implements Duty {
   /// @param era a number that increases each time the store is restored from a backup; see
   ///   [dev.dcore.kernel.store.KvEra]
   public void propose(Proposal proposal, long era) {
+    if (needed == null) {
+      admit(proposal, era);
+    } else {
+      postponed.put(proposal, era);
+    }
+  }
+
+  private void admit(Proposal proposal, long era) {
     int addedBytes = proposal.deletes() ? 0 : proposal.value().length;
     if (addedBytes > SMALL_BYTES && addedBytes + occupancy().used() > BYTES_MAX) {
       listener.failed(
@@ -103,11 +129,13 @@ public final class ConfigurationDuty implements Duty {
 
   /// Stops tracking a proposal. It may still take effect.
   public void forget(Proposal proposal) {
+    postponed.remove(proposal);
     trackerFor(proposal.key()).forget(proposal);
   }
 
   private ConfigurationKey trackerFor(String key) {
-    return keys.computeIfAbsent(key, name -> new ConfigurationKey(name, member, listener));
+    return keys.computeIfAbsent(
+        key, name -> new ConfigurationKey(name, member, listener, needed != null));
   }
 
   @Override
@@ -136,8 +164,23 @@ public final class ConfigurationDuty implements Duty {
   }
 
   @Override
+  public List<KeyRange> ranges() {
+    return needed == null ? Duty.super.ranges() : needed.ranges();
+  }
+
+  @Override
   public void review(long nowNanos, Writes writes) {
+    if (writes.sees(ConfigurationKeys.ALL)) {
+      postponed.forEach(this::admit);
+      postponed.clear();
+    }
     keys.values().forEach(key -> key.review(nowNanos, writes));
     keys.values().removeIf(ConfigurationKey::isUnused);
+    if (needed != null) {
+      List<String> inUse =
+          keys.keySet().stream().filter(name -> trackerFor(name).isInUse(writes.lease())).toList();
+      boolean decides = keys.values().stream().anyMatch(key -> key.mustDecide(nowNanos));
+      needed.update(nowNanos, inUse, decides || !postponed.isEmpty(), writes);
+    }
   }
 }

@@ -1,6 +1,7 @@
 package dev.dcore.kernel.configuration;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.base.Mix;
 import dev.dcore.kernel.coordinators.Duty;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
@@ -74,20 +75,37 @@ final class ConfigurationKey {
   /// Pass this constant as the era if a write need not check for a restore.
   static final long ANY_ERA = -1;
 
-  private record StoredVerdict(long revision, Verdict verdict) {}
+  /// A selective program takes over a decision only when a live proposer would have made it. The
+  /// programs spread out over this further time, so that few of them read all verdicts.
+  private static final long TAKEOVER_SPREAD_NANOS = 5_000_000_000L;
+
+  /// The flag that a selective judge appends to its verdicts. It need not be listed in the state.
+  private static final RecordCodec<Boolean> UNLISTED =
+      RecordCodec.<Boolean>of("verdict").flag(4, flag -> flag).build(in -> in.flag(4));
+
+  private record StoredVerdict(long revision, Verdict verdict, boolean unlisted) {}
 
   private final String name;
   private final String member;
   private final ConfigurationListener listener;
 
+  /// Whether this program reads only the [NeededKeys].
+  private final boolean selective;
+
   // The key's state as last read from the store. The other fields in this group also mirror the
   // store.
   private KeyState state = KeyState.NONE;
   private long revision;
+  private byte[] encodedState = {};
   private final SortedMap<Long, StoredVerdict> verdicts = new TreeMap<>();
   private final SortedMap<Long, Change> past = new TreeMap<>();
-  private final SortedMap<Long, byte[]> values = new TreeMap<>();
+  private final SortedMap<Long, KvItem> values = new TreeMap<>();
   private final SortedMap<Long, Integer> valueSizes = new TreeMap<>();
+
+  // The number of the last withdrawn change, and a revision at which it was still proposed. A
+  // selective program may see the next change with that number before it sees the new value.
+  private long withdrawnNumber;
+  private long withdrawnRevision;
 
   // Whether this program subscribes to the key. The fields from here on are local to this program.
   private boolean follows;
@@ -139,7 +157,8 @@ final class ConfigurationKey {
 
   private long firstSeenNanos;
 
-  ConfigurationKey(String name, String member, ConfigurationListener listener) {
+  ConfigurationKey(String name, String member, ConfigurationListener listener, boolean selective) {
+    this.selective = selective;
     this.name = name;
     this.member = member;
     this.listener = listener;
@@ -165,6 +184,23 @@ final class ConfigurationKey {
         && verdicts.isEmpty()
         && past.isEmpty()
         && valueSizes.isEmpty();
+  }
+
+  /// Returns whether this program follows the key, or has yet to resign as its judge.
+  boolean isInUse(long lease) {
+    return follows || verdicts.containsKey(lease);
+  }
+
+  /// Returns whether this program has to count the votes on a change.
+  boolean mustDecide(long nowNanos) {
+    return !proposals.isEmpty() || (pendingChangeId != 0 && nowNanos >= takeoverNanos());
+  }
+
+  private long takeoverNanos() {
+    return firstSeenNanos
+        + VERDICT_TIMEOUT_NANOS
+        + PROPOSER_GRACE_NANOS
+        + Math.floorMod(Mix.combine(pendingChangeId, member), TAKEOVER_SPREAD_NANOS);
   }
 
   void observe() {
@@ -198,18 +234,31 @@ final class ConfigurationKey {
     switch (key.kind()) {
       // The empty kind denotes the entry that holds the key's state.
       case "" -> {
+        Change proposed = state.proposed();
         state = read(KeyState.CODEC, item, KeyState.NONE);
+        if (selective
+            && proposed.number() > state.decided()
+            && proposed.id() != state.proposed().id()) {
+          withdrawnNumber = proposed.number();
+          withdrawnRevision = revision;
+        }
+        encodedState = item.value();
         revision = deleted ? 0 : item.revision();
         values.keySet().removeIf(number -> !isNeeded(number));
       }
       case ConfigurationKeys.JUDGE -> {
         Verdict verdict = read(Verdict.CODEC, item, new Verdict("", 0, ""));
-        put(verdicts, key, deleted ? null : new StoredVerdict(item.revision(), verdict));
+        put(
+            verdicts,
+            key,
+            deleted
+                ? null
+                : new StoredVerdict(item.revision(), verdict, read(UNLISTED, item, false)));
       }
       case ConfigurationKeys.PAST ->
           put(past, key, deleted ? null : read(Change.CODEC, item, Change.NONE));
       case ConfigurationKeys.VALUE -> {
-        put(values, key, deleted || !isNeeded(key.number()) ? null : item.value());
+        put(values, key, deleted || !isNeeded(key.number()) ? null : item);
         put(valueSizes, key, deleted ? null : item.value().length);
       }
       default -> {}
@@ -235,6 +284,14 @@ final class ConfigurationKey {
     return number > state.decided() || number == state.current().number();
   }
 
+  private byte @Nullable [] valueOf(Change change) {
+    KvItem item = values.get(change.number());
+    return item == null
+            || (change.number() == withdrawnNumber && item.revision() <= withdrawnRevision)
+        ? null
+        : item.value();
+  }
+
   /// Decodes a stored value. Returns `fallback` if the key is missing or the value is malformed.
   private static <T> T read(RecordCodec<T> codec, KvItem item, T fallback) {
     try {
@@ -247,6 +304,9 @@ final class ConfigurationKey {
   // ---------------------------------------------------------------------------- joining and voting
 
   void review(long nowNanos, Duty.Writes writes) {
+    if (selective && !NeededKeys.of(name, writes.lease()).stream().allMatch(writes::sees)) {
+      return;
+    }
     StoredVerdict ownVerdict = verdicts.get(writes.lease());
     if (observes) {
       reportValue();
@@ -275,7 +335,9 @@ final class ConfigurationKey {
     long lease = writes.lease();
     // After a resignation, the state lists this program until someone removes it.
     boolean resigned = resignedRevision != 0 && !verdicts.containsKey(lease);
-    if (state.judges().contains(new KeyState.Judge(lease)) && !resigned) {
+    if (selective) {
+      joinUnlisted(writes);
+    } else if (state.judges().contains(new KeyState.Judge(lease)) && !resigned) {
       joined = true;
     } else if (verdicts.containsKey(lease)) {
       StateUpdate update = new StateUpdate();
@@ -283,6 +345,36 @@ final class ConfigurationKey {
     } else if (lease != 0) {
       writeVerdict(writes, 0, new Verdict(member, NO_CHANGE, ""));
     }
+  }
+
+  /// Becomes a judge with one write that conflicts with no other newcomer's. Whoever sees a later
+  /// proposal has also seen this verdict. If a change is already proposed, the write stores the
+  /// same state again, so that a decision fails unless it has seen the verdict.
+  private void joinUnlisted(Duty.Writes writes) {
+    if (verdicts.containsKey(writes.lease())) {
+      joined = true;
+    } else if (writes.lease() != 0) {
+      byte[] stateKey = ConfigurationKeys.state(name);
+      KvOp.Put put = putVerdict(writes, new Verdict(member, NO_CHANGE, ""));
+      boolean pending = state.proposed().number() != 0;
+      KvCompare unchanged =
+          pending
+              ? KvCompare.valueIs(stateKey, encodedState)
+              : KvCompare.revisionIs(stateKey, revision);
+      List<KvOp> steps =
+          pending ? List.of(put, new KvOp.Put(stateKey, encodedState)) : List.of(put);
+      writes.write(
+          name + JUDGE,
+          new KvMutation.Txn(List.of(KvCompare.absent(put.key()), unchanged), steps, List.of()));
+    }
+  }
+
+  private KvOp.Put putVerdict(Duty.Writes writes, Verdict verdict) {
+    byte[] value = Verdict.CODEC.encode(verdict);
+    return new KvOp.Put(
+        ConfigurationKeys.judge(name, writes.lease()),
+        selective ? Bytes.joined(value, UNLISTED.encode(true)) : value,
+        writes.lease());
   }
 
   /// Deletes this program's verdict. The others then treat it like a judge that has died.
@@ -298,12 +390,11 @@ final class ConfigurationKey {
   ///
   /// @param previousRevision the revision of this program's previous verdict, or 0 if it has none
   private void writeVerdict(Duty.Writes writes, long previousRevision, Verdict verdict) {
-    byte[] key = ConfigurationKeys.judge(name, writes.lease());
-    KvOp.Put put = new KvOp.Put(key, Verdict.CODEC.encode(verdict), writes.lease());
+    KvOp.Put put = putVerdict(writes, verdict);
     writes.write(
         name + JUDGE,
         new KvMutation.Txn(
-            List.of(KvCompare.revisionIs(key, previousRevision)), List.of(put), List.of()));
+            List.of(KvCompare.revisionIs(put.key(), previousRevision)), List.of(put), List.of()));
   }
 
   private void judge(Duty.Writes writes) {
@@ -312,7 +403,7 @@ final class ConfigurationKey {
     if (proposedChange.number() == 0 || ownVerdict == null) {
       return;
     }
-    byte[] value = values.get(proposedChange.number());
+    byte[] value = valueOf(proposedChange);
     if (judgingChangeId != proposedChange.id() && proposedChange.deletes()) {
       judgingChangeId = proposedChange.id();
       refusal = Refusal.NONE;
@@ -332,7 +423,7 @@ final class ConfigurationKey {
 
   private void reportValue() {
     Change current = state.current();
-    byte[] value = current.hasValue() ? values.get(current.number()) : new byte[0];
+    byte[] value = current.hasValue() ? valueOf(current) : new byte[0];
     if (joined && !current.equals(reported) && value != null) {
       reported = current;
       listener.changed(name, current, value);
@@ -441,6 +532,12 @@ final class ConfigurationKey {
     if (pendingChangeId != proposed.id()) {
       pendingChangeId = proposed.id();
       firstSeenNanos = nowNanos;
+    }
+    if (selective && !writes.sees(ConfigurationKeys.ALL)) {
+      if (nowNanos < takeoverNanos()) {
+        writes.wakeAt(takeoverNanos());
+      }
+      return;
     }
     boolean isProposer = proposals.keySet().stream().anyMatch(each -> each.id() == pendingChangeId);
     if (!isProposer && nowNanos < firstSeenNanos + PROPOSER_GRACE_NANOS) {
@@ -589,6 +686,11 @@ final class ConfigurationKey {
       }
     }
 
+    private boolean isListed(KeyState.Judge judge) {
+      StoredVerdict stored = verdicts.get(judge.lease());
+      return stored == null || !stored.unlisted;
+    }
+
     /// Whether this update already removes the maximum number of dead judges.
     private boolean isFull() {
       return compares.size() > DEAD_JUDGES_MAX;
@@ -604,7 +706,8 @@ final class ConfigurationKey {
     ///   This matters only for a key without stored state. For any other key, a restore changes the
     ///   state's revision, which already makes the write fail
     private void submit(Duty.Writes writes, String subject, KeyState next, long era) {
-      steps.add(new KvOp.Put(ConfigurationKeys.state(name), KeyState.CODEC.encode(next)));
+      KeyState stored = next.judgedBy(next.judges().stream().filter(this::isListed).toList());
+      steps.add(new KvOp.Put(ConfigurationKeys.state(name), KeyState.CODEC.encode(stored)));
       writes.write(
           subject,
           era == ANY_ERA

@@ -66,6 +66,10 @@ public record ConfigurationKeys(String name, String kind, long number) {
     return KeyRange.ofPrefix(Bytes.utf8(ROOT + escape(name) + "/"));
   }
 
+  static KeyRange values(String name) {
+    return KeyRange.ofPrefix(Bytes.utf8(ROOT + escape(name) + "/" + VALUE + "/"));
+  }
+
   private static byte[] key(String name, String kind, long number) {
     String digits = Long.toString(number);
     String zeros = "0".repeat(Math.max(0, DIGITS - digits.length()));

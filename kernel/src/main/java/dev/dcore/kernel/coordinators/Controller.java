@@ -11,7 +11,6 @@ import dev.dcore.kernel.store.KvEvent;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvQuery;
-import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.WatchNotice;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -51,6 +50,9 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
   /// The range is rescanned this often, in case the watch has failed silently.
   private static final long RESCAN_NANOS = 300_000_000_000L;
 
+  /// If a duty needs more separate ranges, one watch of all keys is cheaper.
+  private static final int RANGES_MAX = 1_024;
+
   private static final long NEVER = Long.MAX_VALUE;
 
   /// A write in progress. No other write for the same subject may start until the watch has
@@ -81,13 +83,16 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
   /// complete, because keys that are missing from a scan count as deleted.
   private SortedMap<byte[], KvItem> scanned = new TreeMap<>(Arrays::compareUnsigned);
 
-  /// The revision at which each page of the scan was read, indexed by the page's last key. The
-  /// final page is not included. The scan already reflects changes up to that revision, so their
-  /// watch events are skipped.
-  private final TreeMap<byte[], Long> pages = new TreeMap<>(Arrays::compareUnsigned);
+  /// The ranges of the last complete scan.
+  private RangeSet loaded = RangeSet.EMPTY;
 
-  /// The revision of the final page.
-  private long lastPageRevision;
+  /// The ranges of the latest scan, which may still be in progress.
+  private RangeSet wanted = RangeSet.EMPTY;
+
+  /// The ranges that the current scan reads, and how many of them it has finished.
+  private List<FollowedRange> scanning = List.of();
+
+  private int rangesScanned;
 
   private final Map<String, PendingWrite> pendingWrites = new TreeMap<>();
 
@@ -97,8 +102,11 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
   /// The id of the scan request in flight, or 0.
   private int scanRequest;
 
-  /// The id of the active watch, or 0.
-  private int watchRequest;
+  /// The active watches, by request id.
+  private final Map<Integer, FollowedRange> watches = new TreeMap<>();
+
+  /// Whether one of the [#watches] has failed, so that a scan of other ranges is not enough.
+  private boolean watchFailed;
 
   /// The highest store revision seen in a scan's first page or in the watch.
   private long seenRevision;
@@ -152,7 +160,8 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
       case HolderInput.Failed failed -> {
         int requestId = failed.request();
         effects.add(new HolderEffect.Troubled(failed.reason()));
-        if (requestId == scanRequest || requestId == watchRequest) {
+        if (requestId == scanRequest || watches.containsKey(requestId)) {
+          watchFailed |= requestId != scanRequest;
           rescanNanos = nowNanos + backoffNanos(nowNanos);
         } else {
           onFailure(requestId, failed.code(), failed.reason());
@@ -160,18 +169,23 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
         }
       }
       case HolderInput.Noticed(int requestId, List<WatchNotice> notices) -> {
-        if (requestId == watchRequest) {
-          notices.forEach(notice -> onNotice(nowNanos, notice));
+        FollowedRange watched = watches.get(requestId);
+        if (watched != null) {
+          notices.forEach(notice -> onNotice(nowNanos, watched, notice));
         }
       }
       case HolderInput.Woken _ -> {}
       case HolderInput.End _ -> {
         ended = true;
-        effects.add(new HolderEffect.EndWatch(watchRequest));
+        endWatchesOutside(RangeSet.EMPTY, effects);
         effects.add(new HolderEffect.Ended("")); // An empty reason means ended on request.
         return;
       }
     }
+    proceed(nowNanos, effects);
+  }
+
+  private void proceed(long nowNanos, Effects<HolderEffect> effects) {
     if (nowNanos >= rescanNanos) {
       startScan(nowNanos, effects);
     }
@@ -179,6 +193,10 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
     retireWrites(nowNanos);
     if (synced) {
       duty.review(nowNanos, new Review(nowNanos, effects));
+    }
+    if (scanRequest == 0 && !neededRanges().isSameAs(wanted)) {
+      scanUnwatched(nowNanos, effects);
+      wakeNanos = nowNanos; // There may be nothing to scan, and the duty must review that too.
     }
     pendingWrites
         .values()
@@ -192,14 +210,62 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
 
   // --------------------------------------------------------------------------------------- reading
 
+  private RangeSet neededRanges() {
+    RangeSet needed = new RangeSet(duty.ranges());
+    return needed.covers(range) || needed.ranges().size() > RANGES_MAX
+        ? new RangeSet(List.of(range))
+        : needed;
+  }
+
   private void startScan(long nowNanos, Effects<HolderEffect> effects) {
-    if (watchRequest != 0) {
-      effects.add(new HolderEffect.EndWatch(watchRequest));
-      watchRequest = 0;
-    }
+    endWatchesOutside(RangeSet.EMPTY, effects);
+    watchFailed = false;
+    scanUnwatched(nowNanos, effects);
+  }
+
+  private void endWatchesOutside(RangeSet kept, Effects<HolderEffect> effects) {
+    new TreeMap<>(watches)
+        .forEach(
+            (id, watched) -> {
+              if (!kept.hasExactly(watched.keys)) {
+                watches.remove(id);
+                effects.add(new HolderEffect.EndWatch(id));
+              }
+            });
+  }
+
+  private RangeSet watchedRanges() {
+    return new RangeSet(watches.values().stream().map(each -> each.keys).toList());
+  }
+
+  private void scanUnwatched(long nowNanos, Effects<HolderEffect> effects) {
+    wanted = neededRanges();
+    endWatchesOutside(wanted, effects);
+    RangeSet watched = watchedRanges();
+    scanning =
+        wanted.ranges().stream()
+            .filter(each -> !watched.hasExactly(each))
+            .map(FollowedRange::new)
+            .toList();
+    rangesScanned = 0;
     scanned.clear();
-    pages.clear();
-    requestPage(nowNanos, range, effects);
+    scanNextRange(nowNanos, effects);
+  }
+
+  private void scanNextRange(long nowNanos, Effects<HolderEffect> effects) {
+    if (rangesScanned < scanning.size()) {
+      requestPage(nowNanos, scanning.get(rangesScanned).keys, effects);
+      return;
+    }
+    replaceKnown(scanning.isEmpty() ? seenRevision : scanning.getLast().lastPageRevision);
+    loaded = wanted;
+    synced = true;
+    scanRequest = 0;
+    rescanNanos = nowNanos + (watchFailed ? backoffNanos(nowNanos) : RESCAN_NANOS);
+    for (FollowedRange each : scanning) {
+      watches.put(++request, each);
+      effects.add(new HolderEffect.Watch(request, each.watch()));
+    }
   }
 
   private void requestPage(long nowNanos, KeyRange remainingRange, Effects<HolderEffect> effects) {
@@ -215,38 +281,38 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
       return;
     }
     failures = 0;
-    if (pages.isEmpty()) {
+    FollowedRange current = scanning.get(rangesScanned);
+    if (current.pages.isEmpty()) {
       seenRevision = Math.max(seenRevision, page.revision());
-      watchRequest = 0;
     }
     for (KvItem item : page.items()) {
       scanned.put(item.key(), item);
     }
     if (page.more()) {
       byte[] last = page.items().getLast().key();
-      pages.put(last, page.revision());
-      requestPage(nowNanos, range.after(last), effects);
+      current.pages.put(last, page.revision());
+      requestPage(nowNanos, current.keys.after(last), effects);
       return;
     }
-    lastPageRevision = page.revision();
-    long from = pages.isEmpty() ? lastPageRevision : pages.firstEntry().getValue();
-    replaceKnown();
-    synced = true;
-    scanRequest = 0;
-    watchRequest = ++request;
-    rescanNanos = nowNanos + RESCAN_NANOS;
-    effects.add(new HolderEffect.Watch(watchRequest, new KvWatch(range, from + 1)));
+    current.lastPageRevision = page.revision();
+    rangesScanned++;
+    scanNextRange(nowNanos, effects);
   }
 
-  private void replaceKnown() {
+  /// Replaces what is known of all keys that were not watched during the scan.
+  private void replaceKnown(long scanRevision) {
+    RangeSet watched = watchedRanges();
     SortedMap<byte[], Long> previouslyKnown = known;
     known = new TreeMap<>(Arrays::compareUnsigned);
-    for (byte[] key : previouslyKnown.keySet()) {
-      if (!scanned.containsKey(key)) {
-        // The key has disappeared since the last scan, so report it as deleted.
-        duty.onKey(new KvItem(key, new byte[0], 0, lastPageRevision, 0, 0));
-      }
-    }
+    previouslyKnown.forEach(
+        (key, revision) -> {
+          if (watched.around(key) != null) {
+            known.put(key, revision);
+          } else if (!scanned.containsKey(key)) {
+            // The key has disappeared since the last scan, so report it as deleted.
+            duty.onKey(new KvItem(key, new byte[0], 0, scanRevision, 0, 0));
+          }
+        });
     scanned.values().forEach(item -> known.put(item.key(), item.revision()));
     if (!known.equals(previouslyKnown)) {
       // Deliver all keys, not only the changed ones. If the store was restored from a backup, the
@@ -258,20 +324,20 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
 
   // -------------------------------------------------------------------------------------- watching
 
-  private void onNotice(long nowNanos, WatchNotice notice) {
+  private void onNotice(long nowNanos, FollowedRange watched, WatchNotice notice) {
     switch (notice) {
       case WatchNotice.Resync _ -> rescanNanos = nowNanos;
       case WatchNotice.Events(long revision, List<KvEvent> events) -> {
-        events.stream().filter(event -> isNewer(event.item().key(), revision)).forEach(this::apply);
+        events.stream()
+            .filter(event -> isNewer(watched, event.item().key(), revision))
+            .forEach(this::apply);
         seenRevision = Math.max(seenRevision, revision);
       }
     }
   }
 
-  private boolean isNewer(byte[] key, long revision) {
-    Map.Entry<byte[], Long> page = pages.ceilingEntry(key);
-    long scanRevision = page == null ? lastPageRevision : page.getValue();
-    return revision > Math.max(scanRevision, known.getOrDefault(key, 0L));
+  private boolean isNewer(FollowedRange watched, byte[] key, long revision) {
+    return revision > Math.max(watched.revisionOf(key), known.getOrDefault(key, 0L));
   }
 
   private void apply(KvEvent event) {
@@ -343,6 +409,11 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
     @Override
     public long revision() {
       return seenRevision;
+    }
+
+    @Override
+    public boolean sees(KeyRange keys) {
+      return loaded.covers(keys) && wanted.covers(keys);
     }
 
     // Returns whether a write for this subject can start now.

@@ -2,8 +2,10 @@ package dev.dcore.kernel.coordinators;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
+import java.util.List;
 
 /// A reconciliation task that works on keys shared by several programs. One example is assigning
 /// resources to owners.
@@ -29,6 +31,13 @@ public interface Duty {
   /// Decides what to write. Called after the first complete scan, and then after each change.
   void review(long nowNanos, Writes writes);
 
+  /// Returns the parts of the controller's range that the duty needs now, by default all of it.
+  /// Keys that are no longer needed are reported as deleted. Changes arrive in order only within a
+  /// part.
+  default List<KeyRange> ranges() {
+    return List.of(KeyRange.ALL);
+  }
+
   /// Called when a write has failed. The duty decides again after a pause.
   ///
   /// @param outcomeUnknown whether the write may still take effect
@@ -48,6 +57,11 @@ public interface Duty {
     /// report every change, the duty has seen all changes up to that revision.
     default long revision() {
       return 0;
+    }
+
+    /// Returns whether these keys have been read, and lie within one of the [Duty#ranges].
+    default boolean sees(KeyRange keys) {
+      return true;
     }
 
     /// Returns whether a write for this subject can start now. If not, the controller runs another

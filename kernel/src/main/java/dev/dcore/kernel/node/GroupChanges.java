@@ -15,6 +15,7 @@ import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.store.ClientReply;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
+import dev.dcore.kernel.upstream.WithoutReplica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -156,12 +157,14 @@ final class GroupChanges {
     replica.accept(new GroupRequest.AskStatus(), status -> route(change, status));
   }
 
-  /// Returns a temporary member to which the request would give a vote, or null.
-  private @Nullable Member temporaryVoter(GroupRequest request, RaftStatus raft) {
+  /// Returns a member that never votes, but to which the request would give a vote, or null.
+  private @Nullable Member unfitVoter(GroupRequest request, RaftStatus raft) {
     ChangeMessage change = forwarded(request, 0);
     for (NodeId id : change.kind() == TRANSFER ? List.<NodeId>of() : change.add()) {
       Member member = host.member(id);
-      if (member != null && member.temporary() && !raft.configuration().votes(id)) {
+      if (member != null
+          && (member.temporary() || WithoutReplica.marks(member))
+          && !raft.configuration().votes(id)) {
         return member;
       }
     }
@@ -171,12 +174,13 @@ final class GroupChanges {
   private void route(Change change, GroupAnswer local) {
     if (local instanceof GroupAnswer.Status status && status.stopped().isEmpty()) {
       RaftStatus raft = status.raft();
-      Member temporary = temporaryVoter(change.request(), raft);
-      if (temporary != null) {
-        String why = " is a temporary member, which never votes: restart it without that option";
+      Member unfit = unfitVoter(change.request(), raft);
+      if (unfit != null) {
+        String kind = unfit.temporary() ? "temporary member" : "member without a replica";
+        String why = " is a " + kind + ", which never votes: restart it without that option";
         change
             .answer()
-            .accept(GroupAnswer.rejected(ErrorCode.FAILED_PRECONDITION, temporary.name() + why));
+            .accept(GroupAnswer.rejected(ErrorCode.FAILED_PRECONDITION, unfit.name() + why));
         return;
       }
       if (raft.role() != Role.LEADER) {

@@ -37,6 +37,7 @@ import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.runtime.NodeConfig;
 import dev.dcore.kernel.runtime.StoreAnswer;
+import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.store.Client;
 import dev.dcore.kernel.store.ClientCall;
 import dev.dcore.kernel.store.ClientEffect;
@@ -47,6 +48,10 @@ import dev.dcore.kernel.store.ClientReply;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.Frame;
+import dev.dcore.kernel.upstream.CallRelay;
+import dev.dcore.kernel.upstream.Downstreams;
+import dev.dcore.kernel.upstream.Upstream;
+import dev.dcore.kernel.upstream.WithoutReplica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -58,6 +63,9 @@ import org.jspecify.annotations.Nullable;
 /// Connects a node to its Raft group. It hosts the node's replica, if there is one, and the store
 /// client, whose calls go to that replica or to other nodes. The membership protocol supplies the
 /// addresses of peers, and reports their failures.
+///
+/// On a member that has no replica and was given no voters, an [Upstream] takes the replica's
+/// place.
 ///
 /// A node that belongs to no group has a private store instead. That store is a Raft group of one,
 /// which opens on the first request and exchanges no messages.
@@ -112,6 +120,12 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   private @Nullable GroupReplica replica;
   private @Nullable EraExchange eras;
   private @Nullable Client client;
+  private @Nullable Upstream upstream;
+
+  // Null until a member without a replica asks to use this node's.
+  private @Nullable Downstreams downstreams;
+  private @Nullable CallRelay relay;
+
   private long clientWakeNanos = Long.MAX_VALUE;
 
   /// The number of the group that sent the client's last successful remote reply. [#servedNanos] is
@@ -178,6 +192,33 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
     eras = exchange;
   }
 
+  /// Lets this node use another's replica, or offer its own. Called once, before the node starts.
+  void shareReplicas(Host host) {
+    GroupConfig group = config.group();
+    if (group != null && !group.replica() && group.awaitsVoters()) {
+      upstream = new Upstream(host, config.settings().address(), electionNanos());
+    }
+    host.serve(
+        Downstreams.SUBJECT,
+        (from, body, answer) -> {
+          if (replica == null || hasPrivateStore()) {
+            ErrorCode code = awaitsBootstrap() ? ErrorCode.UNAVAILABLE : ErrorCode.NOT_FOUND;
+            answer.accept(new Outcome.Rejected(code, noReplica().sentence()));
+          } else {
+            downstreams(host, replica).serve(from, body, answer);
+          }
+        });
+  }
+
+  private Downstreams downstreams(Host host, GroupReplica served) {
+    if (downstreams == null) {
+      relay = new CallRelay(router::nextRequest, this::call);
+      downstreams =
+          new Downstreams(host, this::toReplica, served::servedEra, relay, electionNanos());
+    }
+    return downstreams;
+  }
+
   /// Returns the size of the replica's state ([GroupReplica#stateBytes]), or 0 if this node has no
   /// replica.
   long stateBytes() {
@@ -187,6 +228,9 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   @Override
   public void start(NodeIdentity local) {
     self = local.id();
+    if (upstream != null) {
+      upstream.start();
+    }
     GroupConfig group = config.group();
     if (group != null && group.awaitsVoters()) {
       // Calls wait for the bootstrap, as they would for a leader.
@@ -271,7 +315,9 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
 
   private void startClient(GroupConfig group, List<NodeId> voters) {
     if (client == null) {
-      client = new Client(group.replica(), choices, router::nextRequest, electionNanos());
+      client =
+          new Client(
+              group.replica() || upstream != null, choices, router::nextRequest, electionNanos());
     }
     toClient(new ClientInput.Nodes(voters));
   }
@@ -366,6 +412,8 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   void toReplica(GroupRequest request, Consumer<GroupAnswer> answer) {
     if (deferred != null && !(request instanceof GroupRequest.Call)) {
       deferred.add(() -> toReplica(request, answer));
+    } else if (upstream != null && client != null) {
+      upstream.request(request, answer);
     } else if (replica == null) {
       // UNAVAILABLE would make a client give up, so it is not used for client calls. The client
       // should try another node, which may have finished the bootstrap.
@@ -405,7 +453,7 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   /// Whether the replica still waits for its first voters.
   private boolean awaitsBootstrap() {
     GroupConfig group = config.group();
-    return group != null && group.awaitsVoters() && replica == null;
+    return group != null && group.replica() && group.awaitsVoters() && replica == null;
   }
 
   private Outcome refused() {
@@ -517,7 +565,7 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
     if (otherGroup && replica != null) {
       replica.drop(caller, DroppedMessages.Reason.OTHER_GROUP);
     }
-    if (otherGroup || hasPrivateStore()) {
+    if (otherGroup || hasPrivateStore() || upstream != null) {
       String why = otherGroup ? OTHER_STORE : noReplica().sentence();
       reply(to, number, new ClientReply.NotLeader(ErrorCode.FAILED_PRECONDITION, why, NodeId.NONE));
       return;
@@ -532,24 +580,22 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
     if (oversizeBytes > 0) {
       // The reply is too large, so send an error. A write has already taken effect, so it must not
       // be reported as rejected.
+      ClientReply refused = CallRelay.tooLarge(oversizeBytes);
       ClientReply error =
           reply instanceof ClientReply.Written
-              ? new ClientReply.Indeterminate(tooLarge(oversizeBytes))
-              : new ClientReply.Rejected(ErrorCode.LIMIT_EXCEEDED, tooLarge(oversizeBytes));
+              ? new ClientReply.Indeterminate(refused.reason())
+              : refused;
       outbox.send(to, new ClientMessage.Reply(call, error), group());
     }
   }
 
   private ClientReply replyOf(GroupAnswer answer) {
     ClientReply reply = ((GroupAnswer.Replied) answer).reply();
-    return reply instanceof ClientReply.Stopped(String reason, boolean everywhere)
+    return upstream == null
+            && reply instanceof ClientReply.Stopped(String reason, boolean everywhere)
         ? new ClientReply.Stopped(
             reply.refusal().code(), config.settings().name() + ": " + reason, everywhere)
         : reply;
-  }
-
-  private static String tooLarge(int bytes) {
-    return "a message of " + bytes + " bytes exceeds the limit of " + ClientMessage.BYTES_MAX;
   }
 
   @Override
@@ -667,7 +713,10 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
     if (byId.containsKey(gone)) {
       return NodeId.NONE;
     }
-    List<NodeId> others = byId.keySet().stream().filter(id -> !id.equals(self)).toList();
+    List<NodeId> others =
+        byId.keySet().stream()
+            .filter(id -> !id.equals(self) && !WithoutReplica.marks(tagsOf(id)))
+            .toList();
     return others.isEmpty()
         ? NodeId.NONE
         : others.get(Math.floorMod(substitutions++ / 2, others.size()));
@@ -675,7 +724,14 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
 
   // ----------------------------------------------------------------------------------- the client
 
+  /// Passes an input to the client. The relay sends its calls in the same way, so it gets replies
+  /// and losses too.
   private void toClient(ClientInput input) {
+    if (relay != null && input instanceof ClientInput.Replied replied) {
+      relay.onReply(replied.call(), replied.from(), replied.reply());
+    } else if (relay != null && input instanceof ClientInput.Lost(NodeId node)) {
+      relay.onLost(node);
+    }
     Client local = client;
     if (local != null) {
       steps.input(local, input);
@@ -692,38 +748,48 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
           closed = true;
         } else {
           steps.effect(effect, "Outlet.deliver");
-          loop.deliver(new Delivery.Completed(ticket, awaitsBootstrap() ? refused() : outcome));
+          loop.deliver(new Delivery.Completed(ticket, explained(outcome)));
         }
       }
-      case ClientEffect.Call(long call, NodeId to, ClientCall what) -> {
-        if (to.equals(NodeId.NONE) || to.equals(self) || (eras != null && eras.isSuperseded())) {
-          steps.effect(what, "GroupReplica.request");
-          toReplica(
-              new GroupRequest.Call(what),
-              answer -> toClient(new ClientInput.Replied(call, to, replyOf(answer))));
-          return;
-        }
-        Address address = addressOf(to);
-        NodeId other = substituteFor(to);
-        // If the target is gone, alternate between a substitute and the target itself, which may be
-        // back.
-        boolean useSubstitute = !other.equals(NodeId.NONE) && substitutions % 2 == 1;
-        if (address == null || useSubstitute) {
-          ClientReply unknown = new ClientReply.NotLeader("the node is not known", other);
-          toClient(new ClientInput.Replied(call, to, unknown));
-          return;
-        }
-        calledAddresses.put(to, address);
-        steps.effect(what, "Transport.sendStream");
-        int oversizeBytes =
-            outbox.send(
-                address, new ClientMessage.Call(call, config.settings().address(), what), group());
-        if (oversizeBytes > 0) {
-          ClientReply refused =
-              new ClientReply.Rejected(ErrorCode.LIMIT_EXCEEDED, tooLarge(oversizeBytes));
-          toClient(new ClientInput.Replied(call, to, refused));
-        }
-      }
+      case ClientEffect.Call(long call, NodeId to, ClientCall what) -> call(call, to, what);
+    }
+  }
+
+  /// Replaces a timeout by its cause, if the node knows why it cannot reach the store.
+  private Outcome explained(Outcome outcome) {
+    if (upstream != null
+        && outcome instanceof Outcome.Rejected rejected
+        && (rejected.code() == ErrorCode.TIMEOUT || rejected.code() == ErrorCode.UNAVAILABLE)) {
+      return Outcome.failed(upstream.obstacle().or(rejected.refusal()));
+    }
+    return awaitsBootstrap() ? refused() : outcome;
+  }
+
+  private void call(long call, NodeId to, ClientCall what) {
+    if (to.equals(NodeId.NONE) || to.equals(self) || (eras != null && eras.isSuperseded())) {
+      steps.effect(what, "GroupReplica.request");
+      toReplica(
+          new GroupRequest.Call(what),
+          answer -> toClient(new ClientInput.Replied(call, to, replyOf(answer))));
+      return;
+    }
+    Address address = addressOf(to);
+    NodeId other = substituteFor(to);
+    // If the target is gone, alternate between a substitute and the target itself, which may be
+    // back.
+    boolean useSubstitute = !other.equals(NodeId.NONE) && substitutions % 2 == 1;
+    if (address == null || useSubstitute) {
+      ClientReply unknown = new ClientReply.NotLeader("the node is not known", other);
+      toClient(new ClientInput.Replied(call, to, unknown));
+      return;
+    }
+    calledAddresses.put(to, address);
+    steps.effect(what, "Transport.sendStream");
+    int oversizeBytes =
+        outbox.send(
+            address, new ClientMessage.Call(call, config.settings().address(), what), group());
+    if (oversizeBytes > 0) {
+      toClient(new ClientInput.Replied(call, to, CallRelay.tooLarge(oversizeBytes)));
     }
   }
 

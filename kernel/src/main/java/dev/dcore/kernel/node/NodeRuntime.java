@@ -181,6 +181,7 @@ public final class NodeRuntime implements Loop {
             seeds::wasForcedToLeave,
             voters::claimsVote,
             this::onSuperseded));
+    group.shareReplicas(services.host("upstream"));
     services.add(factories);
     this.parts = List.of(requests, snapshotter, events, group, services);
     this.crashBetweenEffects = choices.of("runtime").buggify("crash-between-effects", 0.000_02);

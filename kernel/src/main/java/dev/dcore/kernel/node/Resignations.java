@@ -10,6 +10,7 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Timers;
+import dev.dcore.kernel.upstream.WithoutReplica;
 import dev.dcore.kernel.voters.AnnounceStop;
 import dev.dcore.kernel.voters.Autopilot;
 import dev.dcore.kernel.voters.Roster;
@@ -202,7 +203,7 @@ final class Resignations {
     }
     List<NodeId> candidates =
         host.members().reversed().stream()
-            .filter(member -> !member.temporary())
+            .filter(member -> !member.temporary() && !WithoutReplica.marks(member))
             .map(Member::id)
             .filter(id -> voters.votes(self) && couldSucceed(id, voters))
             .limit(ASKED_MAX)

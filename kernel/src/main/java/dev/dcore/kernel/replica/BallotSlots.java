@@ -10,6 +10,7 @@ import dev.dcore.kernel.persistence.SlotFiles;
 import dev.dcore.kernel.persistence.SlotPair;
 import dev.dcore.kernel.persistence.SlotPairEffect;
 import dev.dcore.kernel.persistence.SlotPairInput;
+import dev.dcore.kernel.restore.StoreEra;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

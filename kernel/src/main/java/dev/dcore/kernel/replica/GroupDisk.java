@@ -23,6 +23,7 @@ import dev.dcore.kernel.persistence.log.LogInput;
 import dev.dcore.kernel.persistence.log.Recovered;
 import dev.dcore.kernel.persistence.state.ByteWrites;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
+import dev.dcore.kernel.restore.StoreEra;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.runtime.StoreAnswer;

@@ -28,6 +28,7 @@ import dev.dcore.kernel.persistence.SharedDisk;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.replica.SnapshotInstaller.Progress;
 import dev.dcore.kernel.restore.Era;
+import dev.dcore.kernel.restore.StoreEra;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.runtime.GroupRequest;
@@ -364,6 +365,14 @@ public final class GroupReplica {
   /// opened with [#openCopy].
   public boolean mayLackWrites() {
     return disk.hasNotedLoss() || phase.isStopped();
+  }
+
+  /// Returns the era of the replica's state, or null unless the replica is running and serves that
+  /// state.
+  @SuppressWarnings("exports") // Only this module calls this method.
+  public @Nullable StoreEra servedEra() {
+    StoreEra era = phase.isStopped() ? null : succession.latestEra();
+    return era != null && era.held() ? era : null;
   }
 
   Succession succession() {

@@ -5,6 +5,7 @@ import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.persistence.state.StateView;
+import dev.dcore.kernel.restore.StoreEra;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.ClientReply;

@@ -6,8 +6,8 @@ import dev.dcore.kernel.transport.RecordCodec;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The messages between a node and the [WatchFeeds] of its own replica. They never leave the
-/// process, so their encoding may change between releases.
+/// The messages between a node and the [WatchFeeds] of the replica that it uses. That may be
+/// another member's, so types and field numbers are append-only.
 ///
 /// A *feed* is a single watch that multiplexes many watchers, like a watch stream in etcd. The node
 /// polls a feed for pending notices by calling [Companion#take].

@@ -1,8 +1,8 @@
 package dev.dcore.node.agent;
 
-import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.dns.DnsZone;
 import dev.dcore.kernel.catalogue.Instance;
+import dev.dcore.kernel.catalogue.Registration;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.node.Node;
 import java.net.InetAddress;
@@ -14,12 +14,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The DNS zone that an agent serves:
 ///
@@ -38,15 +36,11 @@ final class ClusterZone implements DnsZone {
   private static final List<String> PROTOCOLS = List.of("_tcp", "_udp");
   private static final Optional<List<Entry>> NO_RECORDS = Optional.of(List.of());
 
-  /// How long a query waits for the service catalogue to open. Resolvers give up after 5 seconds,
-  /// and should receive `SERVFAIL` before then.
+  /// How long a query waits for its service to be read. Resolvers give up after 5 seconds, and
+  /// should receive `SERVFAIL` before then.
   private static final long OPEN_TIMEOUT_SECONDS = 3;
 
   private final Node node;
-
-  /// The latest attempt to open the catalogue. All queries wait for the same attempt. Guarded by
-  /// `this`.
-  private @Nullable FutureTask<?> opening;
 
   ClusterZone(Node node) {
     this.node = node;
@@ -114,9 +108,11 @@ final class ClusterZone implements DnsZone {
 
   private List<Instance> instances(String service) {
     try {
-      var _ = opening().get(OPEN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-      return node.services().instances(service);
-    } catch (KvStoreFailed | ExecutionException | TimeoutException e) {
+      String name = Registration.service(service);
+      FutureTask<List<Instance>> lookup = new FutureTask<>(() -> node.services().instances(name));
+      Thread.ofVirtual().name("dcore-dns-catalogue").start(lookup);
+      return lookup.get(OPEN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException e) {
       throw new IllegalStateException(e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -124,15 +120,6 @@ final class ClusterZone implements DnsZone {
     } catch (IllegalArgumentException _) {
       return List.of(); // No service can have this name.
     }
-  }
-
-  /// Starts loading the catalogue, unless an attempt is in progress or has succeeded.
-  private synchronized Future<?> opening() {
-    if (opening == null || opening.state() == Future.State.FAILED) {
-      opening = new FutureTask<>(() -> node.services().services());
-      Thread.ofVirtual().name("dcore-dns-catalogue").start(opening);
-    }
-    return opening;
   }
 
   private Optional<List<Entry>> member(String name) {

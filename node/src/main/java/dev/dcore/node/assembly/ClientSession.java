@@ -109,7 +109,7 @@ final class ClientSession {
   }
 
   private NamedState newState(String name) {
-    Sessions sessions = new Sessions(name, this::sessionKeys, () -> true);
+    Sessions sessions = new Sessions(name, this::sessionKeys, () -> true, () -> false);
     return new NamedState(
         sessions,
         new ConfigurationFeature(sessions, scheduler, () -> usesGossip),

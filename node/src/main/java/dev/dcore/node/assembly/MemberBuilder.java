@@ -23,6 +23,7 @@ import dev.dcore.kernel.store.HistoryLimits;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.UserMachine;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.kernel.upstream.WithoutReplica;
 import dev.dcore.kernel.voters.MemberKind;
 import dev.dcore.node.Application;
 import dev.dcore.node.Codec;
@@ -81,6 +82,7 @@ public final class MemberBuilder extends NodeBuilder {
   private Map<String, String> tags = new TreeMap<>();
   private @Nullable Duration temporaryGrace;
   private boolean agent;
+  private boolean withoutReplica;
   private SwimConfig swim = SwimConfig.DEFAULT;
   private @Nullable Tracer tracer;
   private @Nullable List<NodeId> voters;
@@ -202,13 +204,19 @@ public final class MemberBuilder extends NodeBuilder {
   }
 
   @Override
+  public NodeBuilder withoutReplica() {
+    withoutReplica = true;
+    return this;
+  }
+
+  @Override
   public NodeBuilder asAgent() {
     agent = true;
     return this;
   }
 
   private Metadata metadata() {
-    Metadata given = Metadata.of(tags);
+    Metadata given = withoutReplica ? WithoutReplica.mark(Metadata.of(tags)) : Metadata.of(tags);
     return temporaryGrace == null ? given : Temporary.mark(given, temporaryGrace);
   }
 
@@ -482,7 +490,10 @@ public final class MemberBuilder extends NodeBuilder {
     StateKind kind = stateKind(directory);
     GroupSetup groupSetup =
         new GroupSetup(voters, replica, expectedVoters, machine, machines, history, timing);
-    GroupSetup.Start store = groupSetup.start(directory, kind, hasSeeds(), temporaryGrace != null);
+    GroupSetup.Start store =
+        withoutReplica
+            ? groupSetup.startWithoutReplica(directory, kind)
+            : groupSetup.start(directory, kind, hasSeeds(), temporaryGrace != null);
 
     RealLoop bridge = new RealLoop();
     NodeContext context =
@@ -549,7 +560,7 @@ public final class MemberBuilder extends NodeBuilder {
         coordinator == null ? builtIn : coordinator.name(),
         sharedKeys,
         swim,
-        usesRaft && replica ? history : null);
+        usesRaft && replica && !withoutReplica ? history : null);
   }
 
   private int crdtReplicasMin() {

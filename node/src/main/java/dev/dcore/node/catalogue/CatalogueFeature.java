@@ -85,7 +85,8 @@ public final class CatalogueFeature implements Feature, Served {
     LinearizableStore session = sessions.get(Sessions.Purpose.INTERNAL);
     if (opened == null) {
       ServiceRegistry registry =
-          new ServiceRegistry(sessions.name(), host.get(), session, scheduler, member);
+          new ServiceRegistry(
+              sessions.name(), host.get(), session, scheduler, member, sessions.isSelective());
       opened = new OpenCatalogue(registry, new RegisteredServices(registry));
     }
     return opened;

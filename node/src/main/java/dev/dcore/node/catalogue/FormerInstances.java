@@ -107,10 +107,13 @@ final class FormerInstances implements Duty {
   }
 
   private static @Nullable Stored read(KvItem item) {
+    Registration registration = registrationIn(item);
+    return registration == null ? null : new Stored(item, registration);
+  }
+
+  static @Nullable Registration registrationIn(KvItem item) {
     try {
-      return item.version() == 0
-          ? null
-          : new Stored(item, CatalogueKeys.REGISTRATIONS.decode(item.value()));
+      return item.version() == 0 ? null : CatalogueKeys.REGISTRATIONS.decode(item.value());
     } catch (MalformedFrame _) {
       return null;
     }

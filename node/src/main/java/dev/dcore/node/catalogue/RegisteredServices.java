@@ -74,14 +74,15 @@ public final class RegisteredServices extends Catalogue {
 
   @Override
   public List<String> services() {
-    registry.requireLoaded();
+    registry.requireLoaded(NeededServices.ALL);
     return registry.services();
   }
 
   @Override
   public List<Instance> instances(String service) {
-    registry.requireLoaded();
-    return registry.instances(Registration.service(service));
+    String name = Registration.service(service);
+    registry.requireLoaded(name);
+    return registry.instances(name);
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.catalogue.Health;
 import dev.dcore.kernel.catalogue.Instance;
 import dev.dcore.kernel.catalogue.Registration;
+import dev.dcore.kernel.coordinators.Duty;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.former.Fate;
 import dev.dcore.kernel.store.KvAnswer;
@@ -80,6 +81,9 @@ public final class ServiceRegistry {
   /// A client's session-bound registrations; null on a member.
   private final @Nullable EphemeralRegistrations ephemeral;
 
+  /// Null if this program follows the whole catalogue.
+  private final @Nullable NeededServices needed;
+
   private volatile boolean closed;
 
   /// Whether a gossip store has been found to accept writes although it cannot be read yet.
@@ -98,7 +102,8 @@ public final class ServiceRegistry {
       String host,
       LinearizableStore session,
       Scheduler scheduler,
-      @Nullable NodeContext member) {
+      @Nullable NodeContext member,
+      boolean selective) {
     this.name = name;
     this.host = host;
     this.store = session.store();
@@ -110,7 +115,24 @@ public final class ServiceRegistry {
         member == null ? new EphemeralRegistrations(name, duty, store, scheduler) : null;
     this.former =
         new FormerInstances(duty, member == null ? _ -> {} : agents -> askFates(member, agents));
-    control.complete(session.control(CatalogueKeys.ALL, ephemeral == null ? former : ephemeral));
+    Duty whole = ephemeral == null ? former : ephemeral;
+    this.needed =
+        selective
+            ? new NeededServices(whole, name, numericOrEmpty(host), scheduler, this::wakeReaders)
+            : null;
+    control.complete(session.control(CatalogueKeys.ALL, needed == null ? whole : needed));
+  }
+
+  private synchronized void wakeReaders() {
+    notifyAll();
+  }
+
+  private boolean isKnown(String service) {
+    return loaded && (needed == null || needed.use(service));
+  }
+
+  private void requestReview() {
+    boolean _ = control.join().run(() -> {});
   }
 
   private void askFates(NodeContext member, Set<String> agents) {
@@ -176,13 +198,17 @@ public final class ServiceRegistry {
     }
   }
 
-  /// Like [#awaitLoaded], and throws the same checked exceptions, which lookups cannot declare.
+  /// Waits until a service is known. Throws like [#awaitLoaded], which lookups cannot declare.
   /// Programs of release 0.5 catch them around `services().healthy(name)`.
   @SuppressWarnings("unchecked") // The cast is erased, so the exception passes unchanged.
-  <X extends Exception> void requireLoaded() throws X {
+  <X extends Exception> void requireLoaded(String service) throws X {
     try {
       if (!loaded) {
         awaitLoaded();
+      }
+      if (!isKnown(service)) {
+        requestReview();
+        awaitRead(() -> isKnown(service));
       }
     } catch (KvStoreFailed | InterruptedException e) {
       throw (X) e;
@@ -192,16 +218,20 @@ public final class ServiceRegistry {
   /// Waits until the whole catalogue has been loaded.
   synchronized void awaitLoaded() throws KvStoreFailed, InterruptedException {
     long end = scheduler.nanoTime() + READ_TIMEOUT.toNanos();
-    if (!scheduler.await(this, READ_TIMEOUT.toNanos(), () -> loaded)) {
+    awaitRead(() -> loaded);
+    // Without this wait, a node that has just started would report its own instances as unhealthy.
+    long waitNanos =
+        Math.min(end, loadedAtNanos + STARTUP_CHECKS_TIMEOUT.toNanos()) - scheduler.nanoTime();
+    boolean _ = waitNanos > 0 && scheduler.await(this, waitNanos, () -> !hasUnchecked());
+  }
+
+  private void awaitRead(BooleanSupplier isRead) throws KvStoreFailed, InterruptedException {
+    if (!scheduler.await(this, READ_TIMEOUT.toNanos(), isRead)) {
       String why = control.join().trouble();
       throw new KvStoreFailed(
           ErrorCode.UNAVAILABLE,
           "the service catalogue cannot be read" + (why.isEmpty() ? "" : ": " + why));
     }
-    // Without this wait, a node that has just started would report its own instances as unhealthy.
-    long waitNanos =
-        Math.min(end, loadedAtNanos + STARTUP_CHECKS_TIMEOUT.toNanos()) - scheduler.nanoTime();
-    boolean _ = waitNanos > 0 && scheduler.await(this, waitNanos, () -> !hasUnchecked());
   }
 
   private boolean hasUnchecked() {
@@ -222,6 +252,10 @@ public final class ServiceRegistry {
   ///   another host
   public Instance register(Registration registration, boolean followsHost)
       throws KvStoreFailed, InterruptedException {
+    if (needed != null) {
+      needed.useInstance(registration.service(), registration.address());
+      requestReview();
+    }
     KvAnswer.Stored stored =
         ephemeral == null
             ? put(
@@ -370,6 +404,11 @@ public final class ServiceRegistry {
 
   private void pump(String service, Consumer<List<Instance>> listener, AtomicBoolean subscribed) {
     List<Instance> last = null;
+    Runnable unsubscribe = () -> {};
+    if (needed != null) {
+      unsubscribe = needed.subscribe(service);
+      requestReview();
+    }
     try {
       while (subscribed.get() && !closed) {
         last = awaitChange(service, last);
@@ -379,14 +418,17 @@ public final class ServiceRegistry {
       }
     } catch (InterruptedException _) {
       // The subscription or the registry was closed.
+    } finally {
+      unsubscribe.run();
     }
   }
 
   private synchronized List<Instance> awaitChange(String service, @Nullable List<Instance> last)
       throws InterruptedException {
     while (true) {
+      boolean known = isKnown(service);
       List<Instance> now = stored(service);
-      if (loaded && !now.equals(last)) {
+      if (known && !now.equals(last)) {
         return now;
       }
       wait();

@@ -49,7 +49,8 @@ public final class ConfigurationFeature implements Feature, Served {
           usesGossip.getAsBoolean()
               ? new GossipConfiguration(current, sessions.name(), scheduler)
               : new StoredConfiguration(
-                  new ConfigurationSession(current, sessions.name(), scheduler));
+                  new ConfigurationSession(
+                      current, sessions.name(), scheduler, sessions.isSelective()));
     }
     return configuration;
   }

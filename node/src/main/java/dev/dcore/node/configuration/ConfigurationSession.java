@@ -59,11 +59,13 @@ public final class ConfigurationSession {
   /// Creates a session.
   ///
   /// @param member the name under which other programs see this one
-  public ConfigurationSession(LinearizableStore store, String member, Scheduler scheduler) {
+  /// @param selective whether to read only the keys that this program needs
+  public ConfigurationSession(
+      LinearizableStore store, String member, Scheduler scheduler, boolean selective) {
     this.store = store;
     this.member = member;
     this.scheduler = scheduler;
-    this.duty = new ConfigurationDuty(member, new Listener());
+    this.duty = new ConfigurationDuty(member, new Listener(), selective);
     this.followed = new FollowedKeys(scheduler, this::follow, this::unfollow);
   }
 

@@ -43,7 +43,7 @@ public final class StoredConfiguration extends VersionedConfiguration {
   /// Opens the configuration with a new session, which is closed together with it.
   public static Configuration open(KvStore keys, String member, Scheduler scheduler) {
     return new StoredConfiguration(
-        new ConfigurationSession(new LinearizableStore(keys, member), member, scheduler));
+        new ConfigurationSession(new LinearizableStore(keys, member), member, scheduler, false));
   }
 
   @Override

@@ -41,7 +41,9 @@ public final class CoordinationFeature implements Feature {
     this.store = store;
     this.configured = configured;
     this.connector = connector;
-    this.sessions = new Sessions(context.name(), store::connectShared, store::hasConsensus);
+    this.sessions =
+        new Sessions(
+            context.name(), store::connectShared, store::hasConsensus, store::hasKeysUpstream);
   }
 
   /// Returns this node's sessions in the cluster's shared key-value store.

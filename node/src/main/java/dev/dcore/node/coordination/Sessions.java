@@ -24,6 +24,7 @@ public final class Sessions {
   private final String name;
   private final Supplier<KvStore> connector;
   private final BooleanSupplier shared;
+  private final BooleanSupplier selective;
 
   // Guarded by this.
   private final Map<Purpose, LinearizableStore> open = new EnumMap<>(Purpose.class);
@@ -36,10 +37,12 @@ public final class Sessions {
   /// @param connector a function that connects to the store. It is called at most once, and the
   ///   store is closed together with the sessions.
   /// @param shared whether that store is linearizable and shared by all members
-  public Sessions(String name, Supplier<KvStore> connector, BooleanSupplier shared) {
+  public Sessions(
+      String name, Supplier<KvStore> connector, BooleanSupplier shared, BooleanSupplier selective) {
     this.name = name;
     this.connector = connector;
     this.shared = shared;
+    this.selective = selective;
   }
 
   public String name() {
@@ -78,6 +81,12 @@ public final class Sessions {
   /// Whether all members have the same linearizable store.
   public boolean isShared() {
     return shared.getAsBoolean();
+  }
+
+  /// Whether this is a member without a replica, which follows only the settings and services that
+  /// it uses.
+  public boolean isSelective() {
+    return selective.getAsBoolean();
   }
 
   /// Checks that all members share one linearizable store.

@@ -4,6 +4,7 @@ import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.consensus.RaftStatus;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.etcd.EtcdMessages;
 import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.etcd.EtcdResponse;
@@ -224,7 +225,12 @@ public final class EtcdMembers {
     var _ =
         replicaStatus()
             .whenComplete(
-                (_, _) -> {
+                (_, failure) -> {
+                  if (failure != null
+                      && lastLeader.get() != null
+                      && ErrorCode.of(failure) == ErrorCode.UNAVAILABLE) {
+                    onLeader(null); // A member without a replica has lost the one that it used.
+                  }
                   if (closed || replica.context().isStopped()) {
                     onLeader(null);
                   } else {

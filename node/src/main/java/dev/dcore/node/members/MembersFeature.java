@@ -13,6 +13,7 @@ import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.kernel.upstream.WithoutReplica;
 import dev.dcore.node.EventRefused;
 import dev.dcore.node.Explanation;
 import dev.dcore.node.Messages;
@@ -87,7 +88,7 @@ public final class MembersFeature implements Feature, Served {
   }
 
   public void tags(Map<String, String> tags) {
-    Metadata metadata = keepingTemporary(tags);
+    Metadata metadata = keepingKind(tags);
     synchronized (tagsLock) {
       if (!context.submit(new Command.SetMetadata(metadata))) {
         throw context.isStopped()
@@ -98,9 +99,15 @@ public final class MembersFeature implements Feature, Served {
     notifyListeners(metadata, context.phase());
   }
 
-  /// A member is temporary or lasting for its whole run, whatever happens to its other tags.
-  private Metadata keepingTemporary(Map<String, String> tags) {
-    Metadata wanted = Metadata.of(tags);
+  /// The tags that say what kind of member this is last for its whole run.
+  private Metadata keepingKind(Map<String, String> tags) {
+    Metadata given = Metadata.of(tags);
+    boolean withoutReplica = WithoutReplica.marks(configuredTags);
+    if (WithoutReplica.marks(given) && !withoutReplica) {
+      throw new IllegalArgumentException(
+          "the tag " + WithoutReplica.TAG + " changes only with its option, at a restart");
+    }
+    Metadata wanted = withoutReplica ? WithoutReplica.mark(given) : given;
     var grace = Temporary.grace(configuredTags);
     if (Temporary.grace(wanted).isPresent() && !Temporary.grace(wanted).equals(grace)) {
       throw new IllegalArgumentException(
@@ -115,7 +122,7 @@ public final class MembersFeature implements Feature, Served {
       delete.forEach(changed::remove);
       changed.putAll(set);
       tags(changed);
-      return keepingTemporary(changed).asMap();
+      return keepingKind(changed).asMap();
     }
   }
 

@@ -177,7 +177,7 @@ public final class Reports {
 
   /// Reads the local replica, which needs no quorum.
   private MemberReport.@Nullable Store store(ReportDraft draft) throws Exception {
-    if (stores.replica().isEmpty()) {
+    if (stores.replica().isEmpty() || stores.usesUpstream()) {
       return null; // There is no replica, and a query would create one.
     }
     boolean replicated = stores.group().isPresent();

@@ -20,6 +20,7 @@ import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.store.HistoryUsage;
 import dev.dcore.kernel.store.Quota;
 import dev.dcore.kernel.store.QuotaMachine;
+import dev.dcore.kernel.upstream.WithoutReplica;
 import dev.dcore.node.Aggregate;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
@@ -118,6 +119,7 @@ final class Readings {
     readings.crdts(awaitOrNull(node.ask(new Questions.AskStatus())), node.name(), members);
     readings.aggregates(awaitOrNull(node.ask(new Aggregation.Read())));
     node.replica()
+        .filter(_ -> members.stream().limit(1).noneMatch(WithoutReplica::marks))
         .ifPresent(
             group -> {
               readings.store(group, members);

@@ -99,7 +99,14 @@ public final class MemberStart {
 
   private void requireConsistent() {
     boolean seeded = !seeds.isEmpty();
-    if (seeded && expect == null && usesRaft()) {
+    boolean noReplica = properties.flag("no-replica");
+    if (noReplica && (!seeded || "gossip".equals(properties.keyword("coordinator")))) {
+      throw new Misconfigured(
+          "dcore.no-replica is set, but "
+              + (seeded ? "gossip has no replicated store" : "dcore.seeds is not"),
+          "join a cluster that has a replicated store, or remove dcore.no-replica");
+    }
+    if (seeded && expect == null && usesRaft() && !noReplica) {
       throw new Misconfigured(
           "dcore.seeds is set, but dcore.expect is not",
           "set dcore.expect to the number of instances that bootstrap the cluster");
@@ -199,6 +206,9 @@ public final class MemberStart {
         usesRaft() ? null : properties.keyword("coordinator"),
         it -> node.coordinator(Coordinators.named(it, endpoints)));
     set("shared-keys", properties.flag("shared-keys"), node::sharedKeys);
+    if (properties.flag("no-replica")) {
+      node.withoutReplica();
+    }
     customizer.accept(node);
     return node;
   }

@@ -82,7 +82,7 @@ public final class GroupApi {
       @Field("The voters' names, or their IDs if the names are unknown.") List<String> voters,
       List<String> voterIds,
       @Field("Empty unless this agent is the leader.") List<Follower> followers,
-      @Field("Null while the replica is opening or stopped.") @Nullable Long keys,
+      @Field("Null unless the agent has a running replica.") @Nullable Long keys,
       long bytes,
       long heldBytes,
       @Field("The store is full when `heldBytes` reaches this limit.") long heldBytesMax,
@@ -92,7 +92,12 @@ public final class GroupApi {
       @Field("Why a newer checkpoint could not be written.") @Nullable String failing,
       @Field("Why the replica is not accepting requests.") @Nullable String stopped,
       @Field(value = "Whether a full disk has stopped the replica.", since = "0.4")
-          boolean diskFull)
+          boolean diskFull,
+      @Field(
+              value =
+                  "If the agent has no replica, the member whose replica it uses and describes.",
+              since = "0.6")
+          @Nullable String upstream)
       implements Led {
     public String name() {
       return origin.name();

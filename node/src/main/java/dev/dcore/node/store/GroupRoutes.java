@@ -13,6 +13,7 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.runtime.AskTransfers;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
+import dev.dcore.kernel.upstream.Upstream;
 import dev.dcore.node.Group;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.endpoints.Json;
@@ -97,7 +98,19 @@ public record GroupRoutes(NodeContext context, StoreFeature store) {
                 .join()),
         Json.orNull(status.failing()),
         Json.orNull(status.stopped()),
-        !status.stopped().isEmpty() && failure().code() == ErrorCode.STORE_FULL);
+        !status.stopped().isEmpty() && failure().code() == ErrorCode.STORE_FULL,
+        store.usesUpstream() ? upstream() : null);
+  }
+
+  private String upstream() throws RequestRefused {
+    return await(context.ask(new Upstream.Ask()))
+        .map(Member::name)
+        .orElseThrow(
+            () ->
+                new RequestRefused(
+                    503,
+                    ErrorCode.UNAVAILABLE,
+                    "this member has just lost the replica that it used: try again"));
   }
 
   private Refusal failure() throws RequestRefused {
@@ -126,7 +139,7 @@ public record GroupRoutes(NodeContext context, StoreFeature store) {
 
   private @Nullable Long count() throws InterruptedException {
     try {
-      return store.homeKeys().count();
+      return store.usesUpstream() ? null : store.homeKeys().count();
     } catch (IOException _) {
       return null; // The replica is opening or has stopped.
     }

@@ -108,6 +108,25 @@ public record GroupSetup(
             : Founding.withoutReplica());
   }
 
+  /// Decides how a member starts that uses other members' replicas.
+  ///
+  /// @throws NodeFailed if the directory holds a store or has helped to bootstrap one. The cluster
+  ///   may depend on its data or its vote, and would wait for a member that seems to be running
+  public Start startWithoutReplica(Path directory, StateKind kind) throws NodeFailed {
+    if (!votersIn(directory).isEmpty()
+        || Files.exists(directory.resolve(LogConfig.DEFAULT.directory()))
+        || Files.exists(directory.resolve(Founding.FILE))
+        || pendingRestore(directory, List.of(), true) != null) {
+      throw new NodeFailed(
+          directory
+              + " holds a store, which a member without a replica would abandon: start the node as"
+              + " before, or with an empty directory");
+    }
+    return new Start(
+        config(directory, kind, List.of()).withoutReplica().awaitingVoters(),
+        Founding.withoutReplica());
+  }
+
   /// Refuses to start a temporary member as one of a store's initial voters.
   private void requireNoVote(Path directory, boolean restored) throws NodeFailed {
     if (restored) {

@@ -64,6 +64,7 @@ public final class StoreFeature implements Feature, Served {
   private final boolean hasUserMachine;
 
   private final boolean hasReplica;
+  private final boolean usesUpstream;
   private final OwnWrites ownWrites;
   private final ReplicaClient replica;
   private final ReplicaGroup home;
@@ -134,6 +135,7 @@ public final class StoreFeature implements Feature, Served {
     this.hasGroup = group != null;
     this.hasUserMachine = group != null && group.machine() instanceof UserMachine;
     this.hasReplica = group != null && group.replica();
+    this.usesUpstream = group != null && !hasReplica && group.awaitsVoters();
     this.coordinator = hasGroup ? "raft" : "gossip";
     this.fallback = new AtomicReference<>(Fallback.atStart(hasGroup, coordinated, options.seeds()));
     this.ownWrites = new OwnWrites(context);
@@ -362,6 +364,16 @@ public final class StoreFeature implements Feature, Served {
     }
   }
 
+  /// Whether this member has no replica, and uses that of another member, its *upstream*.
+  public boolean usesUpstream() {
+    return usesUpstream;
+  }
+
+  /// Whether the shared keys are in the upstream's replica.
+  public boolean hasKeysUpstream() {
+    return usesUpstream && externalKeys == null;
+  }
+
   /// Whether services and settings replicate by gossip.
   public boolean gossips() {
     return gossipsKeys || !sharesKeyValues();
@@ -378,7 +390,7 @@ public final class StoreFeature implements Feature, Served {
     return Optional.empty();
   }
 
-  /// Checks that this node has a replica of the shared keys.
+  /// Checks that this node has a replica of the shared keys, or uses another member's.
   ///
   /// @param featureName the name of the feature that needs the replica. The error message begins
   ///   with it
@@ -396,7 +408,7 @@ public final class StoreFeature implements Feature, Served {
           messagePrefix
               + "but an unnamed state machine has replaced it: give that state machine a name");
     }
-    if (!hasReplica) {
+    if (!hasReplica && !usesUpstream) {
       throw new IllegalStateException(
           messagePrefix + "and %s has none: use a node with a replica".formatted(context.name()));
     }

@@ -219,7 +219,7 @@ function memberRow({ id }) {
 
 function store() {
   const leads = leader();
-  const replicas = model.agents.filter(agent => agent.group);
+  const replicas = model.agents.filter(agent => agent.group && !agent.group.upstream);
   byId('store').hidden = model.agents.length === 0;
   byId('replicas').hidden = replicas.length === 0;
   if (replicas.length === 0) {

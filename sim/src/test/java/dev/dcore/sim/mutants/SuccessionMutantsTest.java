@@ -10,7 +10,7 @@ final class SuccessionMutantsTest extends ScenarioMutantsTest {
       List.of(
           new Mutant(
               "takes-a-later-era-for-a-foreign-store",
-              REPLICA + "StoreEra.java",
+              "kernel/src/main/java/dev/dcore/kernel/restore/StoreEra.java",
               "return related && group != earlier.group && position > earlier.position;",
               "return false;",
               1),

@@ -195,7 +195,8 @@ public final class SimulatedFeed implements RequestHandler, AutoCloseable {
         null,
         null,
         null,
-        false);
+        false,
+        null);
   }
 
   private static TopologyInfo topology() {

@@ -1,4 +1,4 @@
-package dev.dcore.kernel.replica;
+package dev.dcore.kernel.restore;
 
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.identity.NodeId;
@@ -10,16 +10,16 @@ import java.util.List;
 /// group. Replicas send each other this record, so that a replica that was not restored learns that
 /// its data is outdated.
 ///
-/// @param group the number of the era's Raft group ([GroupOrigin#group])
-/// @param lineage the store's id, which is the same in all its eras ([Lineage])
+/// @param group the number of the era's Raft group
+/// @param lineage the store's id, which is the same in all its eras; 0 if unknown
 /// @param position the log index at which the era began; 0 for a store that was never restored
 /// @param voters the era's current voters; empty if the sender does not know them
 /// @param formerVoters the voters listed in the restored backup; set only if the backup had no
 ///   lineage
 /// @param formerGroup the older group that the sender still belongs to, if it is relaying an era
-///   that it has not joined. Otherwise it is [GroupOrigin#UNKNOWN]
+///   that it has not joined. Otherwise it is 0
 /// @param held whether the sender has this era's data
-record StoreEra(
+public record StoreEra(
     long group,
     long lineage,
     long position,
@@ -27,7 +27,7 @@ record StoreEra(
     List<NodeId> formerVoters,
     long formerGroup,
     boolean held) {
-  static final RecordCodec<StoreEra> CODEC =
+  public static final RecordCodec<StoreEra> CODEC =
       RecordCodec.<StoreEra>of("store-era")
           .fixed(1, StoreEra::group)
           .fixed(2, StoreEra::lineage)
@@ -47,20 +47,20 @@ record StoreEra(
                       in.number(6),
                       in.flag(7)));
 
-  StoreEra {
+  public StoreEra {
     voters = List.copyOf(voters);
     formerVoters = List.copyOf(formerVoters);
   }
 
   /// Returns an era whose voters are unknown.
-  static StoreEra of(long group, long lineage, long position) {
-    return new StoreEra(group, lineage, position, List.of(), List.of(), GroupOrigin.UNKNOWN, false);
+  public static StoreEra of(long group, long lineage, long position) {
+    return new StoreEra(group, lineage, position, List.of(), List.of(), 0, false);
   }
 
   /// Returns a copy for a replica that relays this era without having its data.
   ///
   /// @param ownGroup the older group to which that replica still belongs
-  StoreEra relayedBy(long ownGroup) {
+  public StoreEra relayedBy(long ownGroup) {
     return new StoreEra(group, lineage, position, voters, formerVoters, ownGroup, false);
   }
 
@@ -69,9 +69,9 @@ record StoreEra(
   /// Eras of one store normally have the same lineage, but backups of release 0.3 and earlier have
   /// none. Two eras therefore also count as related if they have a voter in common. This works
   /// because a node id can appear in two Raft groups only as the result of a restore.
-  boolean supersedes(StoreEra earlier) {
+  public boolean supersedes(StoreEra earlier) {
     boolean related =
-        (lineage != Lineage.UNKNOWN && lineage == earlier.lineage)
+        (lineage != 0 && lineage == earlier.lineage)
             || formerGroup == earlier.group
             || !Collections.disjoint(voters, earlier.voters)
             || !Collections.disjoint(formerVoters, earlier.voters);

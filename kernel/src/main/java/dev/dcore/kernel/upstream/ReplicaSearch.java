@@ -1,0 +1,224 @@
+package dev.dcore.kernel.upstream;
+
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.resilience.BackoffPolicy;
+import dev.dcore.kernel.restore.StoreEra;
+import dev.dcore.kernel.service.DurableValue;
+import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.service.Timers;
+import dev.dcore.kernel.transport.MalformedFrame;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds a replica of the member's store, by asking one candidate at a time.
+///
+/// Each member ranks the candidates by a hash of both ids (rendezvous hashing), and returns to a
+/// better one when it can. That spreads the members evenly, also after a rolling restart.
+///
+/// Invariant: the first store found is saved before it is used. From then on, only that store and
+/// its restores are accepted.
+final class ReplicaSearch {
+  private static final BackoffPolicy BACKOFF =
+      new BackoffPolicy(Duration.ofMillis(20).toNanos(), Duration.ofSeconds(1).toNanos());
+
+  /// The mean time between attempts to move from a healthy upstream to a better ranked one.
+  private static final long REBALANCE_NANOS = Duration.ofMinutes(1).toNanos();
+
+  /// How often a new member asks a candidate that awaits the bootstrap. The others probably wait
+  /// too, and asking each would cost a handshake.
+  private static final int BOOTSTRAP_ATTEMPTS = 16;
+
+  interface Listener {
+    /// Offers a replica that has opened a link. The search continues unless [#use] is called.
+    void onFound(Member replica, long link, LinkMessages.Welcome welcome);
+  }
+
+  private enum Timer {
+    ASK
+  }
+
+  private final Host host;
+  private final long timeoutNanos;
+  private final Listener listener;
+  private final DurableValue savedStore;
+  private final Timers<Timer> timers;
+  private final Choice random;
+
+  /// Why each candidate could not serve this member when it was last asked, oldest first.
+  private final LinkedHashMap<NodeId, Refusal> refusals = new LinkedHashMap<>();
+
+  /// The candidates that have had their turn in this pass.
+  private final Set<NodeId> asked = new TreeSet<>();
+
+  private @Nullable StoreEra store;
+  private NodeId current = NodeId.NONE;
+  private boolean healthy;
+  private boolean asking;
+  private int attempts;
+
+  ReplicaSearch(Host host, long timeoutNanos, Listener listener) {
+    this.host = host;
+    this.timeoutNanos = timeoutNanos;
+    this.listener = listener;
+    this.savedStore = host.value("dcore-upstream");
+    this.timers = host.timers(_ -> askNext());
+    this.random = host.choices().choice("search");
+  }
+
+  void start() {
+    if (savedStore.get().length > 0) {
+      store = StoreEra.CODEC.decodeOwn(savedStore.get(), "service-dcore-upstream");
+    }
+    schedule();
+  }
+
+  /// Records the member's upstream. An unhealthy one has time for an election before it is left.
+  void use(NodeId upstream, boolean isHealthy) {
+    if (!upstream.equals(current) || isHealthy != healthy) {
+      current = upstream;
+      healthy = isHealthy;
+      attempts = 0;
+      asked.clear();
+      refusals.clear();
+      timers.set(Timer.ASK, healthy ? rebalanceNanos() : timeoutNanos);
+    }
+  }
+
+  void onLost(Refusal why) {
+    asked.clear();
+    asked.add(current);
+    refusals.putLast(current, why);
+    current = NodeId.NONE;
+    healthy = false;
+    attempts = 0;
+    schedule();
+  }
+
+  private long rebalanceNanos() {
+    return REBALANCE_NANOS / 2 + random.between(0, REBALANCE_NANOS);
+  }
+
+  private void schedule() {
+    timers.set(
+        Timer.ASK, healthy ? rebalanceNanos() : BACKOFF.pauseNanos(attempts, random::between));
+  }
+
+  private List<Member> candidates() {
+    List<Member> members = host.members();
+    long self = members.getFirst().id().low();
+    return members.stream()
+        .skip(1)
+        .filter(each -> each.state().participates() && !WithoutReplica.marks(each))
+        .sorted(
+            Comparator.comparing((Member each) -> !each.alive())
+                .thenComparing(Member::temporary)
+                .thenComparingLong(each -> Mix.combine(self, each.id().low())))
+        .takeWhile(each -> !healthy || !each.id().equals(current))
+        .filter(each -> !each.id().equals(current))
+        .toList();
+  }
+
+  private void askNext() {
+    List<Member> candidates = asking ? List.of() : candidates();
+    attempts = Math.max(attempts, attempts + 1); // Saturates.
+    if (candidates.isEmpty()) {
+      schedule();
+      return;
+    }
+    refusals.keySet().removeIf(id -> host.member(id) == null);
+    if (candidates.stream().map(Member::id).allMatch(asked::contains)) {
+      asked.clear();
+    }
+    Member next =
+        candidates.stream().filter(each -> asked.add(each.id())).findFirst().orElseThrow();
+    long link = random.bits() >>> 1;
+    asking = true;
+    host.call(
+        next.id(),
+        Downstreams.SUBJECT,
+        LinkMessages.REQUESTS.encode(new LinkMessages.Open(link)),
+        timeoutNanos,
+        outcome ->
+            Link.dispatch(
+                outcome, body -> onWelcome(next, link, body), why -> onRefused(next, why)));
+  }
+
+  private void onWelcome(Member replica, long link, byte[] body) {
+    try {
+      LinkMessages.Welcome welcome = LinkMessages.WELCOME.decode(body);
+      Runnable offer =
+          () -> {
+            asking = false;
+            refusals.remove(replica.id());
+            schedule();
+            listener.onFound(replica, link, welcome);
+          };
+      if (store == null || welcome.store().supersedes(store)) {
+        store = welcome.store();
+        savedStore.save(StoreEra.CODEC.encode(store), offer);
+      } else if (welcome.store().group() == store.group()) {
+        offer.run();
+      } else {
+        onRefused(
+            replica,
+            new Refusal(
+                ErrorCode.CONFLICT,
+                "it holds another store than this member has used; to switch to that store, start this"
+                    + " member with an empty directory"));
+      }
+    } catch (MalformedFrame e) {
+      onRefused(replica, Link.unreadable(e));
+    }
+  }
+
+  private void onRefused(Member candidate, Refusal why) {
+    asking = false;
+    refusals.putLast(candidate.id(), why);
+    if (store == null
+        && why.code() == ErrorCode.UNAVAILABLE
+        && attempts % BOOTSTRAP_ATTEMPTS != 0) {
+      asked.remove(candidate.id());
+    }
+    schedule();
+  }
+
+  /// Explains why there is no upstream. A replica's reason is preferred to "I have no replica".
+  String obstacle() {
+    for (Map.Entry<NodeId, Refusal> each : refusals.reversed().entrySet()) {
+      Member member = host.member(each.getKey());
+      ErrorCode code = each.getValue().code();
+      if (member != null && member.state().participates() && code != ErrorCode.NOT_FOUND) {
+        return member.name()
+            + (code == ErrorCode.UNSUPPORTED
+                ? " runs a release before 0.6: upgrade the members that hold the store"
+                : " cannot serve it: " + each.getValue().sentence());
+      }
+    }
+    return "has found no member with one: check its seeds, and start the members that hold the store";
+  }
+
+  /// Returns why a majority of these voters has stopped, or [Refusal#NONE] if it has not.
+  Refusal stoppedMajority(List<NodeId> voters) {
+    List<Refusal> stopped =
+        voters.stream()
+            .flatMap(id -> Stream.ofNullable(refusals.get(id)))
+            .filter(
+                why ->
+                    why.code() == ErrorCode.STORE_FULL
+                        || why.code() == ErrorCode.FAILED_PRECONDITION)
+            .toList();
+    return 2 * stopped.size() > voters.size() ? stopped.getFirst() : Refusal.NONE;
+  }
+}
