@@ -104,7 +104,7 @@ abstract class DcoreContract {
   void theQueriedMemberIsListedFirst() throws Exception {
     List<String> names = at(2).members().stream().map(Member::name).toList();
 
-    assertEquals("n2", names.getFirst());
+    assertEquals(at(2) instanceof Node member ? member.name() : "n2", names.getFirst());
     assertTrue(names.containsAll(List.of("n1", "n3")), names::toString);
     assertNotEquals(at(1).name(), at(2).name());
   }

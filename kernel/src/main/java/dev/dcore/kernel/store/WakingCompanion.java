@@ -5,11 +5,12 @@ import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.persistence.state.Entry;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /// The unreplicated part ([Companion]) of the queue and topic state machines. It notifies the
@@ -23,28 +24,18 @@ import java.util.function.LongSupplier;
 /// Installing a snapshot notifies every watch, because the snapshot may contain new items.
 @Internal
 public abstract class WakingCompanion implements Companion {
-  /// The maximum number of watches. The limit bounds the cost of a write, because each written key
-  /// is compared with every watch. A node needs only one watch per queue or topic, no matter how
-  /// many consumers are waiting on it.
-  private static final int WATCHES_MAX = 1_000;
+  /// The maximum number of watched names. The limit bounds the cost of a write, because each
+  /// written key is compared with every name.
+  private static final int NAMES_MAX = 1_000;
 
-  private static final class Watch {
-    private final byte[] prefix;
-    private long dueNanos = NEVER;
+  /// The key prefix of each watch.
+  private final Map<Long, byte[]> prefixes = new TreeMap<>();
 
-    Watch(byte[] prefix) {
-      this.prefix = prefix;
-    }
+  /// The watches of each prefix. Hundreds of members without a replica may wait for one queue.
+  private final Map<byte[], Set<Long>> watches = new TreeMap<>(Arrays::compareUnsigned);
 
-    boolean matches(Entry entry) {
-      byte[] key = entry.key();
-      return !entry.tombstone()
-          && key.length >= prefix.length
-          && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
-    }
-  }
-
-  private final Map<Long, Watch> watches = new LinkedHashMap<>();
+  /// The pending notification of each watch that has one.
+  private final Map<Long, Long> due = new TreeMap<>();
 
   /// Supplies the logical time. It is set when a watch begins or a snapshot is installed.
   private LongSupplier clock = () -> 0;
@@ -60,23 +51,36 @@ public abstract class WakingCompanion implements Companion {
   public void applied(long nowNanos, Applied applied) {
     if (!watches.isEmpty() && applied instanceof Applied.Executed executed) {
       for (Entry entry : executed.written()) {
-        for (Watch each : watches.values()) {
-          if (each.matches(entry)) {
-            // Report 0 for an item that is already due. Consumers can only estimate the logical
-            // clock. If they were given the exact due time and their estimate lagged, they would
-            // wait needlessly.
-            long due = dueNanos(entry);
-            each.dueNanos = due <= clock.getAsLong() ? 0 : Math.min(each.dueNanos, due);
-          }
-        }
+        watches.forEach(
+            (prefix, ids) -> {
+              if (matches(prefix, entry)) {
+                wake(ids, dueNanos(entry));
+              }
+            });
       }
+    }
+  }
+
+  private static boolean matches(byte[] prefix, Entry entry) {
+    byte[] key = entry.key();
+    return !entry.tombstone()
+        && key.length >= prefix.length
+        && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+  }
+
+  private void wake(Set<Long> ids, long dueNanos) {
+    if (dueNanos != NEVER) {
+      // Report 0 for an item that is already due. Consumers can only estimate the logical clock. If
+      // they were given the exact due time and their estimate lagged, they would wait needlessly.
+      long reported = dueNanos <= clock.getAsLong() ? 0 : dueNanos;
+      ids.forEach(id -> due.merge(id, reported, Math::min));
     }
   }
 
   @Override
   public void restored(StateHistory state) {
     clock = state.clock();
-    watches.values().forEach(each -> each.dueNanos = 0);
+    prefixes.keySet().forEach(id -> due.put(id, 0L));
   }
 
   @Override
@@ -87,47 +91,38 @@ public abstract class WakingCompanion implements Companion {
 
   @Override
   public String watch(long watch, byte[] question, StateHistory state) {
-    if (watches.size() >= WATCHES_MAX) {
-      return "this node is already watching "
-          + WATCHES_MAX
-          + " queues or topics, which is the limit";
+    byte[] prefix = watched(new String(question, StandardCharsets.UTF_8));
+    if (watches.size() >= NAMES_MAX && !watches.containsKey(prefix)) {
+      return "this node is already watching " + NAMES_MAX + " queues or topics, which is the limit";
     }
     clock = state.clock();
-    watches.put(watch, new Watch(watched(new String(question, StandardCharsets.UTF_8))));
+    prefixes.put(watch, prefix);
+    watches.computeIfAbsent(prefix, _ -> new TreeSet<>()).add(watch);
     return ""; // An empty reason accepts the watch.
   }
 
   @Override
   public List<Occupancy> occupancy() {
-    return List.of(new Occupancy("awaited_names", watches.size(), WATCHES_MAX));
+    return List.of(new Occupancy("awaited_names", watches.size(), NAMES_MAX));
   }
 
   @Override
   public void endWatch(long watch) {
-    watches.remove(watch);
+    due.remove(watch);
+    byte[] prefix = prefixes.remove(watch);
+    if (prefix != null) {
+      watches.computeIfPresent(prefix, (_, ids) -> ids.remove(watch) && ids.isEmpty() ? null : ids);
+    }
   }
 
   @Override
   public List<Long> ready() {
-    List<Long> ready = new ArrayList<>();
-    watches.forEach(
-        (watch, each) -> {
-          if (each.dueNanos != NEVER) {
-            ready.add(watch);
-          }
-        });
-    return ready;
+    return List.copyOf(due.keySet());
   }
 
   @Override
   public List<byte[]> take(long watch) {
-    Watch watched = watches.get(watch);
-    if (watched == null || watched.dueNanos == NEVER) {
-      return List.of();
-    }
-    byte[] notice = new byte[Long.BYTES];
-    Bytes.putLong(notice, 0, watched.dueNanos);
-    watched.dueNanos = NEVER;
-    return List.of(notice);
+    Long dueNanos = due.remove(watch);
+    return dueNanos == null ? List.of() : List.of(Bytes.ofLong(dueNanos));
   }
 }

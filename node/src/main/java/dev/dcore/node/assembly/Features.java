@@ -22,6 +22,7 @@ import dev.dcore.node.coordination.Sessions;
 import dev.dcore.node.crdt.CrdtFeature;
 import dev.dcore.node.dashboard.DashboardFeature;
 import dev.dcore.node.diagnostics.DiagnosticsFeature;
+import dev.dcore.node.etcd.UpstreamReads;
 import dev.dcore.node.members.CommonOptions;
 import dev.dcore.node.members.MembersFeature;
 import dev.dcore.node.members.OptionComparison;
@@ -67,6 +68,9 @@ final class Features implements Feature {
   final CatalogueFeature catalogue;
   final ResourcesFeature resources;
   final ApplicationsFeature applications;
+
+  /// Null until first use. Guarded by this.
+  private @Nullable UpstreamReads upstreamReads;
 
   /// The objects that [MemberBuilder] creates before the features.
   ///
@@ -147,6 +151,14 @@ final class Features implements Feature {
                 scope -> new RunContext(node, scope)));
     add(new AuditFeature(context, messages, audit, auditSources(setup, store)));
     add(new RemoteFeature(context, store, audit));
+    messages.onUnordered(UpstreamReads.NAME, (request, _) -> upstreamReads().serve(request));
+  }
+
+  private synchronized UpstreamReads upstreamReads() {
+    if (upstreamReads == null) {
+      upstreamReads = new UpstreamReads(store);
+    }
+    return upstreamReads;
   }
 
   private static AuditFeature.Sources auditSources(Setup setup, StoreFeature store) {

@@ -17,6 +17,7 @@ import dev.dcore.node.TooManyRequests;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.Pass;
 import dev.dcore.node.store.ReplicaClient;
+import dev.dcore.node.store.StoreFeature;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -77,16 +78,16 @@ final class EtcdCalls {
   /// The latest check of [#supported], which concurrent calls share. Guarded by this.
   private @Nullable CompletableFuture<?> probing;
 
-  EtcdCalls(ReplicaClient replica, BooleanSupplier hasLeader, EtcdLimits limits) {
+  EtcdCalls(StoreFeature store, BooleanSupplier hasLeader, EtcdLimits limits) {
     this.limits = limits;
     this.hasLeader = hasLeader;
-    this.replica = replica;
+    this.replica = store.homeReplica();
     this.reads =
         new AsyncSemaphore(
             Math.clamp(Platform.current().memoryMax() / HEAP_BYTES_PER_PERMIT, 2, READ_PERMITS_MAX),
             replica.context().scheduler());
     this.writes = new AsyncSemaphore(WRITE_PERMITS, replica.context().scheduler());
-    this.large = new LargeReads(replica);
+    this.large = new LargeReads(store);
   }
 
   long revision() {
@@ -282,7 +283,7 @@ final class EtcdCalls {
         .thenCompose(
             response ->
                 isTooLarge(response)
-                    ? large.read(query, abandoned)
+                    ? large.read(query, level, abandoned)
                     : CompletableFuture.completedFuture(response));
   }
 

@@ -4,13 +4,16 @@ import dev.dcore.io.platform.ClientMemory;
 import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.kernel.etcd.EtcdLimits;
+import dev.dcore.kernel.etcd.EtcdMessages;
 import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.EtcdQueries;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.store.ReplicaClient;
+import dev.dcore.node.store.StoreFeature;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -28,13 +31,15 @@ final class LargeReads {
   /// largest possible value can always be read.
   private static final long BUDGET_BYTES_MIN = EtcdLimits.LARGEST.requestBytesMax() + (1L << 10);
 
+  private final StoreFeature store;
   private final ReplicaClient replica;
   private final long bytesMax;
   private final ClientMemory memory = ClientMemory.current();
   private final AsyncSemaphore permits;
 
-  LargeReads(ReplicaClient replica) {
-    this.replica = replica;
+  LargeReads(StoreFeature store) {
+    this.store = store;
+    this.replica = store.homeReplica();
     this.bytesMax = Math.min(Platform.current().memoryMax() / HEAP_DIVISOR, RESPONSE_BYTES_MAX);
     this.permits = new AsyncSemaphore(1, replica.context().scheduler());
   }
@@ -42,14 +47,33 @@ final class LargeReads {
   /// Runs a query on a new snapshot, once the earlier large reads have finished.
   ///
   /// @param abandoned whether the client has given up, in which case the query is skipped
-  CompletableFuture<EtcdResponse> read(EtcdRequest.Query query, BooleanSupplier abandoned) {
+  CompletableFuture<EtcdResponse> read(
+      EtcdRequest.Query query, ReadLevel level, BooleanSupplier abandoned) {
+    if (!store.usesUpstream()) {
+      return readSnapshot(query, bytesMax, abandoned);
+    }
+    var request =
+        new UpstreamReads.Request(
+            EtcdMessages.QUERIES.encode(query), level == ReadLevel.LOCAL, responseBytesMax());
+    return permits.run(
+        abandoned,
+        () ->
+            replica
+                .context()
+                .scheduler()
+                .supply(() -> UpstreamReads.fetch(store, request))
+                .exceptionallyCompose(LargeReads::snapshotFailure));
+  }
+
+  CompletableFuture<EtcdResponse> readSnapshot(
+      EtcdRequest.Query query, long limitBytes, BooleanSupplier abandoned) {
     return permits.run(
         abandoned,
         () ->
             replica
                 .request(new GroupRequest.TakeSnapshot(), GroupAnswer.Snapshot.class)
                 .exceptionallyCompose(LargeReads::snapshotFailure)
-                .thenApply(snapshot -> answer(query, snapshot.view())));
+                .thenApply(snapshot -> answer(query, snapshot.view(), limitBytes)));
   }
 
   /// Converts a failure to take a snapshot into an etcd error. Such a failure means either that the
@@ -60,11 +84,15 @@ final class LargeReads {
     return EtcdCalls.failed(busy ? EtcdError.TOO_MANY_REQUESTS : EtcdError.STOPPED);
   }
 
-  private EtcdResponse answer(EtcdRequest.Query query, StateView snapshot) {
+  private EtcdResponse answer(EtcdRequest.Query query, StateView snapshot, long limitBytes) {
     try (snapshot) {
-      // Use at most half of the clients' memory budget, because encoding copies the response.
-      long budget = Math.max(BUDGET_BYTES_MIN, memory.bytesMax(ClientMemory.Use.ETCD) / 2);
-      return EtcdQueries.answer(query, snapshot, Math.min(bytesMax, budget));
+      return EtcdQueries.answer(query, snapshot, Math.min(limitBytes, responseBytesMax()));
     }
+  }
+
+  long responseBytesMax() {
+    // Use at most half of the clients' memory budget, because encoding copies the response.
+    long budget = Math.max(BUDGET_BYTES_MIN, memory.bytesMax(ClientMemory.Use.ETCD) / 2);
+    return Math.min(bytesMax, budget);
   }
 }

@@ -57,6 +57,7 @@ public final class StoreFeature implements Feature, Served {
           "this node has no standalone store: use its group's store");
 
   private final NodeContext context;
+  private final Messages messages;
   private final String storageEngine;
   private final boolean hasGroup;
 
@@ -131,6 +132,7 @@ public final class StoreFeature implements Feature, Served {
       boolean gossipsKeys) {
     GroupConfig group = options.group();
     this.context = context;
+    this.messages = messages;
     this.storageEngine = storageEngine;
     this.hasGroup = group != null;
     this.hasUserMachine = group != null && group.machine() instanceof UserMachine;
@@ -319,6 +321,10 @@ public final class StoreFeature implements Feature, Served {
   /// Returns the record of the standalone store's write times and deletions.
   public OwnWrites ownWrites() {
     return ownWrites;
+  }
+
+  public Messages messages() {
+    return messages;
   }
 
   public KeptAccess keptAccess() {

@@ -42,6 +42,9 @@ final class PairsTest {
   /// Long enough for a session to expire, and for its successor to take over.
   private static final Duration SETTLING = LinearizableStore.LEASE.multipliedBy(2);
 
+  /// The only row that needs a replica.
+  private static final String BACKUP = "take a backup";
+
   private final List<String> problems = new ArrayList<>();
 
   @Test
@@ -69,27 +72,41 @@ final class PairsTest {
   @ParameterizedTest
   @EnumSource
   void eachFeatureDoesWhatTheManualSays(Condition condition) throws IOException {
-    List<Pair> pairs = new ArrayList<>();
-    simulate(() -> run(condition, pairs));
+    check(condition, false);
+  }
 
-    column(condition)
-        .forEach(
-            (name, expected) -> {
-              List<Pair> own = pairs.stream().filter(each -> each.row.name().equals(name)).toList();
-              if (!expected.equals(cell(own))) {
-                problems.add("the manual says \"" + expected + "\" for " + name + ", but: " + own);
-              }
-            });
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource(names = {"TEAM", "WITHDRAWAL", "QUOTA", "RESTORE"})
+  void soItDoesThroughAMemberWithoutAReplica(Condition condition) throws IOException {
+    check(condition, true);
+  }
+
+  private void check(Condition condition, boolean withoutReplica) throws IOException {
+    List<Pair> pairs = new ArrayList<>();
+    simulate(() -> run(condition, withoutReplica, pairs));
+    SortedMap<String, String> cells = column(condition);
+    if (withoutReplica) {
+      cells.put(BACKUP, "-");
+    }
+    cells.forEach(
+        (name, expected) -> {
+          List<Pair> own = pairs.stream().filter(each -> each.row.name().equals(name)).toList();
+          if (!expected.equals(cell(own))) {
+            problems.add("the manual says \"" + expected + "\" for " + name + ", but: " + own);
+          }
+        });
     assertTrue(problems.isEmpty(), () -> String.join("\n", problems));
   }
 
-  private void run(Condition condition, List<Pair> all) throws Exception {
-    Site site = new Site(condition == Condition.GOSSIP);
+  private void run(Condition condition, boolean withoutReplica, List<Pair> all) throws Exception {
+    Site site = new Site(condition == Condition.GOSSIP, withoutReplica);
     List<Caller> callers = condition.callers(site);
     for (Caller caller : callers.reversed()) {
       Rows.all().stream()
           .map(method -> new Pair(method, condition, caller))
           .filter(pair -> caller.isMember() || !pair.row.membersOnly())
+          .filter(pair -> !withoutReplica || !pair.row.name().equals(BACKUP))
           .forEach(all::add);
     }
     List<Pair> pairs = all.stream().filter(each -> !each.row.last()).toList();

@@ -47,6 +47,8 @@ final class Site {
   /// The name of the state machine, the application, the resource type and the request handler.
   static final String SHARED = PREFIX + "shared";
 
+  private static final String WITHOUT_REPLICA = "no-replica";
+
   static final Duration TIMEOUT = Duration.ofSeconds(15);
   static final List<String> AGENTS = List.of("n1", "n2", "n3");
 
@@ -58,7 +60,8 @@ final class Site {
   private final List<NodeId> voters = new ArrayList<>();
   private final boolean gossips;
 
-  Site(boolean gossips) throws Exception {
+  /// @param withoutReplica whether all callers use a fourth member, which has no replica
+  Site(boolean gossips, boolean withoutReplica) throws Exception {
     this.gossips = gossips;
     Credentials.makeAuthority(root.resolve("authority"), "dcore");
     for (String name : AGENTS) {
@@ -68,6 +71,10 @@ final class Site {
     if (!gossips) {
       witness().keyValues().put("first", "write");
       Dcore.await(witness().group().orElseThrow().transferLeadership(voters.getFirst()));
+    }
+    if (withoutReplica) {
+      NodeId _ = install(WITHOUT_REPLICA);
+      start(WITHOUT_REPLICA);
     }
     Thread.sleep(Duration.ofSeconds(3));
   }
@@ -94,8 +101,9 @@ final class Site {
   }
 
   /// Returns a member as a caller, and starts it first unless it is an agent.
-  Caller member(String name) throws Exception {
-    if (!AGENTS.contains(name)) {
+  Caller member(String wanted) throws Exception {
+    String name = nodes.containsKey(WITHOUT_REPLICA) ? WITHOUT_REPLICA : wanted;
+    if (!nodes.containsKey(name)) {
       NodeId _ = install(name);
       start(name);
       Thread.sleep(Duration.ofSeconds(3));
@@ -114,13 +122,13 @@ final class Site {
   private Caller client(String holder, String parameter, String right) throws Exception {
     String token = owner("n1").post("/v1/access", "name", holder, parameter, right).exact("token");
     List<AdminClient> agents = new ArrayList<>();
-    for (String name : AGENTS) {
+    for (String name : nodes.containsKey(WITHOUT_REPLICA) ? List.of(WITHOUT_REPLICA) : AGENTS) {
       agents.add(new AdminClient(name, owner(name).address(), token, owner(name).trust()));
     }
     return new Caller(
         holder,
         DcoreClient.of(() -> agents),
-        () -> agents.get(node("n1").whenDown().isDone() ? 1 : 0));
+        () -> agents.get(node("n1").whenDown().isDone() ? 1 % agents.size() : 0));
   }
 
   void backUp() throws Exception {
@@ -164,7 +172,7 @@ final class Site {
           .voters(voters.stream().map(NodeId::toString).toArray(String[]::new))
           .stateMachine(SHARED, new Marks());
     }
-    Node node = builder.start();
+    Node node = (name.equals(WITHOUT_REPLICA) ? builder.withoutReplica() : builder).start();
     nodes.put(name, node);
     var _ = node.messages().on(SHARED, String.class, (text, _) -> echo(text));
     var _ = node.messages().reliable(SHARED).on(SHARED, String.class, (text, _) -> echo(text));
