@@ -46,12 +46,15 @@ final class Deployment {
   /// exceed it even in a short run.
   static final Duration STOP_TIMEOUT = Duration.ofSeconds(6);
 
-  /// The name of the member that has no replica.
+  /// The name of a member that has no replica, and is given the voters' ids.
   static final String PROGRAM = "p1";
 
   /// The names of the members that embed a replica. They are never restored from a backup, and
   /// their configuration never changes.
   static final List<String> EMBEDDED = List.of("e1", "e2");
+
+  /// The names of the members that [#fillUp] adds start with this.
+  static final String THIN_PREFIX = "t";
 
   private static final String CLUSTER = "dcore";
 
@@ -111,6 +114,15 @@ final class Deployment {
     for (String name : EMBEDDED) {
       ids.put(name, prepare(name));
       start(name);
+    }
+  }
+
+  /// Adds members without a replica until the cluster has this size. They find the voters by
+  /// themselves, and keep running during a restore.
+  void fillUp(int members) throws IOException, InterruptedException {
+    for (int i = 1; incarnations.size() < members; i++) {
+      var _ = prepare(THIN_PREFIX + i);
+      start(THIN_PREFIX + i);
     }
   }
 
@@ -194,6 +206,8 @@ final class Deployment {
     builder.stopTimeout(STOP_TIMEOUT).seeds(addresses.values().toArray(String[]::new));
     if (name.equals(PROGRAM)) {
       builder.clientOf(voters());
+    } else if (name.startsWith(THIN_PREFIX)) {
+      builder.withoutReplica();
     } else {
       (incarnation.isEmbedded() ? embeddedBootstrapSetting : bootstrapSetting()).accept(builder);
     }

@@ -96,7 +96,7 @@ final class EtcdClients implements FeatureWorkload {
 
   @Override
   public ApplicationRun start(Load load) {
-    if (!load.incarnation.hasReplica()) {
+    if (!load.incarnation.canWatch()) {
       return () -> {};
     }
     EtcdService etcd = MemberNode.of(load.node()).etcd();

@@ -49,8 +49,8 @@ final class Incarnation {
     return down != null && !down.isDone();
   }
 
-  /// Returns whether this node has a replica of the store. All nodes but one do.
-  boolean hasReplica() {
+  /// Returns whether this node can watch the store. All nodes but one can.
+  boolean canWatch() {
     return !name.equals(Deployment.PROGRAM);
   }
 

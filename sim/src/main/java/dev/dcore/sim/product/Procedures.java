@@ -310,7 +310,7 @@ final class Procedures {
   private List<String> nodesToStop(boolean newDisks) {
     return newDisks
         ? deployment.incarnations().stream()
-            .filter(it -> !it.isEmbedded())
+            .filter(it -> !it.isEmbedded() && !it.name.startsWith(Deployment.THIN_PREFIX))
             .map(it -> it.name)
             .toList()
         : deployment.replicas();

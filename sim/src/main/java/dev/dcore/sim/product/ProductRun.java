@@ -68,6 +68,9 @@ final class ProductRun {
   private @Nullable Faults faults;
   private List<Procedure> allowedProcedures = List.of(Procedure.values());
 
+  /// The size to which [#enlarge] grows the cluster, or 0.
+  private int members;
+
   ProductRun(ProductScenario.Settings settings) {
     this.settings = settings;
     simulation.observe(Observer.both(simulation.observer(), runState));
@@ -122,6 +125,11 @@ final class ProductRun {
     allowedProcedures = List.of(procedure);
   }
 
+  /// Enables encryption, and adds learners and members without a replica, up to this cluster size.
+  void enlarge(int size) {
+    members = size;
+  }
+
   /// Replaces the randomly chosen workloads with clients of etcd's API. Restores are disabled,
   /// because these clients cannot tell which writes a restore undoes.
   void etcd() {
@@ -151,16 +159,18 @@ final class ProductRun {
             && simulation.choices("product").choice("hands-over").chance(0.5);
     Deployment deployment =
         new Deployment(runState, managesVoters ? settings.nodes() : 0, this::install);
-    if (chosen.contains(Procedure.ROTATE_KEYS)) {
+    if (members > 0 || chosen.contains(Procedure.ROTATE_KEYS)) {
       deployment.enableEncryption();
     }
     // Start a new cluster, and wait until all nodes agree on the members and the leader.
     deployment.bootstrap(settings.nodes(), random.chance(0.5));
     Eventually.await("the cluster does not start", deployment::findDisagreement);
-    if (chosen.contains(Procedure.RESTORE)
-        && simulation.choices("product").choice("embedded").chance(0.6)) {
+    if (members > 0
+        || (chosen.contains(Procedure.RESTORE)
+            && simulation.choices("product").choice("embedded").chance(0.6))) {
       deployment.embed();
-      Eventually.await("the embedded members do not join", deployment::findDisagreement);
+      deployment.fillUp(members);
+      Eventually.await("the further members do not join", deployment::findDisagreement);
     }
 
     // This plan contains no faults, and only defines when the fault period begins and ends. The

@@ -45,7 +45,7 @@ final class Transfers implements FeatureWorkload {
   @Override
   public ApplicationRun start(Load load) {
     load.repeat("commit a transaction", 1_500, () -> transfer(load));
-    if (!load.incarnation.hasReplica()) {
+    if (!load.incarnation.canWatch()) {
       return () -> {};
     }
     load.context.thread(
@@ -181,8 +181,7 @@ final class Transfers implements FeatureWorkload {
     }
     return incarnations.stream()
         .filter(
-            incarnation ->
-                incarnation.hasReplica() && !stored.equals(views.get(incarnation.number)))
+            incarnation -> incarnation.canWatch() && !stored.equals(views.get(incarnation.number)))
         .map(incarnation -> "the watcher of " + incarnation + " differs from the store")
         .findFirst();
   }

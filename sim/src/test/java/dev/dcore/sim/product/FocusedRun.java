@@ -42,6 +42,12 @@ public final class FocusedRun {
         .run(_ -> {}, run -> run.only(Procedures.Procedure.RESTORE));
   }
 
+  /// Runs a swarm on a cluster of this size, in which five members have a replica.
+  public static ScenarioResult ofMembers(long seed, int members) {
+    return new ProductScenario(ProductScenario.Settings.swarm(seed, 3), RunChoices.plain())
+        .run(_ -> {}, run -> run.enlarge(members));
+  }
+
   private static ScenarioResult run(
       long seed, RunChoices log, Function<RunState, List<FeatureWorkload>> workloads) {
     return new ProductScenario(ProductScenario.Settings.of(seed, 3), log)

@@ -85,7 +85,7 @@ final class AccessHolders {
   /// Tries every credential once.
   void tryAll(boolean settled) throws Exception {
     for (Credential each : credentials.reversed()) {
-      var _ = attempt(each, telling(each), pick(SecuredAgents.NAMES), settled);
+      var _ = attempt(each, telling(each), pick(agents.names), settled);
     }
   }
 
@@ -94,7 +94,7 @@ final class AccessHolders {
     List<Credential> own = credentials.stream().filter(each -> each.name().equals(name)).toList();
     for (Credential each : own) {
       if (each.origin() == null || own.indexOf(each) >= own.size() - 4) {
-        for (String agent : SecuredAgents.NAMES) {
+        for (String agent : agents.names) {
           var _ = attempt(each, random.nextInt(3) > 0 ? telling(each) : any(each), agent, settled);
         }
         if (each.kind().isToken() && !leases.isEmpty()) {
@@ -110,7 +110,7 @@ final class AccessHolders {
   }
 
   private void tryLease(Credential who, Lease lease, boolean settled) throws Exception {
-    String agent = pick(SecuredAgents.NAMES);
+    String agent = pick(agents.names);
     // Most leases should last until their holder's next grant.
     if (attempt(who, new Renew(lease), agent, settled) == Outcome.SERVED && random.nextInt(5) > 0) {
       return;
@@ -174,7 +174,7 @@ final class AccessHolders {
     Span now = new Span(Simulated.nanos(), Simulated.nanos());
     for (Call call : calls) {
       if (model.verdict(who, call, now) == Verdict.ALLOWED) {
-        String agent = pick(SecuredAgents.NAMES);
+        String agent = pick(agents.names);
         var outcome = new FutureTask<>(() -> new AccessCalls(agents, agent).make(who, call, false));
         Thread.startVirtualThread(outcome);
         waits.add(new Wait(who, call, agent, outcome));

@@ -48,10 +48,21 @@ public final class AccessWorkload implements LongFunction<List<String>> {
 
   private static final Duration RECOVERY = Duration.ofSeconds(90);
 
+  private final int members;
+
+  public AccessWorkload() {
+    this(SecuredAgents.NAMES.size());
+  }
+
+  public AccessWorkload(int members) {
+    this.members = members;
+  }
+
   @Override
   public List<String> apply(long seed) {
     List<String> steps = new ArrayList<>();
-    String why = Simulated.attempt(Runs.drawn(seed), () -> new Run(seed, steps).run()).why();
+    String why =
+        Simulated.attempt(Runs.drawn(seed), () -> new Run(seed, members, steps).run()).why();
     return why.isEmpty() ? List.of() : List.of(why + ", after:\n" + String.join("\n", steps));
   }
 
@@ -60,7 +71,7 @@ public final class AccessWorkload implements LongFunction<List<String>> {
   private static final class Run {
     private final SplittableRandom random;
     private final List<String> steps;
-    private final SecuredAgents agents = new SecuredAgents();
+    private final SecuredAgents agents;
     private final AccessModel model = new AccessModel();
     private final AccessChecker checker = new AccessChecker(model);
     private final AccessHolders holders;
@@ -72,8 +83,9 @@ public final class AccessWorkload implements LongFunction<List<String>> {
     /// Whether the current step has faults. A crash may lose a dashboard token that is new.
     private boolean faulty;
 
-    Run(long seed, List<String> steps) throws IOException {
+    Run(long seed, int members, List<String> steps) throws IOException {
       this.random = new SplittableRandom(seed);
+      agents = new SecuredAgents(members);
       this.steps = steps;
       holders = new AccessHolders(random, agents, model, checker);
     }
@@ -188,13 +200,13 @@ public final class AccessWorkload implements LongFunction<List<String>> {
     }
 
     private void backUp() throws Exception {
-      backups.add(new Backup(agents.backUp(anyAgent()), model.backUp()));
+      backups.add(new Backup(agents.backUp(anyVoter()), model.backUp()));
       steps.add("back up into " + backups.getLast().file.getFileName());
     }
 
     /// Not every directory knows the last change: one has missed it, or some are lost.
     private void restoreInPlace() throws Exception {
-      String agent = anyAgent();
+      String agent = anyVoter();
       if (random.nextBoolean()) {
         cutFrom(agent);
         change(agent, anyName());
@@ -203,7 +215,7 @@ public final class AccessWorkload implements LongFunction<List<String>> {
       } else {
         calmChange(anyName());
         agents.stop();
-        for (String other : SecuredAgents.NAMES) {
+        for (String other : agents.names) {
           if (!other.equals(agent) && random.nextBoolean()) {
             steps.add("lose the directory of " + other);
             agents.install(other);
@@ -216,7 +228,7 @@ public final class AccessWorkload implements LongFunction<List<String>> {
     private void restoreIntoNewInstallation() throws Exception {
       steps.add("lose all directories, and install again");
       agents.kill();
-      for (String agent : SecuredAgents.NAMES) {
+      for (String agent : agents.names) {
         agents.install(agent);
       }
       model.reinstall();
@@ -394,7 +406,7 @@ public final class AccessWorkload implements LongFunction<List<String>> {
     // ------------------------------------------------------------------------------------ faults
 
     private void cutFrom(String agent) {
-      String other = pick(SecuredAgents.NAMES.stream().filter(it -> !it.equals(agent)).toList());
+      String other = pick(agents.names.stream().filter(it -> !it.equals(agent)).toList());
       steps.add("cut the link from " + agent + " to " + other);
       faulty = true;
       SecuredAgents.cutLink(agent, other);
@@ -412,7 +424,7 @@ public final class AccessWorkload implements LongFunction<List<String>> {
       Thread.sleep(100);
       Set<Long> digests = new TreeSet<>();
       try {
-        for (String agent : SecuredAgents.NAMES) {
+        for (String agent : agents.names) {
           var _ = AccessCalls.await(agents.node(agent).keyValues().bytes().get(utf8("first")));
           digests.add(AccessCalls.await(agents.node(agent).ask(new SecretSharing.Read())).digest());
         }
@@ -423,6 +435,10 @@ public final class AccessWorkload implements LongFunction<List<String>> {
     }
 
     private String anyAgent() {
+      return pick(agents.names);
+    }
+
+    private String anyVoter() {
       return pick(SecuredAgents.NAMES);
     }
 

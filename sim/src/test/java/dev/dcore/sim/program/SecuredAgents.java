@@ -7,6 +7,7 @@ import dev.dcore.io.restore.RestoreOptions;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
@@ -24,26 +25,41 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Three simulated voters with certificates and the admin API. Each restarts after a crash.
+/// Three simulated voters with certificates and the admin API. Each restarts after a crash. A
+/// larger cluster also has learners and members without a replica.
 final class SecuredAgents {
+  /// The voters.
   static final List<String> NAMES = List.of("n1", "n2", "n3");
+
   static final Duration TIMEOUT = Duration.ofSeconds(4);
   static final Duration CUT = Duration.ofSeconds(3);
+
+  /// The other members of a larger cluster have no replica.
+  private static final List<String> LEARNERS = List.of("n5", "n10", "n15", "n20");
+
+  /// All agents, voters first.
+  final List<String> names;
 
   private final Path root = Files.createTempDirectory("cluster");
   private final Path authority = root.resolve("authority");
 
   /// In the order of their start. A new agent comes last, or it would found a cluster of its own.
-  private final Map<String, NodeId> voters = new LinkedHashMap<>();
+  private final Map<String, NodeId> ids = new LinkedHashMap<>();
 
   private final Map<String, Node> nodes = new TreeMap<>();
   private int backups;
 
   SecuredAgents() throws IOException {
+    this(NAMES.size());
+  }
+
+  SecuredAgents(int members) throws IOException {
+    names = IntStream.rangeClosed(1, members).mapToObj(i -> "n" + i).toList();
     Credentials.makeAuthority(authority, "dcore");
-    for (String agent : NAMES) {
+    for (String agent : names) {
       install(agent);
     }
   }
@@ -51,14 +67,14 @@ final class SecuredAgents {
   /// Gives a stopped agent an empty directory and a new identity.
   void install(String agent) throws IOException {
     Path home = home(agent);
-    if (voters.remove(agent) != null) {
+    if (ids.remove(agent) != null) {
       try (Stream<Path> files = Files.list(home)) {
         for (Path each : files.toList()) {
           PrivateFiles.deleteTree(each);
         }
       }
     }
-    voters.put(agent, issue(authority, agent, home));
+    ids.put(agent, issue(authority, agent, home));
   }
 
   /// Creates a CA in `root`, and certifies each agent in the subdirectory with its name.
@@ -81,23 +97,32 @@ final class SecuredAgents {
   }
 
   void start() throws Exception {
-    for (String agent : voters.keySet()) {
+    for (String agent : ids.keySet()) {
       var _ = launch(agent);
     }
   }
 
   private Node launch(String agent) throws NodeFailed, InterruptedException {
+    NodeBuilder builder = Node.builder();
+    if (NAMES.contains(agent) || LEARNERS.contains(agent)) {
+      builder.voters(voters().stream().map(NodeId::toString).toArray(String[]::new));
+    } else {
+      builder.withoutReplica();
+    }
     Node node =
-        Node.builder()
+        builder
             .name(agent)
             .dataDirectory(home(agent))
-            .voters(voters.values().stream().map(NodeId::toString).toArray(String[]::new))
             .seeds(nodes.values().stream().map(it -> "" + it.address()).toArray(String[]::new))
             .admin()
             .start();
     nodes.put(agent, node);
     MemberNode.of(node).platform().onReboot(() -> launch(agent));
     return node;
+  }
+
+  private List<NodeId> voters() {
+    return ids.keySet().stream().filter(NAMES::contains).map(ids::get).toList();
   }
 
   void stop() {
@@ -107,7 +132,7 @@ final class SecuredAgents {
 
   /// Kills all agents at once, so that none passes on what only it knows.
   void kill() {
-    NAMES.forEach(agent -> node(agent).platform().crash());
+    names.forEach(agent -> node(agent).platform().crash());
     nodes.clear();
   }
 
@@ -130,7 +155,7 @@ final class SecuredAgents {
             backup, List.of(home), List.of(), new RestoreOptions("", 0, NAMES, false));
       }
     } else {
-      Group.restore(backup, homes, List.copyOf(voters.values()));
+      Group.restore(backup, homes, voters());
     }
   }
 

@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 /// - Any call succeeds although it began after its agent learned of the revocation.
 /// - An agent still accepts a revoked token long after the faults have ended.
 public final class Withdrawals implements LongFunction<List<String>> {
-  private static final List<String> AGENTS = SecuredAgents.NAMES;
   private static final int GRANTS = 7;
 
   /// The number of initial grants during which the only fault is [SecuredAgents#cutLink].
@@ -46,9 +45,19 @@ public final class Withdrawals implements LongFunction<List<String>> {
     LOCAL_GET
   }
 
+  private final int members;
+
+  public Withdrawals() {
+    this(SecuredAgents.NAMES.size());
+  }
+
+  public Withdrawals(int members) {
+    this.members = members;
+  }
+
   @Override
   public List<String> apply(long seed) {
-    String why = Simulated.attempt(Runs.drawn(seed), () -> new Run(seed).run()).why();
+    String why = Simulated.attempt(Runs.drawn(seed), () -> new Run(seed, members).run()).why();
     return why.isEmpty() ? List.of() : List.of(why);
   }
 
@@ -68,15 +77,16 @@ public final class Withdrawals implements LongFunction<List<String>> {
 
   private static final class Run {
     private final SplittableRandom random;
-    private final SecuredAgents agents = new SecuredAgents();
+    private final SecuredAgents agents;
     private final List<Token> tokens = new ArrayList<>();
     private final List<Thread> clients = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
     private int attempts;
     private int served;
 
-    Run(long seed) throws IOException {
+    Run(long seed, int members) throws IOException {
       random = new SplittableRandom(seed);
+      agents = new SecuredAgents(members);
     }
 
     void run() throws Exception {
@@ -101,7 +111,8 @@ public final class Withdrawals implements LongFunction<List<String>> {
     }
 
     private boolean onlyTheLastTokenIsUsed() {
-      return clients.subList(0, clients.size() - AGENTS.size()).stream().noneMatch(Thread::isAlive);
+      return clients.subList(0, clients.size() - agents.names.size()).stream()
+          .noneMatch(Thread::isAlive);
     }
 
     // ------------------------------------------------------------------------------- the operator
@@ -111,8 +122,8 @@ public final class Withdrawals implements LongFunction<List<String>> {
     private void change(boolean grants) throws InterruptedException {
       do {
         String mark = "grant-" + ++attempts + "/";
-        String asked = AGENTS.get(random.nextInt(AGENTS.size()));
-        SecuredAgents.cutLink(asked, AGENTS.get(random.nextInt(AGENTS.size())));
+        String asked = anyAgent();
+        SecuredAgents.cutLink(asked, anyAgent());
         try {
           AdminClient owner = agents.owner(asked);
           String token = null;
@@ -135,9 +146,13 @@ public final class Withdrawals implements LongFunction<List<String>> {
       } while (grants);
     }
 
+    private String anyAgent() {
+      return agents.names.get(random.nextInt(agents.names.size()));
+    }
+
     private void hand(Token token) {
       tokens.add(token);
-      for (String agent : AGENTS) {
+      for (String agent : agents.names) {
         clients.add(Thread.startVirtualThread(() -> use(token, agent)));
       }
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.testing.Soak;
+import dev.dcore.node.Catalogue;
 import dev.dcore.node.Coordinators;
 import dev.dcore.node.Node;
 import dev.dcore.sim.scale.Census.Cost;
@@ -85,7 +86,9 @@ class CostPerNodeTest {
               Thread.sleep(SETTLING);
               Cost cost = Census.ofIdle(cluster.nodes);
               for (Node node : cluster.nodes) {
-                assertEquals(MEMBERS, node.services().healthy("web").size());
+                Catalogue all = node.services();
+                assertEquals(
+                    MEMBERS, all.services().stream().mapToInt(it -> all.healthy(it).size()).sum());
               }
               return cost;
             });

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executors;
@@ -29,6 +30,8 @@ import java.util.function.Consumer;
 final class LargeCluster {
   /// How long any change may take to reach every member.
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  private static final int INSTANCES_PER_SERVICE = 24;
 
   @FunctionalInterface
   interface Call<A, R> {
@@ -141,15 +144,27 @@ final class LargeCluster {
         node -> node.security().certificates().size() >= nodes.size());
   }
 
-  /// Registers an instance of the same service on each node, and waits until all list them all.
+  /// Registers a service instance on each node, and waits until the instances are healthy.
   void registerServices() throws Exception {
-    onEach(node -> node.services().register("web", 8_000 + nodes.indexOf(node), () -> true));
+    onEach(node -> node.services().register(serviceOf(node), 8_000 + numberOf(node), () -> true));
     awaitServices();
   }
 
+  /// Waits until the running instances are the healthy ones. Each node looks up its own service.
   void awaitServices() throws Exception {
+    List<String> running = nodes.stream().map(LargeCluster::serviceOf).toList();
     awaitOnEach(
         "the healthy instances are not those of the running members",
-        node -> node.services().healthy("web").size() == nodes.size());
+        node ->
+            node.services().healthy(serviceOf(node)).size()
+                == Collections.frequency(running, serviceOf(node)));
+  }
+
+  private static String serviceOf(Node node) {
+    return "service-" + (numberOf(node) - 1) / INSTANCES_PER_SERVICE;
+  }
+
+  private static int numberOf(Node node) {
+    return Integer.parseInt(node.name().substring(1));
   }
 }

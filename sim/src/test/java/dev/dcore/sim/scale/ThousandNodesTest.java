@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.Setting;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.scale.Census.Cost;
@@ -43,24 +44,18 @@ class ThousandNodesTest {
 
   /// Runs all stages, and returns the idle cost of a member without a replica.
   private static Cost idleCostOfRun(int members) {
-    List<String> report = new ArrayList<>(List.of(members + " members"));
-    try {
-      return LargeCluster.simulate(cluster -> new Run(cluster, report).run(members));
-    } finally {
-      System.out.println(String.join("\n  ", report));
-    }
+    System.out.println(members + " members");
+    return LargeCluster.simulate(cluster -> new Run(cluster).run(members));
   }
 
   private static final class Run {
     private final LargeCluster cluster;
-    private final List<String> report;
     private final Map<Node, Setting<Integer>> settings = new LinkedHashMap<>();
     private final List<Node> replicas = new ArrayList<>();
     private final List<Node> others = new ArrayList<>();
 
-    Run(LargeCluster cluster, List<String> report) {
+    Run(LargeCluster cluster) {
       this.cluster = cluster;
-      this.report = report;
     }
 
     Cost run(int members) throws Exception {
@@ -82,14 +77,14 @@ class ThousandNodesTest {
       Census ofOthers = new Census(others);
       stage.run();
       Cost cost = ofOthers.cost();
-      report.add(name + ": a member " + cost + "; a replica " + ofReplicas.cost());
+      System.out.println(name + ": a member " + cost + "; a replica " + ofReplicas.cost());
       return cost;
     }
 
     private void start(int members) throws Exception {
       cluster.start(REPLICAS, node -> node.expect(REPLICAS));
       replicas.addAll(cluster.nodes);
-      cluster.start(members - REPLICAS, node -> node.expect(REPLICAS)); // THIN
+      cluster.start(members - REPLICAS, NodeBuilder::withoutReplica);
       others.addAll(cluster.nodes.subList(REPLICAS, members));
       cluster.awaitMembers();
       cluster.awaitCertificates();
@@ -113,9 +108,10 @@ class ThousandNodesTest {
     }
 
     private void crashAndRecover() throws Exception {
-      int tenth = cluster.nodes.size() / 10;
       cluster.crash(cluster.leader());
-      others.subList(0, tenth).forEach(cluster::crash);
+      for (int i = 0; i < others.size(); i += 10) {
+        cluster.crash(others.get(i));
+      }
       cluster.awaitMembers();
       cluster.awaitServices();
     }
