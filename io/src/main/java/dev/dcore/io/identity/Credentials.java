@@ -109,6 +109,16 @@ public record Credentials(
     }
   }
 
+  /// Like [#load], but returns these credentials if the directory's certificates and key are still
+  /// the same. That saves a signature, and decoding the secrets, which grow with the cluster.
+  public Credentials reload(Path directory) throws IOException {
+    boolean unchanged =
+        Pem.certificates(findFile(directory, CERTIFICATES)).equals(chain)
+            && Pem.privateKeys(findFile(directory, KEYS)).contains(key)
+            && Pem.certificates(findFile(directory, AUTHORITIES)).equals(trusted);
+    return unchanged ? this : load(directory);
+  }
+
   private static Path findFile(Path directory, List<String> names) throws IOException {
     for (String name : names) {
       if (Files.exists(directory.resolve(name))) {

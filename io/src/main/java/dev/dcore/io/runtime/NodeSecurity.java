@@ -57,7 +57,7 @@ final class NodeSecurity {
   /// Held while the files are read and the result is queued, so that results keep their order.
   private final Object reloadLock = new Object();
 
-  private Credentials credentials;
+  private volatile Credentials credentials;
   private Protection protection;
   private volatile Tls tls;
   private Secrets secrets;
@@ -268,7 +268,7 @@ final class NodeSecurity {
         () -> {
           synchronized (reloadLock) {
             try {
-              Credentials loaded = Credentials.load(directory);
+              Credentials loaded = credentials.reload(directory);
               boolean hasAuthorityKey = Authority.isIn(directory);
               thread.later(() -> onReloaded(loaded, hasAuthorityKey, outcome));
             } catch (IOException | RuntimeException e) {

@@ -44,18 +44,24 @@ class ThousandNodesTest {
 
   /// Runs all stages, and returns the idle cost of a member without a replica.
   private static Cost idleCostOfRun(int members) {
-    System.out.println(members + " members");
-    return LargeCluster.simulate(cluster -> new Run(cluster).run(members));
+    List<String> report = new ArrayList<>(List.of(members + " members"));
+    try {
+      return LargeCluster.simulate(cluster -> new Run(cluster, report).run(members));
+    } finally {
+      System.out.println(String.join("\n  ", report));
+    }
   }
 
   private static final class Run {
     private final LargeCluster cluster;
+    private final List<String> report;
     private final Map<Node, Setting<Integer>> settings = new LinkedHashMap<>();
     private final List<Node> replicas = new ArrayList<>();
     private final List<Node> others = new ArrayList<>();
 
-    Run(LargeCluster cluster) {
+    Run(LargeCluster cluster, List<String> report) {
       this.cluster = cluster;
+      this.report = report;
     }
 
     Cost run(int members) throws Exception {
@@ -77,7 +83,7 @@ class ThousandNodesTest {
       Census ofOthers = new Census(others);
       stage.run();
       Cost cost = ofOthers.cost();
-      System.out.println(name + ": a member " + cost + "; a replica " + ofReplicas.cost());
+      report.add(name + ": a member " + cost + "; a replica " + ofReplicas.cost());
       return cost;
     }
 
