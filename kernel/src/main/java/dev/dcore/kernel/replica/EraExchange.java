@@ -3,6 +3,7 @@ package dev.dcore.kernel.replica;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.tree.SpanningTree;
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
@@ -18,15 +19,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Tells other replicas that the store has been restored from a backup, and decides when this
 /// node's replica should join the restored store. `Succession` then carries out the switch. Each
 /// restore begins a new *era* of the store. Confined to the node's event loop.
 ///
-/// A replica that knows of a restore announces its era to each member, and gets the member's era in
-/// return. It repeats the announcement when a member restarts. Neither side needs a leader. A store
-/// that was never restored sends nothing.
+/// A voter that knows of a restore announces its era to each member, and gets the member's era in
+/// return. A learner announces only to the voters and along the [SpanningTree]. An announcement is
+/// repeated when a member restarts. Neither side needs a leader. A store that was never restored
+/// sends nothing.
 ///
 /// Invariant: a replica stops serving as soon as it learns of a later era, but joins that era only
 /// when there is evidence that the old store has been abandoned. So if an operator tries out a
@@ -65,6 +68,16 @@ public final class EraExchange {
 
   private final Set<NodeId> inFlight = new TreeSet<>();
 
+  /// Members that have no running replica or did not answer, and so pass no era on.
+  private final Set<NodeId> bypassed = new TreeSet<>();
+
+  /// Members that have sent messages of another group.
+  private final Set<NodeId> strangers = new TreeSet<>();
+
+  /// Whether this replica has been a voter since it started. The old store's learners wait to hear
+  /// that such a replica has moved.
+  private boolean hasBeenVoter;
+
   /// The members that already have the restored state, mapped to the era that each has reported.
   private final Map<NodeId, StoreEra> holders = new TreeMap<>();
 
@@ -102,7 +115,7 @@ public final class EraExchange {
   /// Connects this node's replica to the exchange. Call it before the replica opens.
   public void attach(GroupReplica replica) {
     succession = replica.succession();
-    succession.listen(this::onChange, this::announceAgain);
+    succession.listen(this::onChange, this::onForeignMessage);
   }
 
   /// Whether the replica has left its group because of a restore. The node must then stop sending
@@ -115,10 +128,17 @@ public final class EraExchange {
     switch (event.kind()) {
       case JOINED, REVIVED, RESTARTED, DIED, LEFT, REAPED, REPLACED -> {
         holders.remove(event.member().id());
+        bypassed.remove(event.member().id());
+        strangers.remove(event.member().id());
         announceAgain(event.member().id());
       }
       case SUSPECTED, REFUTED, UPDATED -> {}
     }
+  }
+
+  private void onForeignMessage(NodeId sender) {
+    strangers.add(sender);
+    announceAgain(sender);
   }
 
   private void announceAgain(NodeId member) {
@@ -178,25 +198,21 @@ public final class EraExchange {
     }
     joinIfOldStoreAbandoned(replica);
     StoreEra localEra = replica.latestEra();
-    if (localEra == null || announceToAll(replica, localEra) || replica.isSuperseded()) {
+    if (localEra == null || announce(replica, localEra) || replica.isSuperseded()) {
       timers.set(SUBJECT, PERIOD_NANOS);
     }
   }
 
-  /// Announces the era to the live members that have not received it yet.
+  /// Announces the era to the recipients that have not received it yet.
   ///
   /// @return whether any member is still uninformed
-  private boolean announceToAll(Succession replica, StoreEra localEra) {
+  private boolean announce(Succession replica, StoreEra localEra) {
     if (!isAnnounced(localEra)) {
       informed.clear();
     }
     announced = localEra;
     List<NodeId> uninformed =
-        host.members().stream()
-            .skip(1) // The first member is this node.
-            .filter(member -> member.state().participates() && !informed.contains(member.id()))
-            .map(Member::id)
-            .toList();
+        recipients(replica, localEra).filter(id -> !informed.contains(id)).toList();
     for (int i = 0; i < uninformed.size() && inFlight.size() < IN_FLIGHT_MAX; i++) {
       NodeId member = uninformed.get(Math.floorMod(nextMember++, uninformed.size()));
       if (inFlight.add(member)) {
@@ -212,12 +228,29 @@ public final class EraExchange {
     return !uninformed.isEmpty();
   }
 
+  private Stream<NodeId> recipients(Succession replica, StoreEra era) {
+    List<Member> members = host.members();
+    Set<NodeId> partners = new TreeSet<>(era.voters());
+    if (replica.isSuperseded()) {
+      partners.addAll(replica.formerVoters().all());
+    }
+    hasBeenVoter |= partners.contains(members.getFirst().id());
+    partners.addAll(strangers);
+    partners.addAll(SpanningTree.neighbours(members, id -> !bypassed.contains(id)));
+    return members.stream()
+        .skip(1) // The first member is this node.
+        .filter(it -> it.state().participates() && (hasBeenVoter || partners.contains(it.id())))
+        .map(Member::id);
+  }
+
   private boolean isAnnounced(StoreEra era) {
     return announced != null && announced.group() == era.group() && announced.held() == era.held();
   }
 
   private void onAnswer(Succession replica, NodeId member, StoreEra sent, Outcome outcome) {
     inFlight.remove(member);
+    boolean forwards = outcome instanceof Outcome.Ok(byte[] era) && era.length > 0;
+    var _ = forwards ? bypassed.remove(member) : bypassed.add(member);
     // A member that does not support announcements counts as informed, since a retry cannot help.
     boolean delivered =
         outcome instanceof Outcome.Ok(byte[] body)

@@ -68,7 +68,6 @@ final class Dissemination implements Exchange.Listener {
 
   private final Host host;
   private final Supplier<Secrets> local;
-  private final OlderMembers older;
   private final Exchange exchange;
   private final Timers<Timer> timers;
   private final Timers<NodeId> retryTimers;
@@ -108,7 +107,6 @@ final class Dissemination implements Exchange.Listener {
   Dissemination(Host host, Supplier<Secrets> local, Consumer<Secrets> adopt, OlderMembers older) {
     this.host = host;
     this.local = local;
-    this.older = older;
     this.timers = host.timers(this::onTimer);
     this.retryTimers = host.timers(this::retry);
     this.partner = host.choices().choice("partner");
@@ -167,8 +165,7 @@ final class Dissemination implements Exchange.Listener {
   private void onAppeared(NodeId id, boolean sampled) {
     size++;
     onListChanged(id);
-    // An older member may have been upgraded.
-    if (sampled || older.contains(id) || host.nowNanos() < lateJoinsUntilNanos) {
+    if (sampled || host.nowNanos() < lateJoinsUntilNanos) {
       compare(id, _ -> {});
     } else if (!introduced) {
       timers.set(Timer.INTRODUCE, 0);
@@ -228,7 +225,7 @@ final class Dissemination implements Exchange.Listener {
     for (NodeId neighbour : neighbours.stream().filter(this::answers).toList()) {
       Secrets before = sent.put(neighbour, current);
       if (before == null || before.horizon() != current.horizon()) {
-        compare(neighbour, _ -> bypassIfOlder(neighbour));
+        compare(neighbour, _ -> {});
       } else if (before != current) {
         exchange.push(
             neighbour, deltas.computeIfAbsent(before.digest(), _ -> current.since(before)));
@@ -236,14 +233,8 @@ final class Dissemination implements Exchange.Listener {
     }
   }
 
-  private void bypassIfOlder(NodeId member) {
-    if (older.contains(member)) {
-      timers.set(Timer.FORWARD_URGENTLY, URGENT_NANOS);
-    }
-  }
-
   private boolean forwards(NodeId id) {
-    return !older.contains(id) && failures.getOrDefault(id, 0) < FAILURES_MAX;
+    return failures.getOrDefault(id, 0) < FAILURES_MAX;
   }
 
   @Override
@@ -289,7 +280,7 @@ final class Dissemination implements Exchange.Listener {
       compare(member, _ -> {});
       // Only a neighbour asks for a relay, so that relays do not recruit further relays.
       if (neighbours.contains(member) && failures.getOrDefault(member, 0) >= FAILURES_MAX) {
-        anyOf(others().stream().filter(this::forwards).toList())
+        anyOf(others().stream().filter(id -> answers(id) && relays(id)).toList())
             .ifPresent(relay -> exchange.compare(relay, member, _ -> {}));
       }
     }
@@ -297,6 +288,11 @@ final class Dissemination implements Exchange.Listener {
 
   private boolean answers(NodeId id) {
     return !failures.containsKey(id);
+  }
+
+  private boolean relays(NodeId id) {
+    Member member = host.member(id);
+    return member != null && member.protocol().hasVersion2();
   }
 
   private boolean isLive(NodeId id) {

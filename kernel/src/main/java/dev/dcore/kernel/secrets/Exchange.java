@@ -74,7 +74,6 @@ final class Exchange {
   }
 
   private @Nullable Secrets onCompared(NodeId peer, Secrets atRequest, SyncMessage reply) {
-    older.onComparisonReply(peer, reply);
     try {
       Secrets theirs =
           reply.digest() == atRequest.digest()
@@ -112,6 +111,7 @@ final class Exchange {
     try {
       if (outcome instanceof Outcome.Ok(byte[] body)) {
         SyncMessage reply = SyncMessage.CODEC.decode(body);
+        older.onReply(from, reply);
         observe(from, reply);
         listener.onAnswered(from);
         return reply;
@@ -137,8 +137,7 @@ final class Exchange {
       if (!request.relayTo().equals(NodeId.NONE)) {
         listener.onAskedToRelay(request.relayTo());
       }
-      boolean awaitsOlder = !request.isPush() && older.isAnyAwaited();
-      return new Outcome.Ok(SyncMessage.CODEC.encode(request.reply(local.get(), awaitsOlder)));
+      return new Outcome.Ok(SyncMessage.CODEC.encode(request.reply(local.get())));
     } catch (MalformedFrame e) {
       return new Outcome.Rejected(
           ErrorCode.INVALID_ARGUMENT, "the secrets cannot be read: " + e.reason());
@@ -146,7 +145,6 @@ final class Exchange {
   }
 
   private void observe(NodeId from, SyncMessage message) {
-    older.onMessage(from, message);
     if (message.digest() == local.get().digest()) {
       listener.onUpToDate(from);
     }

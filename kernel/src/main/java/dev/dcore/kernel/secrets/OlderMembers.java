@@ -2,6 +2,7 @@ package dev.dcore.kernel.secrets;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.service.Host;
 import java.time.Duration;
@@ -9,79 +10,53 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
-/// Remembers which members run release 0.5 or earlier, according to their latest [SyncMessage].
+/// Tells what members of earlier releases cannot do. Their protocol version does not distinguish
+/// releases up to 0.5, so those are recognized by their latest reply.
 final class OlderMembers {
   /// How long such a member prevents a fold after it has left. It may only be restarting.
   private static final long RESTART_NANOS = Duration.ofMinutes(10).toNanos();
 
-  /// @param awaitedUntilNanos until when the member prevents a fold
-  private record Older(boolean compacts, boolean after03, long awaitedUntilNanos) {}
-
   private final Host host;
-  private final Map<NodeId, Older> older = new TreeMap<>();
+  private final Set<NodeId> upTo02 = new TreeSet<>();
+  private final Set<NodeId> upTo03 = new TreeSet<>();
 
-  /// The members whose latest reply said that they await an older one. In a large cluster, only its
-  /// neighbours may know the release of a member that is down.
-  private final Set<NodeId> awaiting = new TreeSet<>();
+  /// Until when each older member that has left prevents a fold.
+  private final Map<NodeId, Long> awaitedUntilNanos = new TreeMap<>();
 
   OlderMembers(Host host) {
     this.host = host;
   }
 
-  void onMessage(NodeId from, SyncMessage message) {
-    var _ =
-        message.after05()
-            ? older.remove(from)
-            : older.put(from, new Older(message.compacts(), message.after03(), Long.MAX_VALUE));
-  }
-
-  void onComparisonReply(NodeId from, SyncMessage reply) {
-    var _ = reply.awaitsOlder() ? awaiting.add(from) : awaiting.remove(from);
+  void onReply(NodeId from, SyncMessage reply) {
+    var _ = reply.compacts() ? upTo02.remove(from) : upTo02.add(from);
+    var _ = reply.after03() ? upTo03.remove(from) : upTo03.add(from);
   }
 
   void onMember(MemberEvent event) {
     NodeId id = event.member().id();
-    if (!event.member().state().participates()) {
-      awaiting.remove(id);
+    if (event.member().protocol().hasVersion2() || event.kind() == MemberEvent.Kind.REAPED) {
+      upTo02.remove(id);
+      upTo03.remove(id);
+      awaitedUntilNanos.remove(id);
+    } else if (event.kind() == MemberEvent.Kind.LEFT) {
+      awaitedUntilNanos.put(id, host.nowNanos() + RESTART_NANOS);
     }
-    switch (event.kind()) {
-      case REAPED, REPLACED -> older.remove(id);
-      case LEFT ->
-          older.computeIfPresent(
-              id, (_, it) -> new Older(it.compacts, it.after03, host.nowNanos() + RESTART_NANOS));
-      case JOINED, REVIVED, RESTARTED, SUSPECTED, REFUTED, UPDATED, DIED -> {}
-    }
-  }
-
-  boolean contains(NodeId id) {
-    return older.containsKey(id);
   }
 
   boolean compacts(NodeId id) {
-    Older known = older.get(id);
-    return known == null || known.compacts;
+    return !upTo02.contains(id);
   }
 
   boolean isAfter03(NodeId id) {
-    Older known = older.get(id);
-    return known == null || known.after03;
+    return !upTo03.contains(id);
   }
 
-  /// Returns whether some member still needs the marks. Call it after a comparison with all.
-  boolean preventFold() {
-    return !awaiting.isEmpty() || needingMarks().findAny().isPresent();
-  }
-
-  /// A member that is considered dead counts, because it may only be cut off.
-  boolean isAnyAwaited() {
-    return needingMarks().anyMatch(member -> !member.state().participates());
-  }
-
-  private Stream<Member> needingMarks() {
-    return older.entrySet().stream()
-        .filter(each -> host.nowNanos() < each.getValue().awaitedUntilNanos)
-        .flatMap(each -> Stream.ofNullable(host.member(each.getKey())));
+  /// Returns whether the member ignores the filter of former holders, and may still serve clients.
+  /// One that is considered dead counts, because it may only be cut off.
+  boolean needsMarks(Member member) {
+    return !member.protocol().hasVersion2()
+        && (member.state() != MemberState.LEFT
+            || host.nowNanos() < awaitedUntilNanos.getOrDefault(member.id(), Long.MIN_VALUE));
   }
 }

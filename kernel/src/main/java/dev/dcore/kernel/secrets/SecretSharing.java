@@ -273,7 +273,7 @@ public final class SecretSharing implements Service {
     compareWithAll(
         holders -> {
           long upTo = lowestClock(holders);
-          if (upTo == 0 || older.preventFold()) {
+          if (upTo == 0 || host.members().stream().anyMatch(older::needsMarks)) {
             foldFromNanos = host.nowNanos() + COMPACTION_BACKOFF_NANOS;
           } else if (secrets.isFoldDue()) {
             adopt(secrets.folded(upTo));

@@ -12,22 +12,18 @@ import dev.dcore.kernel.transport.RecordCodec;
 /// @param compacts whether the sender supports tombstone compaction. Release 0.2 does not, and may
 ///   write versions that others treat as already compacted
 /// @param after03 whether the sender runs a release after 0.3
-/// @param after05 whether the sender forwards changes, and reads the filter of former holders
 /// @param buckets in a comparison, the digest of each bucket
 /// @param omitted in a reply, the buckets that are equal, and so are not in `secrets`
 /// @param relayTo in a comparison, a member that the sender cannot reach, or [NodeId#NONE]. The
 ///   receiver passes its secrets on to that member
-/// @param awaitsOlder in a reply, whether the sender knows of an absent member that prevents a fold
 record SyncMessage(
     long digest,
     byte[] secrets,
     boolean compacts,
     boolean after03,
-    boolean after05,
     byte[] buckets,
     long omitted,
-    NodeId relayTo,
-    boolean awaitsOlder) {
+    NodeId relayTo) {
   private static final byte[] EMPTY = {};
 
   static final RecordCodec<SyncMessage> CODEC =
@@ -36,11 +32,9 @@ record SyncMessage(
           .bytes(2, SyncMessage::secrets)
           .flag(3, SyncMessage::compacts)
           .flag(4, SyncMessage::after03)
-          .flag(5, SyncMessage::after05)
-          .bytes(6, SyncMessage::buckets)
-          .fixed(7, SyncMessage::omitted)
-          .id(8, SyncMessage::relayTo)
-          .flag(9, SyncMessage::awaitsOlder)
+          .bytes(5, SyncMessage::buckets)
+          .fixed(6, SyncMessage::omitted)
+          .id(7, SyncMessage::relayTo)
           .build(
               in ->
                   new SyncMessage(
@@ -48,29 +42,25 @@ record SyncMessage(
                       in.bytes(2),
                       in.flag(3),
                       in.flag(4),
-                      in.flag(5),
-                      in.bytes(6),
-                      in.number(7),
-                      in.id(8),
-                      in.flag(9)));
+                      in.bytes(5),
+                      in.number(6),
+                      in.id(7)));
 
   static SyncMessage comparison(Secrets own, NodeId relayTo) {
-    return new SyncMessage(
-        own.digest(), EMPTY, true, true, true, own.bucketDigests(), 0, relayTo, false);
+    return new SyncMessage(own.digest(), EMPTY, true, true, own.bucketDigests(), 0, relayTo);
   }
 
   static SyncMessage push(Secrets own, Secrets delta) {
-    return new SyncMessage(
-        own.digest(), delta.encode(), true, true, true, EMPTY, 0, NodeId.NONE, false);
+    return new SyncMessage(own.digest(), delta.encode(), true, true, EMPTY, 0, NodeId.NONE);
   }
 
   boolean isPush() {
     return secrets.length > 0;
   }
 
-  SyncMessage reply(Secrets own, boolean awaits) {
+  SyncMessage reply(Secrets own) {
     long equal = own.equalBuckets(buckets);
     byte[] rest = isPush() || digest == own.digest() ? EMPTY : own.encodeWithout(equal);
-    return new SyncMessage(own.digest(), rest, true, true, true, EMPTY, equal, NodeId.NONE, awaits);
+    return new SyncMessage(own.digest(), rest, true, true, EMPTY, equal, NodeId.NONE);
   }
 }

@@ -14,10 +14,12 @@ import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.wire.Fields;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +29,43 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SecretsTest {
   private static final NodeId N1 = new NodeId(0, 1);
   private static final NodeId N2 = new NodeId(0, 2);
+
+  @Test
+  void differingBucketsRebuildACompactedPeer() throws MalformedFrame {
+    Secrets own = Secrets.NONE.with(certificates(0, 500, 10), N1);
+    Secrets peer = with(own, "access/bob", "1", N2).with(certificates(0, 1, 0), N2);
+    peer = peer.compacted(peer.clock());
+
+    long equal = peer.equalBuckets(own.bucketDigests());
+    byte[] rest = peer.encodeWithout(equal);
+
+    assertTrue(rest.length < peer.encode().length / 10);
+    assertTrue(Arrays.equals(peer.encode(), own.completing(rest, equal).encode()));
+  }
+
+  /// The map keeps the live members, 1,100 that are gone but listed, and 1,100 reaped ones.
+  @Test
+  void thousandMembersWithLongNamesFitThroughReplacements() {
+    int valueBytes =
+        new Announced("n", "f".repeat(40), N1.toString(), "2030-01-01T00:00:00Z", true, "n")
+            .value()
+            .length;
+    Secrets secrets = Secrets.NONE.with(certificates(0, 3_200, valueBytes), N1);
+    for (int first = 0; first < 5_000; first += 250) {
+      secrets = secrets.with(certificates(first + 3_200, 250, valueBytes), N1);
+      secrets = secrets.with(certificates(first, 250, 0), N1);
+      secrets = secrets.compacted(secrets.clock());
+    }
+    assertEquals(3_200, secrets.all(Secrets.CERTIFICATE).size());
+  }
+
+  private static SortedMap<String, byte[]> certificates(int first, int count, int valueBytes) {
+    SortedMap<String, byte[]> entries = new TreeMap<>();
+    for (int i = first; i < first + count; i++) {
+      entries.put(Secrets.CERTIFICATE + "%063d".formatted(i), new byte[valueBytes]);
+    }
+    return entries;
+  }
 
   @Test
   void theLaterVersionWinsInAnyMergeOrder() {

@@ -1,6 +1,8 @@
 package dev.dcore.node.members;
 
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.tree.SpanningTree;
+import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.MemberChange;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Subscription;
@@ -18,18 +20,23 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Checks that all members agree on the [CommonOptions]. On a mismatch both sides only log a
 /// warning, so that a rolling restart can change an option. Thread-safe.
 ///
-/// Only a member with non-default options starts a comparison, since every mismatch involves such a
-/// member. Members that run release 0.4 or earlier do not answer.
+/// If any two members differ, so do two neighbours in the [SpanningTree]. Only a member with
+/// non-default options starts a comparison, since every mismatch involves such a member. Members
+/// that run release 0.4 or earlier do not answer.
 public final class OptionComparison implements Feature, Served {
   private static final Logger LOG = LoggerFactory.getLogger(OptionComparison.class);
   private static final String NAME = "dcore-options";
@@ -41,8 +48,11 @@ public final class OptionComparison implements Feature, Served {
 
   private static final int ATTEMPTS_MAX = 5;
 
-  /// About this many members compare options with a new member, however large the cluster is.
-  private static final int SAMPLE_SIZE = 8;
+  /// Up to this many members, all compare with each other, so that each logs the warning.
+  private static final int FEW_MEMBERS = 8;
+
+  /// Members that appear within this time are handled together.
+  private static final Duration BATCH = Duration.ofSeconds(1);
 
   /// How many recent warnings are remembered, to avoid repeating them.
   private static final int LOGGED_MAX = 64;
@@ -53,6 +63,11 @@ public final class OptionComparison implements Feature, Served {
 
   /// The warnings that were logged recently. Guarded by `this`.
   private final SequencedSet<String> logged = new LinkedHashSet<>();
+
+  /// The members that have been asked since they last appeared.
+  private final Set<NodeId> asked = ConcurrentHashMap.newKeySet();
+
+  private final AtomicBoolean scheduled = new AtomicBoolean();
 
   public OptionComparison(NodeContext context, Messages messages, CommonOptions localOptions) {
     this.context = context;
@@ -84,26 +99,34 @@ public final class OptionComparison implements Feature, Served {
     } else if (change instanceof MemberChange.Changed(_, var event)) {
       switch (event.kind()) {
         case JOINED, RESTARTED, REVIVED -> onAppeared(event.member());
-        case SUSPECTED, REFUTED, DIED, LEFT, UPDATED, REAPED, REPLACED -> {}
+        case DIED, LEFT -> asked.remove(event.member().id());
+        case SUSPECTED, REFUTED, UPDATED, REAPED, REPLACED -> {}
       }
     }
   }
 
   private void onAppeared(Member member) {
-    if (member.state().participates() && !member.name().equals(context.name())) {
-      var _ = context.scheduler().supply(() -> compareIfSelected(member));
+    asked.remove(member.id());
+    if (!scheduled.getAndSet(true)) {
+      Executor later = context.scheduler().after(BATCH);
+      var _ = CompletableFuture.runAsync(this::compareWithNeighbours, later);
     }
   }
 
-  /// Compares options with a new member, if a hash selects this node as one of the roughly
-  /// [#SAMPLE_SIZE] members that do so.
-  ///
-  /// @return whether the member answered
-  private boolean compareIfSelected(Member member) throws IOException, InterruptedException {
-    int pairHash = member.id().hashCode() ^ context.name().hashCode();
-    if (Math.floorMod(pairHash, others().size() + 1) >= SAMPLE_SIZE) {
-      return false;
+  private void compareWithNeighbours() {
+    scheduled.set(false);
+    List<NodeId> neighbours = SpanningTree.neighbours(context.members(), _ -> true);
+    List<Member> others = others();
+    for (Member member : others) {
+      if ((others.size() < FEW_MEMBERS || neighbours.contains(member.id()))
+          && asked.add(member.id())) {
+        var _ = context.scheduler().supply(() -> compareWith(member));
+      }
     }
+  }
+
+  /// Returns whether the member answered.
+  private boolean compareWith(Member member) throws IOException, InterruptedException {
     for (int attempt = 0; attempt < ATTEMPTS_MAX && !context.isStopped(); attempt++) {
       try {
         var _ = compare(member, ask(member, JsonRecords.MESSAGES.encode(localOptions)).get());

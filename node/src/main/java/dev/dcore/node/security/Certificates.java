@@ -255,12 +255,19 @@ public final class Certificates {
     if (members.stream().noneMatch(each -> each.alive() && each.id().compareTo(self) < 0)) {
       Set<String> names = members.stream().map(Member::name).collect(Collectors.toSet());
       SortedMap<String, byte[]> changes = new TreeMap<>();
-      Stream.concat(surplus(list(), names).stream(), writtenOff(names).stream())
+      Stream.concat(surplus(list(), names, liveNames(members)).stream(), writtenOff(names).stream())
           .forEach(name -> changes.put(Secrets.CERTIFICATE + name, SharedSecrets.NONE));
       if (!changes.isEmpty()) {
         secrets.change(changes);
       }
     }
+  }
+
+  private static Set<String> liveNames(List<Member> members) {
+    return members.stream()
+        .filter(each -> each.state().participates())
+        .map(Member::name)
+        .collect(Collectors.toSet());
   }
 
   /// Returns the written-off members that are no longer listed. A certificate with another subject
@@ -284,6 +291,13 @@ public final class Certificates {
     } catch (CompletionException e) {
       throw new NodeFailed("the node is stopping or overloaded", e);
     }
+  }
+
+  /// Applies the limit separately to reaped members, and to those that are gone but still listed.
+  /// The latter would fill the secrets if a large cluster were replaced several times a day.
+  static List<String> surplus(List<Certificate> all, Set<String> listed, Set<String> live) {
+    List<Certificate> ofListed = all.stream().filter(it -> listed.contains(it.member())).toList();
+    return Stream.concat(surplus(all, listed).stream(), surplus(ofListed, live).stream()).toList();
   }
 
   /// Returns the former members to drop in order to stay within [#FORMER_MEMBERS_MAX]. Revoked

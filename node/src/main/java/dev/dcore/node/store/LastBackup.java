@@ -2,6 +2,8 @@ package dev.dcore.node.store;
 
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.tree.SpanningTree;
+import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.Messages;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
@@ -11,6 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,9 +26,9 @@ import org.slf4j.LoggerFactory;
 /// reported as a metric. Thread-safe.
 ///
 /// Each node keeps [Times] in the file `last-backup`, as two decimal numbers. Nodes with a
-/// replicated store exchange these times after a backup and when their metrics are scraped. They
-/// send ages instead of timestamps, so their clocks need not agree. A node that is neither backed
-/// up nor monitored does nothing.
+/// replicated store exchange these times along the [SpanningTree], when they change and when
+/// metrics are scraped. They send ages instead of timestamps, so their clocks need not agree. A
+/// cluster that is neither backed up nor monitored sends nothing.
 ///
 /// The time is not kept in the store, because backups must work even when the store accepts no
 /// writes.
@@ -30,9 +36,8 @@ public final class LastBackup implements Feature {
   private static final String NAME = "dcore-last-backup";
   private static final String FILE = "last-backup";
 
-  /// The number of members contacted per exchange. In a larger cluster, exchanges rotate through
-  /// the members.
-  private static final int PARTNERS_MAX = 8;
+  /// How long a member that did not answer is bypassed. Usually it has no replicated store.
+  private static final long BYPASS_NANOS = Duration.ofMinutes(10).toNanos();
 
   /// The minimum interval between the exchanges that metric scrapes trigger.
   private static final long PERIOD_NANOS = Duration.ofMinutes(1).toNanos();
@@ -67,6 +72,9 @@ public final class LastBackup implements Feature {
     }
   }
 
+  /// A failed exchange with one incarnation of a member.
+  private record Failure(long incarnation, long atNanos) {}
+
   private final NodeContext context;
   private final Messages messages;
   private final boolean replicated;
@@ -75,7 +83,7 @@ public final class LastBackup implements Feature {
   // Null until first used. This field and those below are guarded by `this`.
   private @Nullable Times times;
   private @Nullable Long lastExchangeNanos;
-  private int nextPartner;
+  private final Map<NodeId, Failure> failures = new TreeMap<>();
 
   public LastBackup(NodeContext context, StoreFeature store, Messages messages) {
     this.context = context;
@@ -83,7 +91,7 @@ public final class LastBackup implements Feature {
     this.replicated = store.group().isPresent();
     store.homeReplica().backups().observe(this::onBackup);
     if (replicated) {
-      messages.onUnordered(NAME, (theirs, _) -> encode(onReceived(theirs)));
+      messages.onUnordered(NAME, (theirs, from) -> encode(onReceived(theirs, from)));
     }
   }
 
@@ -111,13 +119,28 @@ public final class LastBackup implements Feature {
   }
 
   private void exchange(Times localTimes) {
+    if (replicated) {
+      exchange(localTimes, new TreeSet<>());
+    }
+  }
+
+  /// @param asked the members that already have these times; guarded by `this`
+  private void exchange(Times localTimes, Set<NodeId> asked) {
     try {
-      for (Member partner : replicated ? partners(context.members()) : List.<Member>of()) {
-        // Failures are ignored. For example, a member of an earlier release refuses the request.
+      for (Member partner : partners(context.members(), asked)) {
         var _ =
             messages
                 .request(partner.id().toString(), NAME, encode(localTimes), byte[].class, TIMEOUT)
-                .thenAcceptAsync(this::onReceived, context.scheduler());
+                .whenCompleteAsync(
+                    (theirs, failure) -> {
+                      if (failure == null) {
+                        var _ = onReceived(theirs, partner);
+                      } else {
+                        bypass(partner);
+                        exchange(localTimes, asked);
+                      }
+                    },
+                    context.scheduler());
       }
     } catch (IllegalStateException e) {
       LOG.debug(
@@ -125,12 +148,36 @@ public final class LastBackup implements Feature {
     }
   }
 
-  private synchronized List<Member> partners(List<Member> members) {
-    // Skip the first member, which is this node.
-    List<Member> others = members.stream().skip(1).filter(Member::alive).toList();
-    int from = nextPartner < others.size() ? nextPartner : 0;
-    nextPartner = Math.min(others.size(), from + PARTNERS_MAX);
-    return others.subList(from, nextPartner);
+  private synchronized void bypass(Member member) {
+    failures.put(member.id(), new Failure(member.incarnation(), context.scheduler().nanoTime()));
+  }
+
+  private synchronized List<Member> partners(List<Member> members, Set<NodeId> asked) {
+    long nowNanos = context.scheduler().nanoTime();
+    failures.values().removeIf(each -> nowNanos - each.atNanos() > BYPASS_NANOS);
+    for (Member member : members) {
+      failures.computeIfPresent(
+          member.id(), (_, it) -> it.incarnation() == member.incarnation() ? it : null);
+    }
+    Set<NodeId> partners =
+        new TreeSet<>(SpanningTree.neighbours(members, id -> !failures.containsKey(id)));
+    partners.removeIf(id -> failures.containsKey(id) || asked.contains(id));
+    asked.addAll(partners);
+    return members.stream().filter(each -> partners.contains(each.id())).toList();
+  }
+
+  /// Merges a member's times, and forwards them if they are news. An exchange that is due starts
+  /// too, because this node may link monitored members without being monitored itself.
+  private Times onReceived(byte[] message, Member from) {
+    synchronized (this) {
+      failures.remove(from.id());
+    }
+    Times before = update(UnaryOperator.identity());
+    Times merged = merge(message);
+    if (isExchangeDue() || !merged.equals(before)) {
+      exchange(merged, new TreeSet<>(List.of(from.id())));
+    }
+    return merged;
   }
 
   /// Encodes both times as ages in milliseconds. The backup's age is -1 if there was no backup.
@@ -142,7 +189,7 @@ public final class LastBackup implements Feature {
         .array();
   }
 
-  private Times onReceived(byte[] message) {
+  private Times merge(byte[] message) {
     if (message.length < 2 * Long.BYTES) {
       return update(UnaryOperator.identity());
     }

@@ -53,6 +53,39 @@ final class FoundingTest {
     begin(seed, 5, -1);
   }
 
+  /// In a large cluster, most nodes query only one other.
+  @Seeds(2)
+  void manyNodesBeginOneStoreAlthoughALowIdIsLost(long seed) {
+    begin(seed, 24, 1 + (int) (seed % 2));
+  }
+
+  @Seeds(2)
+  void candidatesWithHighIdsFindEachOtherAndLaterOnesFindTheirStore(long seed) {
+    SimulatedCluster cluster = stopped(seed, 24);
+    List<SimProcess> nodes = cluster.nodes();
+    Service.Factory bystander =
+        host -> {
+          host.answer(Founding.AskVoters.class, (_, _) -> {});
+          return Founding.withoutReplica().create(host);
+        };
+    nodes.subList(0, 21).forEach(node -> node.services(List.of(bystander)));
+    nodes.forEach(SimProcess::start);
+    cluster.runFor(Duration.ofSeconds(15));
+    assertEquals(EXPECTED, cluster.askAll(new Founding.AskVoters()).size());
+
+    // These find each other first, and cannot reach the store.
+    BitSet store = BitSet.valueOf(new long[] {0b111 << 21});
+    cluster.simulation().network().split(store);
+    for (SimProcess node : nodes.subList(0, 21)) {
+      node.kill();
+      node.services(List.of(Founding.of(EXPECTED)));
+      node.start();
+    }
+    cluster.runFor(Duration.ofSeconds(20));
+    cluster.simulation().network().rejoin(store);
+    end(cluster, -1);
+  }
+
   /// Once an operator forces the lost node to leave, a fourth replaces it, unless the store has
   /// already been bootstrapped.
   @Seeds(SEEDS)

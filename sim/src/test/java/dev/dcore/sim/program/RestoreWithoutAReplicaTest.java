@@ -26,6 +26,7 @@ import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.Setting;
 import dev.dcore.node.Watch;
 import dev.dcore.node.assembly.MemberNode;
+import dev.dcore.sim.machines.World;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -35,7 +36,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks what happens to a replica that is left out of a restore. The key `price` is `good` in the
@@ -159,6 +162,32 @@ final class RestoreWithoutAReplicaTest {
         BackupFile.write(state, out);
       }
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void manyLearnersFollowWithoutAMeshOfConnections() {
+    Runs.calmly(
+        () -> {
+          String[] learners = IntStream.range(1, 24).mapToObj(i -> "n" + i).toArray(String[]::new);
+          Site site = new Site("a", learners);
+          site.backUpAndSpoil("a");
+          site.crash("a");
+          Thread.sleep(SETTLE);
+          long sinceNanos = Simulated.nanos();
+          site.restore(site.backup, "z", 0);
+
+          for (String name : learners) {
+            assertEquals("good", site.localPrice(name));
+          }
+          var simulation = World.current().simulation();
+          long streams =
+              simulation.processes().stream()
+                  .mapToLong(
+                      each -> simulation.network().streamsUsedSince(each.index(), sinceNanos))
+                  .sum();
+          assertTrue(streams < 12L * learners.length, streams + " streams");
+        });
   }
 
   @Test

@@ -7,13 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.identity.Crypto;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.secrets.Announced;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.kernel.secrets.Secrets;
-import dev.dcore.kernel.service.Host;
-import dev.dcore.kernel.service.Service;
-import dev.dcore.kernel.transport.RecordCodec;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.service.SimulatedCluster;
@@ -23,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 
 /// Tests the entries left behind by replaced members and by tokens that are no longer valid.
@@ -93,41 +88,21 @@ class SecretSharingTest {
       marks.put("access/" + i + "/named", Bytes.utf8("1"));
     }
     Secrets initial = FIRST.with(marks, NodeId.NONE);
-    AtomicBoolean old = new AtomicBoolean();
     SimulatedCluster cluster =
-        SimulatedCluster.start(
-            seed,
-            3,
-            host ->
-                old.get()
-                    ? release05(host, initial)
-                    : new SecretSharing(host, initial, true, _ -> {}));
+        SimulatedCluster.start(seed, 24, host -> new SecretSharing(host, initial, true, _ -> {}));
     SimProcess last = cluster.nodes().getLast();
-    last.kill();
-    old.set(true);
-    last.start();
+    OlderAgent.downgrade(last, initial);
     assertEquals(600, marksAfterFold(cluster));
 
     last.kill();
     assertEquals(600, marksAfterFold(cluster));
+    for (SimProcess node : cluster.nodes().subList(1, 23)) {
+      Secrets after = cluster.ask(node, new SecretSharing.Fold()).orElseThrow();
+      assertEquals(600, after.all("access/").size(), "also if it never talked to that member");
+    }
 
-    old.set(false);
-    last.start();
+    OlderAgent.upgrade(last, initial);
     assertEquals(0, marksAfterFold(cluster));
-  }
-
-  /// Answers comparisons with the fields that release 0.5 has.
-  private static Service release05(Host host, Secrets secrets) {
-    byte[] reply =
-        RecordCodec.<Secrets>of("talk about secrets")
-            .fixed(1, Secrets::digest)
-            .bytes(2, Secrets::encode)
-            .flag(3, _ -> true)
-            .flag(4, _ -> true)
-            .build(_ -> secrets)
-            .encode(secrets);
-    host.serve("secrets", (_, _, answer) -> answer.accept(new Outcome.Ok(reply)));
-    return new Service() {};
   }
 
   private static int marksAfterFold(SimulatedCluster cluster) {

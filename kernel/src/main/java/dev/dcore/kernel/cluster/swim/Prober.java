@@ -25,6 +25,16 @@ final class Prober {
   /// are skipped, and their targets are probed later on the regular schedule.
   private static final int PROBES_MAX = 64;
 
+  /// For this many periods after the cluster has grown, a pause of this process suggests that all
+  /// members are busy with TLS handshakes.
+  private static final int JOIN_PERIODS = 10;
+
+  /// A direct ping then gets this many more periods, because a TCP ping would add two handshakes.
+  private static final int BUSY_PERIODS = 2;
+
+  /// Up to this many members, even a full mesh needs few handshakes.
+  private static final int FEW_MEMBERS = 7;
+
   /// A probe in flight. The name, address and incarnation are those of the target when the probe
   /// began.
   static final class Probe {
@@ -42,6 +52,9 @@ final class Prober {
 
     /// Whether the direct ping has timed out and the indirect phase has begun.
     private boolean escalated;
+
+    /// Whether the direct ping has been given its [#BUSY_PERIODS].
+    private boolean prolonged;
 
     private int relaysAsked;
     private int nacks;
@@ -84,6 +97,14 @@ final class Prober {
   private final Choice relayChoice;
   private final List<Probe> probes = new ArrayList<>();
 
+  /// The largest size that the cluster has had at the start of a period.
+  private int sizeMax = 1;
+
+  private int joinPeriodsLeft;
+
+  /// The value of [PauseDetector#pausedNanos] before the cluster began to grow.
+  private long pausedBeforeJoinNanos;
+
   Prober(
       SwimConfig config,
       Self self,
@@ -110,6 +131,7 @@ final class Prober {
   /// @param diverged whether the nodes' member lists differ (see [AntiEntropy#diverged]). The probe
   ///   schedule may then leave some members unprobed, so the target is chosen at random instead
   void onPeriod(Step step, boolean diverged) {
+    trackGrowth();
     ProbeOrder order = view.order();
     order.schedule().advance();
     boolean scheduled = config.probe().scheduled() && !diverged;
@@ -118,6 +140,14 @@ final class Prober {
       start(step, target);
     }
     step.timerIn(new SwimTimer.ProbePeriod(), health.scale(config.probe().periodNanos()));
+  }
+
+  private void trackGrowth() {
+    joinPeriodsLeft = view.size() > sizeMax ? JOIN_PERIODS : Math.max(0, joinPeriodsLeft - 1);
+    sizeMax = Math.max(sizeMax, view.size());
+    if (joinPeriodsLeft == 0) {
+      pausedBeforeJoinNanos = pauses.pausedNanos();
+    }
   }
 
   /// Called when another node suspects a member. A hash selects a few nodes as observers, and if
@@ -159,6 +189,11 @@ final class Prober {
     }
     SwimTimer timer = new SwimTimer.PingTimeout(sequence);
     if (extendForPause(step, probe, timer)) {
+      return;
+    }
+    if (!probe.prolonged && isBusyWithJoins()) {
+      probe.prolonged = true;
+      step.timerIn(timer, BUSY_PERIODS * config.probe().periodNanos());
       return;
     }
     probe.escalated = true;
@@ -259,6 +294,12 @@ final class Prober {
     step.datagram(probe.address, pings.ping(probe.sequence, Pings.shortened(target), slot));
     step.timerIn(
         new SwimTimer.PingTimeout(probe.sequence), health.scale(config.probe().timeoutNanos()));
+  }
+
+  private boolean isBusyWithJoins() {
+    return sizeMax > FEW_MEMBERS
+        && joinPeriodsLeft > 0
+        && pauses.pausedNanos() > pausedBeforeJoinNanos;
   }
 
   private String askRelays(Step step, Probe probe) {

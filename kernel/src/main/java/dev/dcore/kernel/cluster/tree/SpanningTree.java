@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /// A tree of depth two over the live members. News reaches everyone if each member forwards it to
@@ -15,8 +17,8 @@ import java.util.function.Predicate;
 /// The members with the lowest ids are *hubs*, and the lowest is the *root*, the parent of the
 /// other hubs. Every other member picks a hub by rendezvous hashing, so a join moves few members.
 ///
-/// A member that does not forward, because it is unreachable or runs an older release, is a leaf:
-/// the root adopts its children. Only its neighbours need to know that.
+/// Members of releases before 0.6 forward nothing, so they are never hubs. If a hub turns out not
+/// to forward, the root adopts its children. Only that hub's neighbours need to know.
 public final class SpanningTree {
   /// With 1,000 members, the root has about as many hubs as each hub has children.
   private static final int MEMBERS_PER_HUB = 32;
@@ -29,19 +31,20 @@ public final class SpanningTree {
   /// @param forwards tests whether another member forwards, as far as this node knows
   public static List<NodeId> neighbours(List<Member> members, Predicate<NodeId> forwards) {
     NodeId self = members.getFirst().id();
-    List<NodeId> ids =
-        members.stream()
-            .filter(each -> each.state().participates() || each.id().equals(self))
-            .map(Member::id)
-            .sorted()
-            .toList();
+    List<Member> live = members.stream().skip(1).filter(it -> it.state().participates()).toList();
+    SortedSet<NodeId> candidates = new TreeSet<>(List.of(self));
+    live.stream().filter(it -> it.protocol().hasVersion2()).forEach(it -> candidates.add(it.id()));
     Predicate<NodeId> mayBeParent = id -> id.equals(self) || forwards.test(id);
-    NodeId root = ids.stream().filter(mayBeParent).findFirst().orElseThrow();
-    List<NodeId> hubs = ids.subList(0, Math.ceilDiv(ids.size(), MEMBERS_PER_HUB));
-    boolean hasChildren = self.equals(root) || hubs.contains(self);
+    NodeId root = candidates.stream().filter(mayBeParent).findFirst().orElseThrow();
+    List<NodeId> hubs = candidates.stream().limit(1 + live.size() / MEMBERS_PER_HUB).toList();
+
+    List<NodeId> concerned = new ArrayList<>(List.of(self));
+    if (self.equals(root) || hubs.contains(self)) {
+      live.forEach(it -> concerned.add(it.id()));
+    }
     List<NodeId> neighbours = new ArrayList<>();
-    for (NodeId id : hasChildren ? ids : List.of(self)) {
-      NodeId hub = id.compareTo(hubs.getLast()) <= 0 ? root : hubOf(id, hubs);
+    for (NodeId id : concerned) {
+      NodeId hub = hubs.contains(id) ? root : hubOf(id, hubs);
       NodeId parent = mayBeParent.test(hub) ? hub : root;
       if (id.equals(self) != parent.equals(self)) {
         neighbours.add(id.equals(self) ? parent : id);

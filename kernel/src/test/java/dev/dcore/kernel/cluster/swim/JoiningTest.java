@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Tests the progress messages of a node that no seed admits.
+/// Tests a joining node's requests, progress messages and first probes.
 class JoiningTest {
   private static final Address OWN = new Address("::1", 7000);
   private static final Address SEED = new Address("127.0.0.1", 7001);
@@ -122,6 +122,38 @@ class JoiningTest {
 
       assertEquals(10, sent.size(), reply::toString);
     }
+  }
+
+  @Test
+  void tcpPingWaitsOnlyIfTheNodeStallsSoonAfterAJoin() {
+    assertEquals(1, timeoutsUntilTcpPing(1, 0));
+    assertEquals(2, timeoutsUntilTcpPing(1, 100));
+    assertEquals(1, timeoutsUntilTcpPing(12, 100));
+  }
+
+  /// Joins a cluster, and counts the timeouts of the probe that begins late in the given period.
+  private int timeoutsUntilTcpPing(int period, long lateMillis) {
+    swim = withSeeds(List.of(SEED));
+    join(1, null);
+    List<SwimMessage.StateEntry> members = new ArrayList<>();
+    for (int i = 2; i <= 200; i++) {
+      Profile profile = new Profile("n" + i, new Address("::1", 7000 + i), Metadata.EMPTY);
+      members.add(Claims.self(new NodeIdentity(Claims.id(i), 1), profile).stateEntry());
+    }
+    step(1, new SwimInput.Received(Claims.id(2), 1, SEED, new SwimMessage.Welcome(members)));
+    for (int second = 1; second <= period; second++) {
+      effects.clear();
+      long deadline = Duration.ofSeconds(second).minusMillis(lateMillis).toNanos();
+      step(second, new SwimInput.TimerFired(new SwimTimer.ProbePeriod(), deadline));
+    }
+    int timeouts = 0;
+    for (int i = 0; !(effects.get(i) instanceof SwimEffect.SendStream); i++) {
+      if (effects.get(i) instanceof SwimEffect.SetTimer(SwimTimer.PingTimeout timer, long at)) {
+        timeouts++;
+        swim.step(at, new SwimInput.TimerFired(timer, at), effects::add);
+      }
+    }
+    return timeouts;
   }
 
   private List<String> progress() {
