@@ -21,7 +21,7 @@ final class CertificatesTest {
     }
 
     assertEquals(List.of("p2", "p1"), Certificates.surplus(all, Set.of("member")));
-    Set<String> stillListed = Set.copyOf(all.stream().map(Certificate::member).toList());
+    Set<String> stillListed = Set.copyOf(all.stream().map(each -> each.member()).toList());
     assertEquals(List.of("p2", "p1"), Certificates.surplus(all, stillListed, Set.of("member")));
   }
 
