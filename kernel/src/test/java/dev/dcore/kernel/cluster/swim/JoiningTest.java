@@ -128,7 +128,7 @@ class JoiningTest {
   void tcpPingWaitsOnlyIfTheNodeStallsSoonAfterAJoin() {
     assertEquals(1, timeoutsUntilTcpPing(1, 0));
     assertEquals(2, timeoutsUntilTcpPing(1, 100));
-    assertEquals(1, timeoutsUntilTcpPing(12, 100));
+    assertEquals(1, timeoutsUntilTcpPing(11, 100));
   }
 
   /// Joins a cluster, and counts the timeouts of the probe that begins late in the given period.
