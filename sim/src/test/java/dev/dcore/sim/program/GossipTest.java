@@ -11,6 +11,7 @@ import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.WatchNotice;
+import dev.dcore.kernel.testing.Soak;
 import dev.dcore.node.Catalogue;
 import dev.dcore.node.ChangeRefused;
 import dev.dcore.node.Configuration;
@@ -32,6 +33,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests keys, settings and services with the `gossip` coordinator.
 @Tag("soak")
@@ -50,11 +53,13 @@ class GossipTest {
     Simulated.run(seed, GossipScenario.of(seed));
   }
 
-  /// Roll calls query only a sample of such a cluster.
-  @Seeds(1)
+  /// Roll calls query only a sample of such a cluster. A run takes minutes, so there are only two.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
   @Tag("soak")
   @Tag("soak-only")
-  void wrongAnswersAreBoundedWith24Members(long seed) {
+  void wrongAnswersAreBoundedWith24Members(int offset) {
+    long seed = Soak.FRESH_SEED + offset;
     Simulated.run(seed, GossipScenario.of(seed, 24));
   }
 
