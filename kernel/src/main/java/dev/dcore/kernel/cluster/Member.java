@@ -30,9 +30,10 @@ public record Member(
   ///
   /// @return null if no member matches, or if the member is dead or has left
   public static @Nullable Member named(String nameOrId, List<Member> members) {
+    NodeId id = NodeId.parse(nameOrId);
     Member found = null;
     for (Member each : members) {
-      boolean matches = each.name.equals(nameOrId) || each.id.toString().equals(nameOrId);
+      boolean matches = each.name.equals(nameOrId) || each.id.equals(id);
       if (matches && (found == null || each.alive())) {
         found = each;
       }
