@@ -170,6 +170,8 @@ soak_parts() {
     stage "part $part"
     classes=()
     [[ $part == chosen ]] || classes=("-Dtest=$(classes_of "$part" Test)" "-Dit.test=$(classes_of "$part" IT)")
+    # A thousand nodes in one JVM hold a million member records and certificates.
+    [[ $part != thousand ]] || classes+=(-Ddcore.test.heap=6g)
     test_step "$part" 'soak & !real-time' ${classes[@]+"${classes[@]}"} || status=1
     test_step "$part-real-time" 'soak & real-time' -Ddcore.test.classes=same_thread ${classes[@]+"${classes[@]}"} \
       || status=1

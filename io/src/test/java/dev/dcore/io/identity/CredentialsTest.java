@@ -2,6 +2,7 @@ package dev.dcore.io.identity;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -58,6 +59,19 @@ final class CredentialsTest {
     assertEquals(new Peer("", name, NodeId.NONE), read.node());
     assertEquals(2, read.chain().size(), "the certificate of the authority between is there, too");
     assertEquals("", distrust(read, read));
+  }
+
+  @Test
+  void reloadChecksOnlyFilesThatHaveChanged() throws IOException {
+    CertificateFiles.write(directory, "ec.crt", "ec-sec1.key");
+    Credentials first = Credentials.load(directory);
+    assertSame(first, first.reload(directory));
+
+    CertificateFiles.write(directory, "ec.crt", "ed25519.key");
+    assertThrows(IOException.class, () -> first.reload(directory));
+
+    CertificateFiles.write(directory, "ed25519.crt", "ed25519.key");
+    assertEquals("ed25519", first.reload(directory).node().name());
   }
 
   @ParameterizedTest

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 /// Many whole nodes with certificates, in a simulation without random faults.
 final class LargeCluster {
   /// How long any change may take to reach every member.
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration SPREAD_LIMIT = Duration.ofSeconds(60);
 
   private static final int INSTANCES_PER_SERVICE = 24;
 
@@ -122,7 +122,7 @@ final class LargeCluster {
     Queue<Node> waiting = new ArrayDeque<>(nodes);
     Simulated.await(
         failure,
-        PATIENCE,
+        SPREAD_LIMIT,
         () -> {
           while (!waiting.isEmpty() && condition.on(waiting.element())) {
             waiting.remove();
