@@ -136,10 +136,21 @@ final class Dissemination implements Exchange.Listener {
   /// Called after this node has written these entries.
   void onWritten(Collection<String> names) {
     if (!names.stream().allMatch(name -> name.startsWith(Secrets.CERTIFICATE))) {
-      Secrets delta = local.get().only(names);
-      others().forEach(member -> exchange.push(member, delta));
+      pushToAll(names);
       lateJoinsUntilNanos = host.nowNanos() + SETTLE_NANOS_MAX;
     }
+  }
+
+  /// All nodes of a mass start may create a first key, so a large cluster only forwards it.
+  void onFirstKey(Collection<String> names) {
+    if (others().size() < FEW_MEMBERS) {
+      pushToAll(names);
+    }
+  }
+
+  private void pushToAll(Collection<String> names) {
+    Secrets delta = local.get().only(names);
+    others().forEach(member -> exchange.push(member, delta));
   }
 
   /// Called after every change of the local secrets.

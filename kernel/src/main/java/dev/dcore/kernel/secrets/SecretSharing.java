@@ -185,10 +185,11 @@ public final class SecretSharing implements Service {
     } catch (IllegalArgumentException e) {
       return new Refusal(ErrorCode.LIMIT_EXCEEDED, String.valueOf(e.getMessage()));
     }
-    // All nodes of a mass start may create a first key, so that one is only forwarded.
     boolean isFirstKey = changes.containsKey(Secrets.KEY) && secrets.get(Secrets.KEY) == null;
     adopt(newer);
-    if (!isFirstKey) {
+    if (isFirstKey) {
+      dissemination.onFirstKey(changes.keySet());
+    } else {
       dissemination.onWritten(changes.keySet());
     }
     return Refusal.NONE;

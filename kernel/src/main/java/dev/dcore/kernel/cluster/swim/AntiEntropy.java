@@ -21,7 +21,7 @@ import java.util.Set;
 /// This corresponds to push/pull in HashiCorp's memberlist. The [Reconciler] performs the exchange.
 /// Pings and acks carry a hash of the view, its *digest*. A node reconciles
 ///
-/// - with its seed or a few random members after it has joined, until it has caught up;
+/// - with one partner at a time after it has joined, until it has caught up;
 /// - with a peer whose digest keeps differing although there is nothing left to gossip;
 /// - with a peer that has restarted;
 /// - periodically with a dead member or a missing seed, so that partitions heal.
@@ -46,8 +46,9 @@ final class AntiEntropy {
   /// churn.
   private static final int CATCH_UPS_MAX = 60;
 
-  /// A random catch-up partner is kept for this many rounds, because each costs two handshakes.
-  private static final int ROUNDS_PER_PARTNER = 8;
+  /// A catch-up partner other than the seed is replaced by a random one after this many rounds.
+  /// Each new partner costs two TLS handshakes.
+  private static final int ROUNDS_PER_PARTNER = 12;
 
   /// The number of recent digest comparisons in [#agreements].
   private static final int AGREEMENTS_MAX = 16;
@@ -310,13 +311,14 @@ final class AntiEntropy {
     List<SwimMessage.StateEntry> entries = new ArrayList<>();
     entries.add(self.stateEntry());
     entries.addAll(toRefute);
-    for (int slot :
+    List<Integer> sample =
         table.pick(
             WELCOME_MEMBERS,
             welcomeChoice,
-            slot -> table.state(slot) == MemberState.ALIVE && !table.id(slot).equals(joiner))) {
-      entries.add(table.stateEntry(slot));
-    }
+            slot -> table.state(slot) == MemberState.ALIVE && !table.id(slot).equals(joiner));
+    // A full sample starts with its oldest member: see choosePartner.
+    (sample.size() < WELCOME_MEMBERS ? sample.stream() : sample.stream().sorted())
+        .forEach(slot -> entries.add(table.stateEntry(slot)));
     // If the joiner is listed as not alive, send that entry so that it can refute it.
     int known = table.slot(joiner);
     if (known != MemberTable.NONE && table.state(known) != MemberState.ALIVE) {
@@ -361,10 +363,20 @@ final class AntiEntropy {
     if (!corrections.isEmpty()) {
       send(step, known.profile().address(), "contradiction", reconciler.opening(true, corrections));
     }
-    // A seed serves the catch-up only of those few joiners whose welcome lists all members.
-    partner = sender;
-    partnerRoundsLeft = welcome.entries().size() <= WELCOME_MEMBERS ? CATCH_UPS_MAX : 0;
+    choosePartner(welcome.entries());
     return !seed.left();
+  }
+
+  /// A joiner catches up from the seed if the welcome lists all members, and otherwise from the
+  /// oldest member of the sample. In a mass join, the partners form a shallow tree below the seed.
+  private void choosePartner(List<SwimMessage.StateEntry> welcome) {
+    List<NodeId> ids =
+        welcome.stream()
+            .map(each -> each.claim().id())
+            .filter(id -> !id.equals(self.id()))
+            .toList();
+    partner = ids.size() > WELCOME_MEMBERS ? ids.get(1) : welcome.getFirst().claim().id();
+    partnerRoundsLeft = ids.size() > WELCOME_MEMBERS ? ROUNDS_PER_PARTNER : CATCH_UPS_MAX;
   }
 
   /// Starts the catch-up rounds, because a welcome contains only a sample of the members.
