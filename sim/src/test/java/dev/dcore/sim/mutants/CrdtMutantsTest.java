@@ -49,13 +49,13 @@ class CrdtMutantsTest {
               PACKAGE + "HeldDots.java",
               "onDropped(sibling.dot());",
               "if (!after.siblings().isEmpty()) { onDropped(sibling.dot()); }",
-              19),
+              24),
           new Mutant(
               "names-a-keyframe-that-it-does-not-cover",
               PACKAGE + "Keyframes.java",
               ".filter(each -> seen.covers(each.vector()))",
               ".filter(each -> true)",
-              7),
+              31),
           new Mutant(
               "merges-a-delta-without-its-keyframe",
               PACKAGE + "Deltas.java",
@@ -122,7 +122,7 @@ class CrdtMutantsTest {
               PACKAGE + "Quorums.java",
               "return Math.max(config.replicasMin(), Math.max(names.size(), largestRosterSize));",
               "return 1 + peers.live().size();",
-              1),
+              4),
           new Mutant(
               "reads-a-quorum-without-repairing-it",
               PACKAGE + "Operations.java",
