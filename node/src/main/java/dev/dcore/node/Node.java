@@ -247,7 +247,8 @@ public abstract class Node implements Dcore {
   }
 
   /// Returns a handle for the status, checkpoints and backups of this node's replica. A node
-  /// without a group returns its standalone store, or empty if that store has never been used.
+  /// without a group returns its standalone store, or empty if that store has never been used. On a
+  /// member [without a replica][NodeBuilder#withoutReplica], checkpoints and backups are refused.
   public abstract Optional<Group> replica();
 
   /// Returns the handle for managing the cluster's keys and certificates.

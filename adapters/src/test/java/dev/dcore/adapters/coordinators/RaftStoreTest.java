@@ -5,24 +5,37 @@ import dev.dcore.io.coordinators.Registry;
 import dev.dcore.node.Coordinator;
 import dev.dcore.node.Coordinators;
 import dev.dcore.node.LocalCluster;
+import dev.dcore.node.Node;
+import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the store of a three-node cluster. Connections are assigned to the nodes round-robin.
+/// Tests the store of a three-node cluster. Connections are assigned round-robin to its nodes and
+/// to a member without a replica.
 @Tag("real-time")
 class RaftStoreTest extends LinearizableStoreContract implements RegistryContract {
   private static final AtomicInteger connections = new AtomicInteger();
   private static LocalCluster cluster;
+  private static Node withoutReplica;
 
   @BeforeAll
-  static void start() throws Exception {
+  static void start(@TempDir Path directory) throws Exception {
     cluster = LocalCluster.start(3);
+    withoutReplica =
+        Node.builder()
+            .name("no-replica")
+            .dataDirectory(directory)
+            .seeds(cluster.node(1).address().toString())
+            .withoutReplica()
+            .start();
   }
 
   @AfterAll
   static void stop() {
+    withoutReplica.halt();
     cluster.close();
   }
 
@@ -34,7 +47,7 @@ class RaftStoreTest extends LinearizableStoreContract implements RegistryContrac
   @Override
   @SuppressWarnings("deprecation") // The contract needs connections that it can close.
   protected KvStore open() {
-    int node = 1 + connections.incrementAndGet() % 3;
-    return cluster.node(node).group().orElseThrow().connect();
+    int node = connections.incrementAndGet() % 4;
+    return (node == 0 ? withoutReplica : cluster.node(node)).group().orElseThrow().connect();
   }
 }

@@ -213,6 +213,23 @@ class StartTest {
   }
 
   @Test
+  void aMemberWithoutAReplicaNeedsOnlySeeds(@TempDir Path home) throws Exception {
+    Node voter = apps.start().getBean(Node.class);
+    Node member =
+        apps.start(
+                "dcore.no-replica=true",
+                "dcore.seeds=" + voter.address(),
+                "dcore.bind=127.0.0.1:0",
+                "dcore.data-directory=" + home)
+            .getBean(Node.class);
+    member.keyValues().put("key", "value");
+
+    assertThat(member.tags()).containsEntry("dcore.replica", "false");
+    assertThat(voter.keyValues().get("key")).contains("value");
+    member.close();
+  }
+
+  @Test
   void aDisabledStarterNeedsNoVariables() {
     var context =
         apps.start("dcore.enabled=false", "dcore.name=${UNSET}", "dcore.leader.roles=${UNSET}");

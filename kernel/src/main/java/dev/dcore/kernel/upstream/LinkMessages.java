@@ -19,8 +19,8 @@ final class LinkMessages {
   /// The longest time between two reports of an upstream's status.
   static final long HEARTBEAT_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /// The size of a full batch, half of what a request may hold.
-  static final int BATCH_BYTES_MAX = 1 << 20;
+  /// The size of a full batch, which even a slow network carries within the timeout.
+  static final int BATCH_BYTES_MAX = 256 << 10;
 
   sealed interface Request {
     /// The random number that the member gave the link.

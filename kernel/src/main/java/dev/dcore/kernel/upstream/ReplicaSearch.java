@@ -219,6 +219,10 @@ final class ReplicaSearch {
                     why.code() == ErrorCode.STORE_FULL
                         || why.code() == ErrorCode.FAILED_PRECONDITION)
             .toList();
-    return 2 * stopped.size() > voters.size() ? stopped.getFirst() : Refusal.NONE;
+    return 2 * stopped.size() > voters.size()
+        ? new Refusal(
+            stopped.getFirst().code(),
+            "on a majority of the voters, " + stopped.getFirst().sentence())
+        : Refusal.NONE;
   }
 }

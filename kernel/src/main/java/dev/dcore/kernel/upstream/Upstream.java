@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Takes the place of the replica on a member that has none. It passes calls and watches over a
-/// [Link] to another member's replica, and moves to the next if that one fails, has no leader, or
-/// falls behind. Confined to the node's loop.
+/// [Link] to another member's replica, and moves to the next if that one fails, falls behind, or
+/// does not reach a leader. Confined to the node's loop.
 ///
 /// Invariant: a call is sent once. If its link ends first, it is answered as indeterminate, and the
 /// member's client retries it in its session.
@@ -31,12 +31,16 @@ public final class Upstream {
   /// Asks which member's replica this member uses now.
   public record Ask() implements Question<Optional<Member>> {}
 
+  private static final long NEVER = Long.MAX_VALUE;
+
+  private record Call(Consumer<GroupAnswer> answer, boolean needsLeader) {}
+
   private final Host host;
   private final Address address;
   private final long timeoutNanos;
   private final ReplicaSearch search;
   private final ResumedWatches watches;
-  private final Map<Long, Consumer<GroupAnswer>> calls = new LinkedHashMap<>();
+  private final Map<Long, Call> calls = new LinkedHashMap<>();
 
   private @Nullable Link link;
 
@@ -54,6 +58,10 @@ public final class Upstream {
 
   /// The value of [#committed] at the last heartbeat. A replica that has not reached it is lagging.
   private long duePosition;
+
+  /// When the upstream counts as cut off from the leader, unless a call gets through first. It may
+  /// still hear a leader that does not hear it.
+  private long cutOffNanos = NEVER;
 
   private long lastCall;
 
@@ -93,6 +101,8 @@ public final class Upstream {
       answer.accept(new GroupAnswer.Done());
     } else if (link == null || status == null) {
       answer.accept(GroupAnswer.rejected(ErrorCode.UNAVAILABLE, obstacle().sentence()));
+    } else if (!status.hasLeader() && !stoppedMajority().isEmpty()) {
+      answer.accept(GroupAnswer.rejected(ErrorCode.UNAVAILABLE, stoppedMajority().sentence()));
     } else if (request instanceof GroupRequest.AskStatus) {
       answer.accept(status.ofMember());
     } else if (request instanceof GroupRequest.AskUsage) {
@@ -111,7 +121,7 @@ public final class Upstream {
         !(CallRelay.unguarded(call) instanceof ClientCall.Query query) || query.linearizable();
     if (link == null || status == null || (needsLeader && !status.hasLeader())) {
       // The client's retries stay on this node until the upstream reports a leader.
-      Refusal stopped = search.stoppedMajority(status == null ? List.of() : status.voters().all());
+      Refusal stopped = stoppedMajority();
       answer.accept(
           new GroupAnswer.Replied(
               stopped.isEmpty()
@@ -123,7 +133,12 @@ public final class Upstream {
     if (bytes.length > ClientMessage.BYTES_MAX) {
       answer.accept(new GroupAnswer.Replied(CallRelay.tooLarge(bytes.length)));
     } else {
-      calls.put(++lastCall, answer);
+      if (host.nowNanos() >= cutOffNanos) {
+        search.use(link.replica.id(), false);
+      } else if (needsLeader) {
+        cutOffNanos = Math.min(cutOffNanos, host.nowNanos() + timeoutNanos);
+      }
+      calls.put(++lastCall, new Call(answer, needsLeader));
       long _ = link.send(new Item(Item.Kind.CALL, lastCall, bytes));
     }
   }
@@ -160,29 +175,45 @@ public final class Upstream {
       seenPosition = link.close();
       link = null;
       watches.detach();
-      List<Consumer<GroupAnswer>> lost = List.copyOf(calls.values());
+      cutOffNanos = NEVER;
+      List<Call> lost = List.copyOf(calls.values());
       calls.clear();
-      lost.forEach(each -> each.accept(new GroupAnswer.Replied(CallRelay.LOST)));
+      lost.forEach(each -> each.answer.accept(new GroupAnswer.Replied(CallRelay.LOST)));
     }
   }
 
   private void onStatus(ReplicaStatus reported) {
+    if (status != null && !status.hasSameRoles(reported)) {
+      cutOffNanos = NEVER;
+    }
     status = reported;
-    search.use(Invariant.present(link, "a status needs a link").replica.id(), isHealthy(reported));
+    boolean healthy = isHealthy(reported) && host.nowNanos() < cutOffNanos;
+    search.use(Invariant.present(link, "a status needs a link").replica.id(), healthy);
     committed = Math.max(committed, Math.max(seenPosition, reported.commit()));
     duePosition = committed;
   }
 
-  private void onReply(long call, ClientReply reply) {
+  private void onReply(long id, ClientReply reply) {
     if (reply instanceof ClientReply.Written(Applied applied)) {
       committed = Math.max(committed, applied.position());
     } else if (reply instanceof ClientReply.Answered answered) {
       committed = Math.max(committed, answered.position());
     }
-    Consumer<GroupAnswer> answer = calls.remove(call);
-    if (answer != null) {
-      answer.accept(new GroupAnswer.Replied(reply));
+    Call call = calls.remove(id);
+    if (call != null) {
+      cutOffNanos = call.needsLeader && isFromLeader(reply) ? NEVER : cutOffNanos;
+      call.answer.accept(new GroupAnswer.Replied(reply));
     }
+  }
+
+  private static boolean isFromLeader(ClientReply reply) {
+    return reply instanceof ClientReply.NotLeader
+        ? reply.refusal().code() == ErrorCode.UNAVAILABLE
+        : !(reply instanceof ClientReply.Indeterminate);
+  }
+
+  private Refusal stoppedMajority() {
+    return search.stoppedMajority(status == null ? List.of() : status.voters().all());
   }
 
   private final class Answers implements Link.Listener {

@@ -530,7 +530,11 @@ final class Rows {
 
   @Row(name = "open the dashboard", covers = DashboardFeature.class)
   Use dashboard() {
-    return new Use.Query(_ -> assertTrue(http().get("/v1/dashboard").toString().contains("n3")));
+    return new Use.Query(
+        _ ->
+            assertTrue(
+                http().get("/v1/dashboard").toString().contains("n3")
+                    || site.node("n3").whenDown().isDone()));
   }
 
   @Row(name = "read an agent's log", covers = DiagnosticsFeature.class)

@@ -12,13 +12,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.Grant;
-import dev.dcore.node.Configuration;
+import dev.dcore.kernel.base.Occupancy;
+import dev.dcore.kernel.chaos.Fault;
 import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.etcd.WatchRequest;
 import dev.dcore.kernel.etcd.WatchResponse;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.runtime.AskOccupancy;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvUpdate;
 import dev.dcore.kernel.store.KvWatch;
@@ -26,6 +28,7 @@ import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.WatchOptions;
 import dev.dcore.kernel.upstream.Upstream;
 import dev.dcore.node.Catalogue;
+import dev.dcore.node.Configuration;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
@@ -34,7 +37,6 @@ import dev.dcore.node.UpdateWatch;
 import dev.dcore.node.assembly.MemberNode;
 import dev.dcore.node.etcd.EtcdWatchStream;
 import dev.dcore.node.monitoring.Health;
-import dev.dcore.kernel.chaos.Fault;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,6 +120,15 @@ class WithoutReplicaTest {
         nodes.get(member.ask(new Upstream.Ask()).join().orElseThrow().name()));
   }
 
+  private static void lead(Node voter) throws Exception {
+    NodeId id = voter.members().getFirst().id();
+    Group group = voter.group().orElseThrow();
+    if (!id.equals(group.status().get().raft().leader())) {
+      group.transferLeadership(id).get();
+    }
+    Thread.sleep(ofSeconds(1));
+  }
+
   private void inject(String fault) {
     running().forEach(node -> node.chaos().join(fault, Fault.parse(fault), ofMinutes(10)));
   }
@@ -184,6 +195,7 @@ class WithoutReplicaTest {
         "partition UP",
         "net ONE->UP --drop 100%;net TWO->UP --drop 100%",
         "net UP->m --drop 100%",
+        "net UP->ONE --drop 100%;net UP->TWO --drop 100%",
         "disk UP --fail-sync",
         "disk UP --slow 30s"
       })
@@ -194,6 +206,13 @@ class WithoutReplicaTest {
           Node member = ready(member("m"));
           Node first = upstream(member);
           List<List<Long>> watches = watches(member);
+          // A leader's faults end in an election, which hides whether the member notices them.
+          Node other =
+              running()
+                  .filter(each -> !each.equals(first) && !each.equals(member))
+                  .findFirst()
+                  .orElseThrow();
+          lead(fault.startsWith("partition") ? first : other);
           Grant lock = member.locks().lock("lock").acquire(ofSeconds(5));
           List<CompletableFuture<KvAnswer.Stored>> puts = new ArrayList<>();
           for (int i = 0; i < 60; i++) {
@@ -255,6 +274,27 @@ class WithoutReplicaTest {
           first.queue("jobs", String.class).put("job").join();
 
           assertEquals("job", taken.get(10, TimeUnit.SECONDS).getFirst().body());
+        });
+  }
+
+  @Test
+  void theLimitOfWaitersCountsQueuesInsteadOfWatches() {
+    simulate(
+        () -> {
+          Node voter = start("v1", NodeBuilder::voters);
+          for (String name : List.of("a", "b")) {
+            var _ =
+                ready(member(name))
+                    .queue("jobs", String.class)
+                    .take(1, ofMinutes(1), ofSeconds(30));
+          }
+          Thread.sleep(ofSeconds(1));
+
+          assertTrue(
+              voter
+                  .ask(new AskOccupancy())
+                  .get()
+                  .contains(new Occupancy("awaited_names", 1, 1_000)));
         });
   }
 
@@ -345,9 +385,10 @@ class WithoutReplicaTest {
   void aStoppedStoreIsReportedWithItsCause() {
     simulate(
         () -> {
-          start("v1", NodeBuilder::voters);
+          voters();
           Node member = ready(member("m"));
           inject("disk v1 --fail-sync");
+          inject("disk v2 --fail-sync");
 
           assertFails("the replica has stopped", () -> member.keyValues().put("a", "b"));
           assertFalse(Health.ready(member).ok());
