@@ -1,6 +1,9 @@
 package dev.dcore.node.tracing;
 
+import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.upstream.Upstream;
+import dev.dcore.kernel.upstream.WithoutReplica;
 import dev.dcore.node.Group;
 import dev.dcore.node.Messages;
 import dev.dcore.node.WriteTrace.Part;
@@ -104,12 +107,18 @@ final class ReplicaTimes {
     return pending.stream().flatMap(each -> each.join().stream()).toList();
   }
 
-  /// Returns the names of the live voters and of this node.
+  /// Returns the names of the live voters and of this node. A member without a replica asks its
+  /// upstream instead of the voters, or each voter would need connections to all such members.
   private Set<String> replicas() {
     Set<String> names = new TreeSet<>(Set.of(context.name()));
     try {
+      List<Member> members = context.members();
+      if (WithoutReplica.marks(members.getFirst())) {
+        context.ask(new Upstream.Ask()).join().ifPresent(upstream -> names.add(upstream.name()));
+        return names;
+      }
       List<NodeId> voters = group.status().join().raft().configuration().all();
-      context.members().stream()
+      members.stream()
           .filter(member -> member.alive() && voters.contains(member.id()))
           .forEach(member -> names.add(member.name()));
     } catch (CompletionException | IllegalStateException _) {

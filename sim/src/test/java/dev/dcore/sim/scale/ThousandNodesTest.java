@@ -73,7 +73,8 @@ class ThousandNodesTest {
       Cost idle = stage("idle", () -> Thread.sleep(Census.STREAM_IDLE));
       stage("survey", this::survey);
       stage("lose a tenth and the leader", this::crashAndRecover);
-      stage("change the setting again", () -> changeSetting(2));
+      Cost voting = stage("change the setting again", () -> changeSetting(2));
+      assertTrue(voting.connections() < 2, "a write must need only the upstream: " + voting);
       stage("write and read", () -> cluster.onEach(Run::writeAndRead));
       return idle;
     }
