@@ -49,6 +49,9 @@ final class SecuredAgents {
   /// In the order of their start. A new agent comes last, or it would found a cluster of its own.
   private final Map<String, NodeId> ids = new LinkedHashMap<>();
 
+  /// The voters that each learner began with. It is never restored, so it keeps that option.
+  private final Map<NodeId, String[]> firstVoters = new TreeMap<>();
+
   private final Map<String, Node> nodes = new TreeMap<>();
   private int backups;
 
@@ -104,8 +107,11 @@ final class SecuredAgents {
 
   private Node launch(String agent) throws NodeFailed, InterruptedException {
     NodeBuilder builder = Node.builder();
-    if (NAMES.contains(agent) || LEARNERS.contains(agent)) {
-      builder.voters(voters().stream().map(NodeId::toString).toArray(String[]::new));
+    String[] voters = voters().stream().map(NodeId::toString).toArray(String[]::new);
+    if (NAMES.contains(agent)) {
+      builder.voters(voters);
+    } else if (LEARNERS.contains(agent)) {
+      builder.voters(firstVoters.computeIfAbsent(ids.get(agent), _ -> voters));
     } else {
       builder.withoutReplica();
     }
