@@ -136,7 +136,16 @@ class AdminServerTest {
     List<Object> members = JSON.std.listFrom(ask("GET", "/v1/members").body());
     assertEquals(
         List.of(
-            "name", "id", "state", "phase", "address", "incarnation", "rttMillis", "zone", "tags"),
+            "name",
+            "id",
+            "state",
+            "phase",
+            "address",
+            "incarnation",
+            "rttMillis",
+            "zone",
+            "tags",
+            "protocols"),
         List.copyOf(((Map<?, ?>) members.getFirst()).keySet()));
   }
 

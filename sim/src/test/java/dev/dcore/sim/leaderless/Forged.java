@@ -17,6 +17,16 @@ import java.util.List;
 
 /// Hand-made files and deltas, for states that a [Trio] would not reach by itself.
 final class Forged {
+  private static final RecordCodec<SavedDot> DOT =
+      RecordCodec.<SavedDot>of("dot")
+          .fixed(1, SavedDot::lineage)
+          .number(2, SavedDot::epoch)
+          .fixed(3, SavedDot::id)
+          .number(4, SavedDot::counter)
+          .build(in -> new SavedDot(in.number(1), in.number(2), in.number(3), in.number(4)));
+  private static final RecordCodec<SavedVector> VECTOR =
+      RecordCodec.plain("vector", SavedVector.class, DOT);
+
   private Forged() {}
 
   record SavedDot(long lineage, long epoch, long id, long counter) {}
@@ -27,7 +37,7 @@ final class Forged {
 
   /// Restarts n1 on a replica that has only this header.
   static void plant(Trio trio, SavedHeader header) {
-    byte[] bytes = RecordCodec.plain("header", SavedHeader.class).encode(header);
+    byte[] bytes = RecordCodec.plain("header", SavedHeader.class, VECTOR, VECTOR).encode(header);
     List<DurableKeys.Edit> edits = List.of(new DurableKeys.Edit(new byte[] {'h'}, bytes));
     Service.Factory planter =
         host -> {
@@ -62,22 +72,14 @@ final class Forged {
 
   /// Restarts n2 as a program that sends the deltas to all members, and then as a replica again.
   static void sendFromN2(Trio trio, List<SentDelta> deltas) {
-    var dot =
-        RecordCodec.<SavedDot>of("dot")
-            .fixed(1, SavedDot::lineage)
-            .number(2, SavedDot::epoch)
-            .fixed(3, SavedDot::id)
-            .number(4, SavedDot::counter)
-            .build(in -> new SavedDot(in.number(1), in.number(2), in.number(3), in.number(4)));
-    var vector = RecordCodec.plain("vector", SavedVector.class, dot);
-    var row = RecordCodec.plain("row", SentRow.class, dot, vector);
+    var row = RecordCodec.plain("row", SentRow.class, DOT, VECTOR);
     var table =
         new MessageTable.Builder<SentDelta>()
-            .plain(1, "Delta", SentDelta.class, row, vector, vector)
+            .plain(1, "Delta", SentDelta.class, row, VECTOR, VECTOR)
             .build();
     var envelope =
         RecordCodec.<SentDelta>of("envelope")
-            .record(1, vector, SentDelta::seen)
+            .record(1, VECTOR, SentDelta::seen)
             .oneOf(4, table, delta -> delta)
             .build(in -> in.oneOf(4, table));
     Service.Factory sender =

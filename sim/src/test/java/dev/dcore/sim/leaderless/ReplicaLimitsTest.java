@@ -100,7 +100,7 @@ class ReplicaLimitsTest {
     Trio trio = new Trio(DEFAULT);
     trio.n3.losePower();
     SavedVector none = new SavedVector(List.of());
-    Forged.plant(trio, new SavedHeader(1, largeDots(0, 0, 4_000), 7, 0, none));
+    Forged.plant(trio, new SavedHeader(1, largeDots(5, 6, 4_090), 7, 0, none));
     ObjectId last = new ObjectId("last", Kind.MAP);
     assertEquals(11, fill(trio, trio.n1, last));
     SentRow row = new SentRow(Bytes.utf8("rlast\0mk"), List.of(), none);
