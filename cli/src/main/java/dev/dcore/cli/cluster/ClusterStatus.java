@@ -250,7 +250,7 @@ record ClusterStatus(
         + waiting.entrySet().stream()
             .map(each -> each.getKey() + ": " + each.getValue() + "\n")
             .collect(Collectors.joining())
-        + (replicated == null ? "" : "\n" + replicated.table());
+        + (replicated == null || replicated.replicas().isEmpty() ? "" : "\n" + replicated.table());
   }
 
   /// Returns the report in the form `{cluster, leader, viewAgreement, store, nodes: [{name, pid,

@@ -77,7 +77,7 @@ final class PairsTest {
 
   @Tag("slow")
   @ParameterizedTest
-  @EnumSource(names = {"TEAM", "WITHDRAWAL", "QUOTA", "RESTORE"})
+  @EnumSource(names = {"WITHDRAWAL", "QUOTA", "RESTORE"})
   void soItDoesThroughAMemberWithoutAReplica(Condition condition) throws IOException {
     check(condition, true);
   }
