@@ -120,6 +120,10 @@ class WithoutReplicaTest {
         nodes.get(member.ask(new Upstream.Ask()).join().orElseThrow().name()));
   }
 
+  private Node otherVoter(Node voter) {
+    return Objects.requireNonNull(nodes.get(voter.name().equals("v1") ? "v2" : "v1"));
+  }
+
   private static void lead(Node voter) throws Exception {
     NodeId id = voter.members().getFirst().id();
     Group group = voter.group().orElseThrow();
@@ -195,7 +199,6 @@ class WithoutReplicaTest {
         "partition UP",
         "net ONE->UP --drop 100%;net TWO->UP --drop 100%",
         "net UP->m --drop 100%",
-        "net UP->ONE --drop 100%;net UP->TWO --drop 100%",
         "disk UP --fail-sync",
         "disk UP --slow 30s"
       })
@@ -207,12 +210,8 @@ class WithoutReplicaTest {
           Node first = upstream(member);
           List<List<Long>> watches = watches(member);
           // A leader's faults end in an election, which hides whether the member notices them.
-          Node other =
-              running()
-                  .filter(each -> !each.equals(first) && !each.equals(member))
-                  .findFirst()
-                  .orElseThrow();
-          lead(fault.startsWith("partition") ? first : other);
+
+          lead(fault.startsWith("partition") ? first : otherVoter(first));
           Grant lock = member.locks().lock("lock").acquire(ofSeconds(5));
           List<CompletableFuture<KvAnswer.Stored>> puts = new ArrayList<>();
           for (int i = 0; i < 60; i++) {
@@ -236,6 +235,22 @@ class WithoutReplicaTest {
           assertEquals(written.stream().sorted().toList(), written);
           assertEquals(Collections.nCopies(3, written), watches);
           assertTrue(lock.held());
+        });
+  }
+
+  @Test
+  void itLeavesAnUpstreamThatHearsTheLeaderButIsNotHeard() {
+    simulate(
+        () -> {
+          voters();
+          Node member = ready(member("m"));
+          Node first = upstream(member);
+          Node leader = otherVoter(first);
+          lead(leader);
+          inject("net " + first.name() + "->" + leader.name() + " --delay 20s");
+          member.keyValues().put("key", "value");
+
+          assertNotEquals(first, upstream(member));
         });
   }
 
