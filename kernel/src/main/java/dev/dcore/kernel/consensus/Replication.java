@@ -8,6 +8,7 @@ import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -48,6 +49,10 @@ final class Replication {
   /// after the last commit.
   private static final int BUSY_NOTICES = 4;
 
+  /// With more peers than this, heartbeats are most of an idle leader's work, so a learner gets
+  /// only every second one. An election timeout still spans at least two of those.
+  static final int FULL_RATE_PEERS_MAX = 32;
+
   private final RaftState replica;
   private final SnapshotSender snapshotSender;
   private final BuggifyPoint forceSingleEntry;
@@ -61,6 +66,9 @@ final class Replication {
 
   /// The last heartbeat round sent in this term.
   private long round;
+
+  /// Whether the last periodic round left out the learners.
+  private boolean learnersSkipped;
 
   /// The index of the no-op entry that starts this leader's term.
   private long termStartIndex;
@@ -202,15 +210,33 @@ final class Replication {
     }
   }
 
-  /// Sends a new round of heartbeats.
-  ///
-  /// @return the round's number
-  long broadcastHeartbeat() {
+  /// Sends the round that is due once per heartbeat interval.
+  void heartbeatPeriodically() {
+    learnersSkipped = !learnersSkipped && peers.size() > FULL_RATE_PEERS_MAX;
+    if (learnersSkipped) {
+      heartbeatVoters();
+    } else {
+      broadcastHeartbeat();
+    }
+  }
+
+  /// Sends a new round of heartbeats to all peers.
+  void broadcastHeartbeat() {
     round++;
     for (Progress peer : peers.values()) {
       heartbeat(peer, round);
     }
-    return round;
+  }
+
+  /// Sends a new round of heartbeats to the voters only, since no other reply confirms a round.
+  void heartbeatVoters() {
+    round++;
+    for (NodeId voter : replica.log.configuration().all()) {
+      Progress peer = peers.get(voter);
+      if (peer != null) {
+        heartbeat(peer, round);
+      }
+    }
   }
 
   /// Sends the commit index to one peer. This is skipped if the index has already been sent and
@@ -255,18 +281,20 @@ final class Replication {
   ///
   /// Learners take priority, since they exist to serve reads and watches. If there are any, the
   /// voters always wait for the timer.
-  private void noticeSoon() {
+  private void noticeSoon(Collection<Progress> recipients) {
     if (replica.config.noticeNanos() == 0) {
       return;
     }
     boolean hasLearners = anyPeer(this::isDeferredLearner);
-    for (Progress peer : peers.values()) {
+    boolean anyWaits = false;
+    for (Progress peer : recipients) {
       boolean hasPriority = !hasLearners || isDeferredLearner(peer);
       if (hasPriority && !busy) {
         noticeNow(peer);
       }
+      anyWaits |= lacksNotice(peer);
     }
-    if ((busy || hasLearners) && !noticeArmed && anyPeer(this::lacksNotice)) {
+    if ((busy || hasLearners) && !noticeArmed && anyWaits) {
       noticeArmed = true;
       if (noticeDueNanos <= replica.now()) {
         noticeDueNanos = replica.now() + replica.config.noticeNanos();
@@ -441,7 +469,8 @@ final class Replication {
       maybeCommit();
     }
     replicate(peer);
-    noticeSoon();
+    // A learner's reply commits nothing, and there may be hundreds of them for each entry.
+    noticeSoon(isDeferredLearner(peer) ? List.of(peer) : peers.values());
   }
 
   void onRefused(NodeId from, RaftMessage.Refused message) {
@@ -581,7 +610,7 @@ final class Replication {
       onCommit.run();
       // A follower's reply normally triggers the notice. But if the leader's own disk write
       // completed the quorum, there might be no further reply, so trigger it here too.
-      noticeSoon();
+      noticeSoon(peers.values());
     }
   }
 
