@@ -102,6 +102,9 @@ public final class RocksBytes implements OrderedBytes {
   private final ReadOptions readOptions = new ReadOptions();
   private boolean closed;
 
+  /// The reader of the current content, or null if nothing was read since the last write.
+  private @Nullable SplitValues sinceLastWrite;
+
   /// Whether the database may contain a value that is stored apart from its key ([SplitValues]). If
   /// not, a write need not read the value that it replaces.
   private boolean mayHaveSplitValues;
@@ -223,7 +226,11 @@ public final class RocksBytes implements OrderedBytes {
   }
 
   private SplitValues values() {
-    return new SplitValues(db(), readOptions);
+    RocksDB open = db();
+    if (sinceLastWrite == null) {
+      sinceLastWrite = new SplitValues(open, readOptions);
+    }
+    return sinceLastWrite;
   }
 
   @Override
@@ -234,6 +241,7 @@ public final class RocksBytes implements OrderedBytes {
   @Override
   public void write(ByteWrites writes) {
     SplitValues values = values();
+    sinceLastWrite = null;
     try (WriteBatch batch = new WriteBatch()) {
       writes.forEach(
           (key, value) -> {
@@ -282,6 +290,7 @@ public final class RocksBytes implements OrderedBytes {
 
   @Override
   public void clear() {
+    sinceLastWrite = null;
     try (WriteBatch batch = new WriteBatch()) {
       if (hasKeysFrom(new byte[0])) {
         batch.deleteRange(new byte[0], SplitValues.BODIES_END);

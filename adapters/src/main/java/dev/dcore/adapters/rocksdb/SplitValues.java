@@ -48,6 +48,12 @@ final class SplitValues {
   private final RocksDB db;
   private final ReadOptions reads;
 
+  /// The last lookup and its result, because a put reads its key up to three times. An instance
+  /// must therefore be discarded when the database changes.
+  private byte @Nullable [] lastKey;
+
+  private byte @Nullable [] lastStored;
+
   SplitValues(RocksDB db, ReadOptions reads) {
     this.db = db;
     this.reads = reads;
@@ -68,6 +74,14 @@ final class SplitValues {
 
   /// Returns what is stored under the key: a value, a stub or null.
   byte @Nullable [] stored(byte[] key) {
+    if (!Arrays.equals(lastKey, key)) {
+      lastStored = read(key);
+      lastKey = key;
+    }
+    return lastStored;
+  }
+
+  private byte @Nullable [] read(byte[] key) {
     try {
       return db.get(reads, key);
     } catch (RocksDBException e) {
@@ -89,7 +103,7 @@ final class SplitValues {
     if (bytesMin <= START_BYTES) {
       return Arrays.copyOfRange(stored, START_OFFSET, STUB_BYTES);
     }
-    byte[] value = stored(bodyKey(key));
+    byte[] value = read(bodyKey(key));
     if (value == null) {
       throw new StateFailed("RocksDB has lost a large value");
     }

@@ -19,8 +19,9 @@ final class CopyOnWriteTree {
   private long edit;
   private TreeNode root;
 
-  /// Caches the last successful lookup: this key is at index `foundAt` of the leaf `foundIn`. A key
-  /// is often read just before it is written.
+  /// Caches the last lookup, because a key is usually read twice just before it is written. This
+  /// key belongs in the leaf `foundIn`, and `foundAt` is the result of searching that leaf, which
+  /// is negative for an absent key.
   private byte @Nullable [] foundKey;
 
   private TreeNode.@Nullable Leaf foundIn;
@@ -50,24 +51,19 @@ final class CopyOnWriteTree {
   }
 
   byte @Nullable [] get(byte[] key) {
-    TreeNode.Leaf cachedLeaf = lastFound(key);
-    if (cachedLeaf != null) {
-      return cachedLeaf.value(foundAt);
+    TreeNode.Leaf leaf = lastFound(key);
+    if (leaf == null) {
+      leaf = root.leafOf(key);
+      foundKey = key;
+      foundIn = leaf;
+      foundAt = leaf.search(key);
     }
-    TreeNode.Leaf leaf = root.leafOf(key);
-    int at = leaf.search(key);
-    if (at < 0) {
-      return null;
-    }
-    foundKey = key;
-    foundIn = leaf;
-    foundAt = at;
-    return leaf.value(at);
+    return foundAt < 0 ? null : leaf.value(foundAt);
   }
 
   /// Looks the key up in the cache of the last lookup.
   ///
-  /// @return the leaf that holds the key at index [#foundAt], or null on a cache miss
+  /// @return the leaf to which [#foundAt] refers, or null on a cache miss
   private TreeNode.@Nullable Leaf lastFound(byte[] key) {
     return foundIn != null && Arrays.equals(foundKey, key) ? foundIn : null;
   }
@@ -82,8 +78,15 @@ final class CopyOnWriteTree {
   void put(byte[] key, byte[] value) {
     TreeNode.Leaf cachedLeaf = lastFound(key);
     if (cachedLeaf != null && cachedLeaf.edit == edit) {
-      cachedLeaf.values[foundAt] = value;
-      return;
+      if (foundAt >= 0) {
+        cachedLeaf.values[foundAt] = value;
+        return;
+      }
+      if (!cachedLeaf.full()) {
+        foundAt = -1 - foundAt;
+        cachedLeaf.insert(foundAt, key, value);
+        return;
+      }
     }
     foundIn = null;
     TreeNode.Leaf end = rightmostLeaf;
@@ -107,6 +110,9 @@ final class CopyOnWriteTree {
 
   void remove(byte[] key) {
     foundIn = null;
+    if (packLeaves && removeIfOldest(key)) {
+      return;
+    }
     if (root.edit != edit && root.get(key) == null) {
       return; // Avoids copying nodes for an absent key.
     }
@@ -116,5 +122,18 @@ final class CopyOnWriteTree {
       root = inner.children[0];
     }
     rightmostLeaf = null;
+  }
+
+  /// Removes the first key of a queue without a search, if that leaves the tree's shape unchanged.
+  private boolean removeIfOldest(byte[] key) {
+    TreeNode node = root;
+    while (node instanceof TreeNode.Inner parent && parent.edit == edit) {
+      node = parent.children[0];
+      if (node instanceof PackedLeaf first && first.size > 1 && first.beginsWith(key)) {
+        parent.children[0] = first.withoutFirst();
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -33,6 +33,12 @@ class TreeKeysTest {
       TreeMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
       for (int i = 0; i < KEYS; i++) {
         byte[] key = key(draw);
+        // A write that follows a read of its key reuses that lookup, even across a snapshot.
+        if (draw.below(2) == 0) {
+          assertArrayEquals(model.get(key), tree.get(key));
+        }
+        byte[] before = model.get(key);
+        TreeNode snapshot = draw.below(100) == 0 ? tree.freeze() : null;
         if (draw.below(3) == 0) {
           model.remove(key);
           tree.remove(key);
@@ -40,8 +46,9 @@ class TreeKeysTest {
           model.put(key, new byte[] {(byte) i});
           tree.put(key, new byte[] {(byte) i});
         }
-        if (draw.below(500) == 0) {
-          tree.freeze();
+        assertArrayEquals(model.get(key), tree.get(key));
+        if (snapshot != null) {
+          assertArrayEquals(before, snapshot.get(key));
         }
         byte[] other = key(draw);
         byte[] expected = model.get(other);
