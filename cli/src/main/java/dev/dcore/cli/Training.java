@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// The training run that records which classes belong in the AOT caches ([StartUpCaches]). The
@@ -48,6 +49,23 @@ final class Training {
         // A read error, like the end of input, means that the training process is gone.
       }
       Runtime.getRuntime().halt(ORPHANED);
+    }
+  }
+
+  /// Runs several commands in one JVM, since a cache is made from a single recording.
+  static final class Commands {
+    private static final List<String> COMMON =
+        List.of("members", "status", "kv put trained again", "kv get trained", "kv list");
+
+    private Commands() {}
+
+    /// @param options the options that select the agent
+    static void main(String[] options) {
+      AgentJvm.main(new String[] {"agent", "--name", "trained", "--expect", "3"});
+      for (String command : COMMON) {
+        var _ = Main.execute(Map.of(), (command + " " + String.join(" ", options)).split(" "));
+      }
+      Main.main(new String[] {"version"});
     }
   }
 
@@ -102,10 +120,11 @@ final class Training {
     leader.destroyForcibly().waitFor();
     command("kv put trained leads --data-dir other");
     command("kv get trained --data-dir other");
+    command("crdt add trained 1 --data-dir trained");
     command("metrics --data-dir trained");
 
     List<String> flags = withRecordingFlags(JvmFlags.ofCommands(), StartUpCaches.COMMAND_CACHE);
-    await(start(flags, Main.class, "members --data-dir trained"));
+    await(start(flags, Commands.class, "--data-dir trained"));
     agent.getOutputStream().write('\n');
     agent.getOutputStream().flush();
     await(agent);

@@ -58,10 +58,6 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
   /// Test agents exit before the optimizing compiler would pay off.
   private static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
 
-  /// Roughly restores the JVM's default compile thresholds, which an agent lowers because it
-  /// expects to run for a long time.
-  private static final String LATE_COMPILER = "-XX:CompileThresholdScaling=8";
-
   private static final Duration POLL = Duration.ofMillis(50);
 
   public Dcore(Path workDirectory) {
@@ -251,8 +247,8 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
     Path script = workDirectory.resolve(".quick-java");
     synchronized (Dcore.class) {
       if (!Files.exists(script)) {
-        String flags = QUICK_COMPILER + " " + LATE_COMPILER;
-        Files.writeString(script, "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" " + flags + " \"$@\"\n");
+        Files.writeString(
+            script, "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" " + QUICK_COMPILER + " \"$@\"\n");
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
       }
     }

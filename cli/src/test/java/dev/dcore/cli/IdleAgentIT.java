@@ -22,8 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class IdleAgentIT {
   /// Disables the start-up cache, which would load its classes whether or not the agent uses them.
   private static final String FLAGS =
-      "-XX:AOTMode=off -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=8"
-          + " -Xlog:class+load:file=classes.txt:none";
+      "-XX:AOTMode=off -XX:TieredStopAtLevel=1 -Xlog:class+load:file=classes.txt:none";
 
   /// Class name prefixes.
   private static final List<String> UNUSED =

@@ -26,13 +26,13 @@ public record AgentMemory(long processBytes, boolean stateOnDisk, boolean oversi
   ///
   /// - They disable the optimizing compiler, which needs 40 MiB together with its generated code.
   /// - They disable the AOT cache, which includes unused classes.
-  /// - They raise the compile thresholds. An agent normally uses low thresholds, which double the
-  ///   amount of compiled code.
+  /// - They raise the compile thresholds. An agent normally lowers them for its own code, which
+  ///   doubles the amount of compiled code.
   private static final List<String> LOW_MEMORY_FLAGS =
       List.of(
           "-XX:TieredStopAtLevel=1",
           "-XX:AOTMode=off",
-          "-XX:CompileThresholdScaling=16",
+          "-XX:CompileCommand=CompileThresholdScaling,*::*,2.5",
           "-XX:TrimNativeHeapInterval=2000");
 
   private static final String STORE_CHECKPOINTS = "checkpoint";

@@ -22,7 +22,9 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.MessageDigest;
+import java.security.Provider;
 import java.security.PublicKey;
+import java.security.Security;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
@@ -34,6 +36,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Supplier;
 import javax.crypto.Mac;
+import javax.crypto.MacSpi;
 import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -294,12 +297,22 @@ public final class Enrolment {
   /// The HMAC-SHA256 of these bytes, in hexadecimal digits.
   public static String proof(byte[] sharedKey, byte[] payload) {
     try {
-      Mac mac = Mac.getInstance(HMAC_ALGORITHM);
+      Mac mac = newMac();
       mac.init(new SecretKeySpec(sharedKey, HMAC_ALGORITHM));
       return HexFormat.of().formatHex(mac.doFinal(payload));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JVM does not support " + HMAC_ALGORITHM, e);
     }
+  }
+
+  /// Takes the JDK's HMAC straight from its provider. The first call of `Mac.getInstance` opens
+  /// every jar on the class path, which would take a quarter of a command's time.
+  private static Mac newMac() throws GeneralSecurityException {
+    Provider jdk = Security.getProvider("SunJCE");
+    Provider.Service hmac = jdk == null ? null : jdk.getService("Mac", HMAC_ALGORITHM);
+    return hmac == null
+        ? Mac.getInstance(HMAC_ALGORITHM)
+        : new Mac((MacSpi) hmac.newInstance(null), jdk, HMAC_ALGORITHM) {};
   }
 
   /// Returns why a request's join token is rejected, or an empty string if it is valid.

@@ -30,10 +30,12 @@ final class OldNetty {
 
   private static final Pattern OLD_JAR = Pattern.compile("netty-[a-z2-]+(4\\.1\\.[^/]+)\\.jar");
 
+  private static final Optional<String> OLD_VERSION = findOldVersion();
+
   private OldNetty() {}
 
   static void warnIfPresent() {
-    version().ifPresent(old -> LoggerFactory.getLogger(OldNetty.class).warn(sentence(old)));
+    OLD_VERSION.ifPresent(old -> LoggerFactory.getLogger(OldNetty.class).warn(sentence(old)));
   }
 
   /// Returns the failure to report for an error during a member's start.
@@ -42,7 +44,7 @@ final class OldNetty {
   static NodeFailed explain(LinkageError error) {
     for (Throwable cause = error; cause != null; cause = cause.getCause()) {
       if (String.valueOf(cause.getMessage()).replace('/', '.').contains("io.netty.")) {
-        return new NodeFailed(sentence(version().orElse("another or an incomplete one")), error);
+        return new NodeFailed(sentence(OLD_VERSION.orElse("another or an incomplete one")), error);
       }
     }
     throw error;
@@ -54,7 +56,7 @@ final class OldNetty {
 
   /// Reads the names of the jars, because loading unused classes would cost every agent memory.
   /// Empty also if the jars were merged or renamed.
-  private static Optional<String> version() {
+  private static Optional<String> findOldVersion() {
     return PROBES.stream()
         .map(name -> name.replace('.', '/') + ".class")
         .map(file -> String.valueOf(OldNetty.class.getClassLoader().getResource(file)))

@@ -156,8 +156,7 @@ final class FormerInstances implements Duty {
       steps.add(new KvOp.Put(slot.shelvedKey, unreported.item.value()));
     } else if (shelved != null && fate(shelved).kind() == Fate.Kind.LIVE) {
       // Under gossip the steps of a shelving arrive one by one, so an equal registration may be
-      // about
-      // to vanish. Writing it again keeps it.
+      // about to vanish. Writing it again keeps it.
       if (slot.listed == null || Arrays.equals(slot.listed.item.value(), shelved.item.value())) {
         steps.add(new KvOp.Put(slot.listedKey, shelved.item.value()));
       }
