@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
     name = "bench",
     description = {
       "Measures the product and compares it with other systems.",
-      "all: the main figures of docs/reference/benchmarks.md, in about 100 minutes.",
+      "all: the main figures of docs/reference/benchmarks.md, in about 110 minutes.",
       "ground: start-up time, idle agents, the command line, the simulator's speed.",
       "membership: bootstrap time, failure detection, false positives and traffic.",
       "wal: the write-ahead log, against the raw disk and RocksDB.",
@@ -94,10 +94,10 @@ public final class BenchCommand implements Callable<Integer> {
       paramLabel = "PART",
       description =
           "Measures only this part of the benchmark; repeatable. Each benchmark has its own parts. "
-              + "all: store, etcd, failover, membership, locks, queues, simulator, "
+              + "all: store, etcd, etcd-tls, failover, membership, locks, queues, simulator, "
               + "and these optional parts, which do not run by default: "
               + "messaging, crdt-puts, crdt-simulated, aggregates, log, races, "
-              + "seeds, detection, redis, killed-holders, crdt. "
+              + "seeds, detection, release-writes, release-starts, redis, killed-holders, crdt. "
               + "ground: starts, idle, simulator. "
               + "membership: life, idle, slow, "
               + "slow-large, loss, gray, split, simulator, or with --real nodes-16, nodes-64. "

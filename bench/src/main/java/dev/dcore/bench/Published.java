@@ -22,6 +22,7 @@ import dev.dcore.bench.races.Races;
 import dev.dcore.bench.redis.Redis;
 import dev.dcore.bench.seeds.SeedCosts;
 import dev.dcore.bench.wal.Wal;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ final class Published {
   @FunctionalInterface
   private interface Measurement {
     List<Row> measure(Dcore dcore, Extent extent, Consumer<String> progress)
-        throws InterruptedException;
+        throws TestbedFailed, InterruptedException;
   }
 
   /// The usual number of repetitions. With fewer than three, one outlier would affect the median.
@@ -77,6 +78,7 @@ final class Published {
       List.of(
           new Part("store", STARTS, 750, Kv::store),
           new Part("etcd", STARTS, 270, Kv::etcdApi),
+          new Part("etcd-tls", STARTS, 180, Kv::etcdApiWithTls),
           new Part("failover", STARTS, 130, Kv::failover),
           new Part("membership", 1, 480, RealMembership::published),
           new Part("locks", STARTS, 600, Coordination::locks),
@@ -99,6 +101,8 @@ final class Published {
           new Part("seeds", 1, 600, SeedCosts::published),
           new Part("races", 1, 150, Races::published),
           new Part("detection", 1, 70, (_, extent, _) -> Membership.detection(extent)),
+          new Part("release-writes", 1, 300, Kv::besideRelease),
+          new Part("release-starts", 1, 300, RealMembership::besideRelease),
           new Part("redis", STARTS, 90, Redis::published),
           new Part("killed-holders", STARTS, 80, Coordination::killedHolders),
           new Part("crdt", 1, 680, Crdt::published));

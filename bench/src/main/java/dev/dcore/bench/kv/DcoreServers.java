@@ -2,7 +2,6 @@ package dev.dcore.bench.kv;
 
 import dev.dcore.node.store.GroupApi.GroupStatus;
 import dev.dcore.testbed.cluster.Agent;
-import dev.dcore.testbed.cluster.ThisHost;
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.util.ArrayList;
@@ -22,9 +21,7 @@ final class DcoreServers implements KvServers {
 
   DcoreServers(KvPlace place) throws TestbedFailed {
     this.place = place;
-    this.agents =
-        Agent.at(
-            place.dcore().root(), place.home(), new ThisHost(), KvPlace.HOST, 1, KvSystem.NODES);
+    this.agents = place.agents();
     for (Agent agent : agents) {
       voters.add(agent.voter());
     }

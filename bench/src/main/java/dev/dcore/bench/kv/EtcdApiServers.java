@@ -6,15 +6,16 @@ import dev.dcore.testbed.process.TestbedFailed;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Our own server processes (agents), with their etcd-compatible API enabled. Like [EtcdServers],
-/// they serve that API without TLS.
+/// Our own server processes (agents), with their etcd-compatible API enabled.
 final class EtcdApiServers implements KvServers {
   private final DcoreServers agents;
-  private final List<Integer> ports;
+  private final EtcdEndpoints endpoints;
+  private final boolean tls;
 
   EtcdApiServers(KvPlace place) throws TestbedFailed {
     this.agents = new DcoreServers(place);
-    this.ports = ThisHost.freePorts(KvSystem.NODES);
+    this.endpoints = new EtcdEndpoints(place, ThisHost.freePorts(KvSystem.NODES));
+    this.tls = place.kind().usesTls();
   }
 
   @Override
@@ -25,7 +26,8 @@ final class EtcdApiServers implements KvServers {
   @Override
   public List<String> command(int node) {
     List<String> command = new ArrayList<>(agents.command(node));
-    command.addAll(List.of("--etcd", String.valueOf(ports.get(node)), "--etcd-insecure"));
+    command.addAll(List.of("--etcd", String.valueOf(endpoints.port(node))));
+    command.add(tls ? "--etcd-tls=mutual" : "--etcd-insecure");
     return command;
   }
 
@@ -34,9 +36,8 @@ final class EtcdApiServers implements KvServers {
     return agents.role(node, server);
   }
 
-  /// Returns the URLs at which a client connects to the given servers.
   @Override
   public List<String> connectionDetails(List<Integer> nodes) {
-    return nodes.stream().map(node -> "http://" + KvPlace.HOST + ":" + ports.get(node)).toList();
+    return endpoints.connectionDetails(nodes);
   }
 }

@@ -2,21 +2,40 @@ package dev.dcore.bench.kv;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
+import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.options.WatchOption;
+import java.io.File;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLException;
 
 /// Accesses etcd's API through jetcd, with its default of linearizable reads.
 final class EtcdClient implements KvClient {
   private final Client client;
   private final KV kv;
 
-  EtcdClient(List<String> servers) {
-    this.client = Client.builder().endpoints(servers.toArray(String[]::new)).build();
+  private EtcdClient(ClientBuilder builder, List<String> servers) {
+    this.client = builder.endpoints(servers.toArray(String[]::new)).build();
     this.kv = client.getKVClient();
+  }
+
+  static EtcdClient plain(List<String> servers) {
+    return new EtcdClient(Client.builder(), servers);
+  }
+
+  /// @param credentials a directory written by `dcore certs client`
+  static EtcdClient withTls(Path credentials, List<String> servers) throws SSLException {
+    File authority = credentials.resolve("authority.pem").toFile();
+    File certificate = credentials.resolve("client.pem").toFile();
+    File key = credentials.resolve("client-key.pem").toFile();
+    return new EtcdClient(
+        Client.builder()
+            .sslContext(tls -> tls.trustManager(authority).keyManager(certificate, key)),
+        servers);
   }
 
   @Override

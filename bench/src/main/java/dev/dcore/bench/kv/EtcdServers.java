@@ -4,6 +4,7 @@ import dev.dcore.testbed.cluster.ThisHost;
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.Machine;
 import dev.dcore.testbed.process.TestbedFailed;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -19,17 +20,17 @@ final class EtcdServers implements KvServers {
 
   private final KvPlace place;
 
-  private final List<String> clientUrls;
+  private final EtcdEndpoints endpoints;
+  private final List<Integer> metricsPorts;
   private final List<String> peerUrls;
 
   EtcdServers(KvPlace place) throws TestbedFailed {
     this.place = place;
-    List<String> urls =
-        ThisHost.freePorts(2 * KvSystem.NODES).stream()
-            .map(port -> "http://" + KvPlace.HOST + ":" + port)
-            .toList();
-    this.clientUrls = urls.subList(0, KvSystem.NODES);
-    this.peerUrls = urls.subList(KvSystem.NODES, urls.size());
+    int count = KvSystem.NODES;
+    List<Integer> ports = ThisHost.freePorts(3 * count);
+    this.endpoints = new EtcdEndpoints(place, ports.subList(0, count));
+    this.peerUrls = ports.subList(count, 2 * count).stream().map(endpoints::url).toList();
+    this.metricsPorts = ports.subList(2 * count, 3 * count);
   }
 
   /// @throws TestbedFailed when there is no etcd on this machine
@@ -46,20 +47,34 @@ final class EtcdServers implements KvServers {
 
   @Override
   public List<String> command(int node) {
-    String client = clientUrls.get(node);
+    String client = endpoints.url(endpoints.port(node));
     String peer = peerUrls.get(node);
     String cluster =
         IntStream.range(0, KvSystem.NODES)
             .mapToObj(each -> "n" + each + "=" + peerUrls.get(each))
             .collect(Collectors.joining(","));
     List<String> command = new ArrayList<>(List.of(COMMAND, "--name", "n" + node));
-    command.addAll(List.of("--data-dir", place.data(node).toString()));
+    command.addAll(List.of("--data-dir", place.data(node).resolve("etcd").toString()));
     command.addAll(List.of("--listen-client-urls", client, "--advertise-client-urls", client));
     command.addAll(List.of("--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer));
     command.addAll(List.of("--initial-cluster", cluster, "--initial-cluster-state", "new"));
     command.addAll(List.of("--snapshot-count", String.valueOf(SNAPSHOT_COUNT)));
     command.addAll(List.of("--logger", "zap", "--log-level", "error"));
+    command.addAll(List.of("--listen-metrics-urls", metricsUrl(node)));
+    if (place.kind().usesTls()) {
+      Path credentials = endpoints.credentials(node);
+      for (String side : List.of("--", "--peer-")) {
+        command.add(side + "cert-file=" + credentials.resolve("node.pem"));
+        command.add(side + "key-file=" + credentials.resolve("node-key.pem"));
+        command.add(side + "trusted-ca-file=" + credentials.resolve("authority.pem"));
+        command.add(side + "client-cert-auth");
+      }
+    }
     return command;
+  }
+
+  private String metricsUrl(int node) {
+    return "http://" + KvPlace.HOST + ":" + metricsPorts.get(node);
   }
 
   @Override
@@ -79,14 +94,13 @@ final class EtcdServers implements KvServers {
             + 2 * metric(metrics, "etcd_disk_backend_commit_duration_seconds_count"));
   }
 
-  /// Returns the URLs at which a client can connect to the given nodes.
   @Override
   public List<String> connectionDetails(List<Integer> nodes) {
-    return nodes.stream().map(clientUrls::get).toList();
+    return endpoints.connectionDetails(nodes);
   }
 
   private String metrics(int node) throws TestbedFailed {
-    return KvServers.httpGet("etcd n" + node, clientUrls.get(node) + "/metrics");
+    return KvServers.httpGet("etcd n" + node, metricsUrl(node) + "/metrics");
   }
 
   private static double metric(String metrics, String name) throws TestbedFailed {

@@ -186,8 +186,7 @@ public final class Kv {
     List<Entry> entries = new ArrayList<>(kv.entries(PUBLISHED));
     List<Row> rows = new ArrayList<>();
     try {
-      Dcore released = dcore.released().in(dcore.scratch().resolve("released"));
-      entries.add(new Entry(Dcore.RELEASE, KvKind.DCORE, released));
+      entries.add(kv.release());
     } catch (TestbedFailed e) {
       rows.add(Row.of(Figure.atLeast(Dcore.RELEASE, "-", Figure.NONE), Samples.failed(e)));
     }
@@ -210,6 +209,31 @@ public final class Kv {
             PublishedRaces.ETCD_KINDS,
             KvContender.FEW_KEYS,
             stores -> new PublishedRaces(stores, extent, progress).etcdApi());
+  }
+
+  /// Repeats the writes of [#etcdApi] with mutual TLS on every connection of both systems.
+  public static List<Row> etcdApiWithTls(Dcore dcore, Extent extent, Consumer<String> progress)
+      throws InterruptedException {
+    return new Kv(dcore, progress)
+        .compare(
+            List.of(KvKind.ETCD_API_TLS, KvKind.ETCD_TLS),
+            KvContender.FEW_KEYS,
+            stores -> new PublishedRaces(stores, extent, progress).etcdApiWithTls());
+  }
+
+  /// Measures the writes of this build and of the last release, without any other system.
+  public static List<Row> besideRelease(Dcore dcore, Extent extent, Consumer<String> progress)
+      throws TestbedFailed, InterruptedException {
+    Kv kv = new Kv(dcore, progress);
+    List<Entry> entries = new ArrayList<>(kv.entries(List.of(KvKind.DCORE)));
+    entries.add(kv.release());
+    Comparison comparison = stores -> new PublishedRaces(stores, extent, progress).besideRelease();
+    return kv.run(entries, KvContender.FEW_KEYS, comparison);
+  }
+
+  private Entry release() throws TestbedFailed {
+    Dcore released = dcore.released().in(dcore.scratch().resolve("released"));
+    return new Entry(Dcore.RELEASE, KvKind.DCORE, released);
   }
 
   /// Measures how soon a write succeeds after the leader is killed, in our store and in etcd, for

@@ -18,6 +18,10 @@ public enum KvKind {
   CLIENT("our client"),
   /// Our store through etcd's API and jetcd.
   ETCD_API("ours"),
+  /// Like [#ETCD_API], with mutual TLS to the client and between the servers.
+  ETCD_API_TLS("ours"),
+  /// Like [#ETCD], with the same use of TLS.
+  ETCD_TLS("etcd"),
   /// Our job queue through a remote client.
   QUEUE("ours"),
   BEANSTALKD("beanstalkd"),
@@ -52,11 +56,15 @@ public enum KvKind {
     return this == CLIENT || this == QUEUE ? DCORE : this;
   }
 
+  boolean usesTls() {
+    return this == ETCD_TLS || this == ETCD_API_TLS;
+  }
+
   KvServers servers(KvPlace place) throws TestbedFailed {
     return switch (this) {
       case DCORE, CLIENT, QUEUE -> new DcoreServers(place);
-      case ETCD_API -> new EtcdApiServers(place);
-      case ETCD -> new EtcdServers(place);
+      case ETCD_API, ETCD_API_TLS -> new EtcdApiServers(place);
+      case ETCD, ETCD_TLS -> new EtcdServers(place);
       case ZOOKEEPER -> new ZooKeeperServers(place);
       case RATIS, JRAFT -> new PeerServers(place);
       case AERON -> new AeronServers(place);
@@ -72,7 +80,9 @@ public enum KvKind {
   public KvClient client(List<String> servers) throws Exception {
     return switch (this) {
       case DCORE -> new DcoreClient(servers);
-      case ETCD, ETCD_API -> new EtcdClient(servers);
+      case ETCD, ETCD_API -> EtcdClient.plain(servers);
+      case ETCD_TLS, ETCD_API_TLS ->
+          EtcdClient.withTls(Path.of(servers.getFirst()), servers.subList(1, servers.size()));
       case ZOOKEEPER -> new ZooKeeperClient(servers);
       case RATIS -> new RatisClient(servers);
       case JRAFT -> new JraftClient(servers);

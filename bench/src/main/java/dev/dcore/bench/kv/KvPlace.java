@@ -1,6 +1,8 @@
 package dev.dcore.bench.kv;
 
 import dev.dcore.bench.process.Dcore;
+import dev.dcore.testbed.cluster.Agent;
+import dev.dcore.testbed.cluster.ThisHost;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,6 +56,11 @@ public record KvPlace(Dcore dcore, KvKind kind, List<Path> applications) {
   /// The directory that holds all of the store's data.
   public Path home() {
     return dcore.scratch().resolve(kind.word());
+  }
+
+  /// Describes our agents in [#home], on free ports.
+  List<Agent> agents() throws TestbedFailed {
+    return Agent.at(dcore.root(), home(), new ThisHost(), HOST, 1, KvSystem.NODES);
   }
 
   Path data(int node) {

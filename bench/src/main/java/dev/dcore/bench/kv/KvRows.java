@@ -106,7 +106,17 @@ record KvRows(List<KvContender> contenders, List<Integer> outstanding) {
       case RATIS -> 2;
       case ZOOKEEPER -> 1.5;
       case JRAFT -> 1.2;
-      case AERON, DCORE, CLIENT, ETCD_API, QUEUE, BEANSTALKD, NATS, HAZELCAST -> NONE;
+      case AERON,
+          DCORE,
+          CLIENT,
+          ETCD_API,
+          ETCD_API_TLS,
+          ETCD_TLS,
+          QUEUE,
+          BEANSTALKD,
+          NATS,
+          HAZELCAST ->
+          NONE;
     };
   }
 

@@ -34,9 +34,13 @@ final class PublishedRaces {
   // In each load, the number is the minimum count of warm-up operations.
   private static final Load WRITES =
       new Load("writes, 256 in flight", RATE, 300_000, LONG_WARM_UP, true);
+  private static final Load RELEASE_WRITES =
+      new Load("release, " + WRITES.name(), RATE, 300_000, LONG_WARM_UP, true);
   private static final Load READS = new Load("reads, 256 in flight", RATE, 300_000, SHORT_WARM_UP);
   private static final Load ONE_WRITE = new Load("writes, 1 in flight", RATE, 20_000, LONG_WARM_UP);
   private static final Load JETCD_WRITES = new Load(jetcd(WRITES), RATE, 50_000, LONG_WARM_UP);
+  private static final Load TLS_WRITES =
+      new Load("jetcd with TLS, " + WRITES.name(), RATE, 50_000, LONG_WARM_UP);
   private static final Load JETCD_READS = new Load(jetcd(READS), RATE, 50_000, SHORT_WARM_UP);
   private static final Load JETCD_ONE_WRITE =
       new Load(jetcd(ONE_WRITE), RATE, 20_000, LONG_WARM_UP);
@@ -95,6 +99,16 @@ final class PublishedRaces {
     compare(JETCD_WRITES, writes(MANY_IN_FLIGHT), contenders);
     fill(contenders);
     compare(JETCD_READS, reads(MANY_IN_FLIGHT), contenders);
+    return rows;
+  }
+
+  List<Row> etcdApiWithTls() throws InterruptedException {
+    compare(TLS_WRITES, writes(MANY_IN_FLIGHT), contenders);
+    return rows;
+  }
+
+  List<Row> besideRelease() throws InterruptedException {
+    compare(RELEASE_WRITES, writes(MANY_IN_FLIGHT), contenders);
     return rows;
   }
 

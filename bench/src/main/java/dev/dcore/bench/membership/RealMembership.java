@@ -133,6 +133,23 @@ public final class RealMembership {
     return new RealMembership(dcore, progress).measureBothSystems(plan);
   }
 
+  /// Times the start and the join of 16 agents of this build and of the last release, in turns.
+  public static List<Row> besideRelease(Dcore dcore, Extent extent, Consumer<String> progress)
+      throws TestbedFailed, InterruptedException {
+    Plan plan = new Plan(extent.nodes(16), extent.rounds(3), 0, Duration.ZERO);
+    RealMembership build = new RealMembership(dcore, progress);
+    RealMembership release = new RealMembership(dcore.released(), progress);
+    Formation ours = new Formation();
+    Formation released = new Formation();
+    for (int i = 0; i < plan.joins; i++) {
+      build.timeFormation("ours", plan, ours);
+      release.timeFormation("release", plan, released);
+    }
+    List<Row> rows = new ArrayList<>(ours.rows("this build"));
+    rows.addAll(released.rows(Dcore.RELEASE));
+    return rows;
+  }
+
   /// Measures both systems. Cluster formation is timed for one system at a time. The two full runs
   /// then run concurrently, because they spend most of their time waiting.
   private List<Row> measureBothSystems(Plan plan) throws InterruptedException {

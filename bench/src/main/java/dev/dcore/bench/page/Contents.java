@@ -9,28 +9,27 @@ final class Contents {
   private static final String AERON = "Aeron Cluster";
   private static final String CURATOR = "Curator";
   private static final String ETCD = "etcd";
-  private static final String RELEASE = "release 0.4";
 
   /// The peer "control" is a second cluster of our own build. It shows how noisy the results are.
   static final Measurement WRITES =
-      rate("Writes, 256 in flight", "writes, 256 in flight", JRAFT, AERON, RELEASE, "control");
+      rate("Writes, 256 in flight", "writes, 256 in flight", JRAFT, AERON, "control");
 
   private static final Measurement JETCD_WRITES =
       rate("Writes through jetcd, 256 in flight", "jetcd, writes, 256 in flight", ETCD);
 
-  private static final Measurement LOCKS =
-      rate("Locks, 16 threads", "locks, 16 threads", CURATOR, RELEASE);
+  private static final Measurement LOCKS = rate("Locks, 16 threads", "locks, 16 threads", CURATOR);
 
   static final List<Measurement> RATES =
       List.of(
           WRITES,
-          rate("Writes, 1 in flight", "writes, 1 in flight", "ZooKeeper", RELEASE),
+          rate("Writes, 1 in flight", "writes, 1 in flight", "ZooKeeper"),
           rate("Reads, 256 in flight", "reads, 256 in flight", JRAFT),
           JETCD_WRITES,
+          rate("The same with TLS", "jetcd with TLS, writes, 256 in flight", ETCD),
           rate("Reads through jetcd, 256 in flight", "jetcd, reads, 256 in flight", ETCD),
-          rate("Locks, 1 thread", "locks, 1 thread", CURATOR, RELEASE),
+          rate("Locks, 1 thread", "locks, 1 thread", CURATOR),
           LOCKS,
-          rate("One lock, 2 clients", "one lock, 2 clients", CURATOR, RELEASE),
+          rate("One lock, 2 clients", "one lock, 2 clients", CURATOR),
           rate("Jobs, 16 workers", "jobs, 16 workers", "NATS JetStream"));
 
   static final Measurement FAILOVER =

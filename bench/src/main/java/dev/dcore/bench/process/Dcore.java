@@ -25,9 +25,9 @@ import java.util.stream.Stream;
 /// @param scratch the benchmark's temporary directory, for all files
 public record Dcore(Path root, String java, String classPath, Path scratch) {
   /// The release that this build is compared with.
-  public static final String RELEASE = "release 0.4";
+  public static final String RELEASE = "release 0.5";
 
-  private static final String RELEASE_COMMIT = "c7e1ce69";
+  private static final String RELEASE_COMMIT = "85863692";
   private static final Duration CACHE_BUILD_TIMEOUT = Duration.ofMinutes(5);
   private static final String AERON = "aeron-all";
 

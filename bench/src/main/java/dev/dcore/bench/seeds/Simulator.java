@@ -67,8 +67,7 @@ record Simulator(Path root, String flags, Consumer<String> progress) {
     return Optional.empty();
   }
 
-  /// Returns the command line. It limits the JVM to one processor so that seeds run sequentially,
-  /// because release 0.4 has no option for that.
+  /// Returns the command line. It limits the JVM to one processor so that seeds run sequentially.
   private List<String> command(Program program, int first, int runs) {
     List<String> command = new ArrayList<>(List.of("env", "DCORE_NO_BUILD=1"));
     command.add("JAVA_HOME=" + System.getProperty("java.home"));
