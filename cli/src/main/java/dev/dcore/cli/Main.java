@@ -1,5 +1,6 @@
 package dev.dcore.cli;
 
+import static java.util.function.Predicate.not;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST;
 
 import dev.dcore.cli.agents.DataDirectory;
@@ -60,7 +61,16 @@ public final class Main extends HelpOption implements Runnable {
     }
     Logging.flush();
     System.out.flush();
-    System.exit(exitCode);
+    // `System.exit` opens every jar in search of a logger, which takes a fifth of a command's time.
+    if (exitCode != 0 || !exitsWhenMainReturns()) {
+      System.exit(exitCode);
+    }
+  }
+
+  private static boolean exitsWhenMainReturns() {
+    StackTraceElement[] callers = Thread.currentThread().getStackTrace();
+    return callers[callers.length - 1].getClassName().equals(Main.class.getName())
+        && Thread.getAllStackTraces().keySet().stream().filter(not(Thread::isDaemon)).count() == 1;
   }
 
   static int execute(Map<String, String> environment, String... rawArguments) {
