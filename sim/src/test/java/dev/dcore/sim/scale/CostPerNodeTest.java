@@ -19,7 +19,12 @@ import org.junit.jupiter.api.Test;
 @Tag("soak")
 class CostPerNodeTest {
   private static final int MEMBERS = Soak.size("dcore.members", 48, 200);
-  private static final int READS = 100;
+
+  /// Under gossip every member holds every instance, which takes much longer to simulate.
+  private static final int GOSSIP_MEMBERS = Math.min(MEMBERS, 100);
+
+  /// Enough reads to span many of the periodic heartbeats, which count too.
+  private static final int READS = 1_000;
 
   /// The traffic that a change causes has ended after this time.
   private static final Duration SETTLING = Duration.ofSeconds(15);
@@ -80,7 +85,7 @@ class CostPerNodeTest {
     Cost idle =
         LargeCluster.simulate(
             cluster -> {
-              cluster.start(MEMBERS, node -> node.coordinator(Coordinators.gossip()));
+              cluster.start(GOSSIP_MEMBERS, node -> node.coordinator(Coordinators.gossip()));
               cluster.awaitMembers();
               cluster.registerServices();
               Thread.sleep(SETTLING);
@@ -88,7 +93,8 @@ class CostPerNodeTest {
               for (Node node : cluster.nodes) {
                 Catalogue all = node.services();
                 assertEquals(
-                    MEMBERS, all.services().stream().mapToInt(it -> all.healthy(it).size()).sum());
+                    GOSSIP_MEMBERS,
+                    all.services().stream().mapToInt(it -> all.healthy(it).size()).sum());
               }
               return cost;
             });
@@ -98,7 +104,7 @@ class CostPerNodeTest {
   }
 
   private static void assertAtMost(double limit, double actual, String unit) {
-    String figure = "%d members: %.2f %s".formatted(MEMBERS, actual, unit);
+    String figure = "%.2f %s".formatted(actual, unit);
     System.out.println(figure);
     assertTrue(actual <= limit, figure + ", but the limit is " + limit);
   }

@@ -106,6 +106,7 @@ class ThousandNodesTest {
     private void changeSetting(int value) throws Exception {
       settings.get(cluster.nodes.getLast()).set(value);
       cluster.awaitOnEach("a member misses the change", node -> settings.get(node).get() == value);
+      Thread.sleep(1_000); // Each member traces its vote a moment later.
     }
 
     private void survey() throws Exception {
