@@ -202,7 +202,7 @@ final class ConsensusMutants {
               FOLLOWER,
               "if (matches(index, message.indexTerm())) {\nif (matches(boundary.index(), boundary.term())) {",
               "if (index <= replica.commit()) {\nif (boundary.index() <= replica.commit()) {",
-              14));
+              127));
 
   private ConsensusMutants() {}
 }

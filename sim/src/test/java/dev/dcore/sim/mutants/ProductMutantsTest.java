@@ -92,7 +92,7 @@ class ProductMutantsTest extends ScenarioMutantsTest {
               KERNEL + "store/Client.java",
               "sent.add(operation);",
               "",
-              4),
+              271),
           new Mutant(
               "runs-a-swap-in-two-steps-in-a-new-store",
               KERNEL + "replica/GroupCallers.java",

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 class ManyMembersTest {
   private static final int MEMBERS = Soak.size("dcore.members", 7, 24);
 
-  @Seeds(1)
+  @Seeds(2)
   void theProductKeepsItsGuarantees(long seed) {
     assertEquals(List.of(), FocusedRun.ofMembers(seed, MEMBERS).violations());
   }
