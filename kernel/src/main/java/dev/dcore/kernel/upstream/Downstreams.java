@@ -131,9 +131,12 @@ public final class Downstreams {
   }
 
   private Refusal obstacle() {
+    // A replica that waits to follow a restore has stopped without a failure.
+    String stopped = ((GroupAnswer.Status) ask(new GroupRequest.AskStatus())).stopped();
+    String waits = stopped.isEmpty() ? "its replica does not have the store's data yet" : stopped;
     return ((GroupAnswer.Failure) ask(new GroupRequest.AskFailure()))
         .why()
-        .or(new Refusal(ErrorCode.UNAVAILABLE, "its replica does not have the store's data yet"));
+        .or(new Refusal(ErrorCode.UNAVAILABLE, waits));
   }
 
   private void runRound(Timer timer) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// better one when it can. That spreads the members evenly, also after a rolling restart.
 ///
 /// Invariant: the first store found is saved before it is used. From then on, only that store and
-/// its restores are accepted.
+/// its restores are accepted. A restore is accepted only once the old store has been abandoned.
 final class ReplicaSearch {
   private static final BackoffPolicy BACKOFF =
       new BackoffPolicy(Duration.ofMillis(20).toNanos(), Duration.ofSeconds(1).toNanos());
@@ -39,6 +39,11 @@ final class ReplicaSearch {
   /// How often a new member asks a candidate that awaits the bootstrap. The others probably wait
   /// too, and asking each would cost a handshake.
   private static final int BOOTSTRAP_ATTEMPTS = 16;
+
+  private static final Refusal OLD_STORE_RUNS =
+      new Refusal(
+          ErrorCode.CONFLICT,
+          "other nodes have restored the store, but a majority of the earlier voters still runs");
 
   interface Listener {
     /// Offers a replica that has opened a link. The search continues unless [#use] is called.
@@ -63,6 +68,10 @@ final class ReplicaSearch {
   private final Set<NodeId> asked = new TreeSet<>();
 
   private @Nullable StoreEra store;
+
+  /// The store's voters, as last reported. Empty until a store has been found.
+  private List<NodeId> voters = List.of();
+
   private NodeId current = NodeId.NONE;
   private boolean healthy;
   private boolean asking;
@@ -80,6 +89,7 @@ final class ReplicaSearch {
   void start() {
     if (savedStore.get().length > 0) {
       store = StoreEra.CODEC.decodeOwn(savedStore.get(), "service-dcore-upstream");
+      voters = store.voters();
     }
     schedule();
   }
@@ -94,6 +104,10 @@ final class ReplicaSearch {
       refusals.clear();
       timers.set(Timer.ASK, healthy ? rebalanceNanos() : timeoutNanos);
     }
+  }
+
+  void onVoters(List<NodeId> reported) {
+    voters = reported;
   }
 
   void onLost(Refusal why) {
@@ -165,7 +179,10 @@ final class ReplicaSearch {
             schedule();
             listener.onFound(replica, link, welcome);
           };
-      if (store == null || welcome.store().supersedes(store)) {
+      boolean restored = store != null && welcome.store().supersedes(store);
+      if (restored && !isAbandoned(replica, welcome.store())) {
+        onRefused(replica, OLD_STORE_RUNS);
+      } else if (store == null || restored) {
         store = welcome.store();
         savedStore.save(StoreEra.CODEC.encode(store), offer);
       } else if (welcome.store().group() == store.group()) {
@@ -181,6 +198,19 @@ final class ReplicaSearch {
     } catch (MalformedFrame e) {
       onRefused(replica, Link.unreadable(e));
     }
+  }
+
+  /// Returns whether an old voter has moved to the restored store, or a majority of them is down.
+  /// Otherwise the restore may be a trial that joined by mistake, and writes to it would be lost.
+  private boolean isAbandoned(Member holder, StoreEra restored) {
+    return voters.contains(holder.id())
+        || restored.voters().stream().anyMatch(voters::contains)
+        || 2 * voters.stream().filter(this::isRunning).count() <= voters.size();
+  }
+
+  private boolean isRunning(NodeId id) {
+    Member member = host.member(id);
+    return member != null && member.state().participates();
   }
 
   private void onRefused(Member candidate, Refusal why) {
@@ -209,8 +239,8 @@ final class ReplicaSearch {
     return "has found no member with one: check its seeds, and start the members that hold the store";
   }
 
-  /// Returns why a majority of these voters has stopped, or [Refusal#NONE] if it has not.
-  Refusal stoppedMajority(List<NodeId> voters) {
+  /// Returns why a majority of the voters has stopped, or [Refusal#NONE] if it has not.
+  Refusal stoppedMajority() {
     List<Refusal> stopped =
         voters.stream()
             .flatMap(id -> Stream.ofNullable(refusals.get(id)))

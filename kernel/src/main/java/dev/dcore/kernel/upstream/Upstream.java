@@ -101,8 +101,9 @@ public final class Upstream {
       answer.accept(new GroupAnswer.Done());
     } else if (link == null || status == null) {
       answer.accept(GroupAnswer.rejected(ErrorCode.UNAVAILABLE, obstacle().sentence()));
-    } else if (!status.hasLeader() && !stoppedMajority().isEmpty()) {
-      answer.accept(GroupAnswer.rejected(ErrorCode.UNAVAILABLE, stoppedMajority().sentence()));
+    } else if (!status.hasLeader() && !search.stoppedMajority().isEmpty()) {
+      answer.accept(
+          GroupAnswer.rejected(ErrorCode.UNAVAILABLE, search.stoppedMajority().sentence()));
     } else if (request instanceof GroupRequest.AskStatus) {
       answer.accept(status.ofMember());
     } else if (request instanceof GroupRequest.AskUsage) {
@@ -121,7 +122,7 @@ public final class Upstream {
         !(CallRelay.unguarded(call) instanceof ClientCall.Query query) || query.linearizable();
     if (link == null || status == null || (needsLeader && !status.hasLeader())) {
       // The client's retries stay on this node until the upstream reports a leader.
-      Refusal stopped = stoppedMajority();
+      Refusal stopped = search.stoppedMajority();
       answer.accept(
           new GroupAnswer.Replied(
               stopped.isEmpty()
@@ -187,6 +188,7 @@ public final class Upstream {
       cutOffNanos = NEVER;
     }
     status = reported;
+    search.onVoters(reported.voters().all());
     boolean healthy = isHealthy(reported) && host.nowNanos() < cutOffNanos;
     search.use(Invariant.present(link, "a status needs a link").replica.id(), healthy);
     committed = Math.max(committed, Math.max(seenPosition, reported.commit()));
@@ -210,10 +212,6 @@ public final class Upstream {
     return reply instanceof ClientReply.NotLeader
         ? reply.refusal().code() == ErrorCode.UNAVAILABLE
         : !(reply instanceof ClientReply.Indeterminate);
-  }
-
-  private Refusal stoppedMajority() {
-    return search.stoppedMajority(status == null ? List.of() : status.voters().all());
   }
 
   private final class Answers implements Link.Listener {

@@ -356,23 +356,95 @@ class WithoutReplicaTest {
         });
   }
 
+  private void backUp(Node voter) throws Exception {
+    try (OutputStream out = Files.newOutputStream(root.resolve("backup"))) {
+      voter.group().orElseThrow().backup(out);
+    }
+  }
+
+  private Node restore(String name) throws Exception {
+    Path directory = root.resolve(name);
+    Group.restore(root.resolve("backup"), List.of(directory), List.of(Node.identity(directory)));
+    return start(name, NodeBuilder::voters);
+  }
+
+  @Test
+  void itUsesNoRestoredStoreUntilTheOldOneIsGivenUp() {
+    simulate(
+        () -> {
+          Node voter = start("v1", NodeBuilder::voters);
+          Node member = ready(member("m"));
+          Setting<Integer> limit = limit(member, _ -> "");
+          backUp(voter);
+          voter.configuration().set("limit", utf8("7"));
+          restore("trial");
+          Thread.sleep(ofSeconds(15));
+
+          assertFails(
+              "other nodes have restored the store", () -> member.keyValues().put("a", "b"));
+          assertEquals(7, limit.get());
+          voter.halt();
+          Simulated.await("it does not follow", ofMinutes(1), () -> limit.get() == 0);
+        });
+  }
+
+  @Test
+  void itFollowsARestoreAlthoughItsDiskIsFull() {
+    simulate(
+        () -> {
+          Node voter = start("v1", builder -> builder.expect(1));
+          Node member = ready(member("m"));
+          backUp(voter);
+          Thread.sleep(ofSeconds(10));
+          inject("disk m --full");
+          voter.close();
+          Node restored = ready(restore("v1"));
+          Thread.sleep(ofSeconds(5));
+
+          member.keyValues().put("a", "b");
+          assertEquals(Optional.of("b"), restored.keyValues().get("a"));
+        });
+  }
+
+  @Test
+  void itCatchesUpAfterItWasCutOffForLongerThanItsSessionLasts() {
+    simulate(
+        () -> {
+          Node voter = voters();
+          Node member = ready(member("m"));
+          Setting<Integer> limit = limit(member, value -> value == 8 ? "too high" : "");
+          member.services().register("web", 80, () -> true);
+          assertEquals(List.of(), member.services().healthy("db"));
+          List<List<Long>> watches = watches(member);
+          running().forEach(it -> it.chaos().join("cut", Fault.parse("partition m"), ofMinutes(1)));
+          Thread.sleep(ofSeconds(45));
+          assertEquals(List.of(), voter.services().healthy("web"));
+          voter.configuration().set("limit", utf8("7"));
+          voter.services().register("db", 81, () -> true);
+          long revision = voter.keyValues().bytes().put(KEY, KEY).join().revision();
+          Thread.sleep(ofSeconds(50));
+
+          assertEquals(7, limit.get());
+          assertEquals(1, member.services().healthy("db").size());
+          assertEquals(1, voter.services().healthy("web").size());
+          assertEquals(Collections.nCopies(3, List.of(revision)), watches);
+          assertFails("m refuses", () -> voter.configuration().set("limit", utf8("8")));
+        });
+  }
+
   @Test
   void aRestoreIsReportedToWatchersAndBringsARemovedInstanceBack() {
     simulate(
         () -> {
           Node voter = start("v1", NodeBuilder::voters);
-          NodeId id = ready(voter).members().getFirst().id();
           Node member = ready(member("m"));
           member.services().register("web", 80, () -> true);
           List<Long> seen = revisions(watch(member, WatchOptions.NONE));
-          try (OutputStream out = Files.newOutputStream(root.resolve("backup"))) {
-            voter.group().orElseThrow().backup(out);
-          }
+          backUp(voter);
           member.services().remove("web");
           Thread.sleep(ofMinutes(16));
           voter.close();
-          Group.restore(root.resolve("backup"), List.of(root.resolve("v1")), List.of(id));
-          Catalogue restored = ready(start("v1", NodeBuilder::voters)).services();
+          Catalogue restored = ready(restore("v1")).services();
           Thread.sleep(ofSeconds(30));
 
           assertEquals(List.of(-1L), seen);
