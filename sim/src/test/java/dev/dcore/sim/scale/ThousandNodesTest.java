@@ -73,7 +73,8 @@ class ThousandNodesTest {
       Cost idle = stage("idle", () -> Thread.sleep(Census.STREAM_IDLE));
       stage("survey", this::survey);
       stage("lose a tenth and the leader", this::crashAndRecover);
-      stage("change the setting again", () -> changeSetting(2));
+      Cost voting = stage("change the setting again", () -> changeSetting(2));
+      assertTrue(voting.connections() < 2, "a write must need only the upstream: " + voting);
       stage("write and read", () -> cluster.onEach(Run::writeAndRead));
       return idle;
     }
@@ -105,6 +106,7 @@ class ThousandNodesTest {
     private void changeSetting(int value) throws Exception {
       settings.get(cluster.nodes.getLast()).set(value);
       cluster.awaitOnEach("a member misses the change", node -> settings.get(node).get() == value);
+      Thread.sleep(1_000); // Each member traces its vote a moment later.
     }
 
     private void survey() throws Exception {
