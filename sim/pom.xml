@@ -78,7 +78,12 @@
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>
       <version>${prometheus-client.version}</version>
     </dependency>
-    <!-- For tests that use @Seeds; who embeds the simulator otherwise does not need it. -->
+    <!-- For @SimulatedTest and @Seeds. Users bring their own version of JUnit. -->
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
@@ -111,12 +116,6 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- To run tests of the extension within a test. -->
-    <dependency>
-      <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -16,6 +16,7 @@ module dev.dcore.sim {
   requires jdk.management;
   requires static jdk.attach;
   requires static org.junit.jupiter.api;
+  requires static org.junit.platform.launcher;
 
   exports dev.dcore.sim.runtime;
   exports dev.dcore.sim.time;

@@ -343,7 +343,10 @@ public final class FileHooks {
   // ------------------------------------- temporary files of `main` and of a `LocalCluster`'s nodes
 
   private static @Nullable Path sharedTemporary(Carrier carrier) {
-    return SharedState.isSimulated(carrier) && carrier.home().jvm() == null
+    // A test with its own files still shares the directory that a LocalCluster creates.
+    return SharedState.isSimulated(carrier)
+            && carrier.home().machineJvm() == null
+            && (carrier.home().jvm() == null || !Stacks.isUsedByUser())
         ? ((DiskUser) carrier.home()).sharedFiles().getPath("/tmp")
         : null;
   }

@@ -1,5 +1,6 @@
 package dev.dcore.sim.loading;
 
+import dev.dcore.sim.loading.ProcessLoader.Role;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.threads.Carrier;
 import java.io.File;
@@ -40,6 +41,14 @@ public final class ClassPath {
   /// Matches the names of dcore's own classes.
   private static final Pattern DCORE_CLASS =
       Pattern.compile("dev\\.dcore\\.(kernel|io|node|sim|cli|postgres)\\.");
+
+  /// Matches the classes of JUnit that all runs share, because initializing them would cost more
+  /// than a small test. Assertions are not among them, because they read clocks and start threads.
+  /// Nor are the classes whose signatures name Kotlin or JUnit 4.
+  private static final Pattern JUNIT_CLASS =
+      Pattern.compile(
+          "org\\.(opentest4j|apiguardian|junit\\.(platform|jupiter))\\."
+              + "(?!api\\.(Assert|timeout)|migrationsupport|.*Kt(\\$|$))");
 
   private static final ClassLoader SIMULATOR_LOADER = ClassPath.class.getClassLoader();
 
@@ -204,21 +213,38 @@ public final class ClassPath {
   ///   unless the process shares that class with the test
   public ReusableLoader forProcess(
       Object program, Preemption preemption, Function<String, @Nullable ClassLoader> shared) {
-    return take(program, preemption, shared, null);
+    return take(program, preemption, shared, Role.PROCESS);
   }
 
   /// Returns a class loader, with uninitialized classes, for the `main` method of the current
   /// simulation run. The classes of dcore itself always come from this JVM's own loader, as does
   /// any class that is not on this class path.
   public ClassLoader forMain(Object program, Preemption preemption) {
-    return take(program, preemption, ClassPath::loaderIfDcoreClass, SIMULATOR_LOADER);
+    return take(program, preemption, ClassPath::loaderIfDcoreClass, Role.MAIN);
+  }
+
+  /// Returns a class loader, with uninitialized classes, for a JUnit test in the current run.
+  ///
+  /// @param junit the loader of JUnit's and dcore's classes
+  /// @throws IllegalArgumentException if the test's class would be shared between runs
+  public ReusableLoader forTest(String className, Preemption preemption, ClassLoader junit) {
+    Function<String, @Nullable ClassLoader> shared =
+        type ->
+            DCORE_CLASS.matcher(type).lookingAt() || JUNIT_CLASS.matcher(type).lookingAt()
+                ? junit
+                : null;
+    if (shared.apply(className) != null) {
+      throw new IllegalArgumentException(
+          className + " is in a package that all seeds share: move it to a package of your own");
+    }
+    return take(List.of(className, junit), preemption, shared, Role.TEST);
   }
 
   /// Returns a new class loader for code that runs without simulated threads. As with [#forMain],
   /// dcore's classes come from this JVM's own loader. The other classes are loaded afresh, and are
   /// not rewritten.
   public ClassLoader forUnthreadedCode() {
-    return new ProcessLoader(this, null, ClassPath::loaderIfDcoreClass, SIMULATOR_LOADER);
+    return new ProcessLoader(this, null, ClassPath::loaderIfDcoreClass, Role.MAIN);
   }
 
   private static @Nullable ClassLoader loaderIfDcoreClass(String type) {
@@ -229,13 +255,13 @@ public final class ClassPath {
       Object program,
       Preemption preemption,
       Function<String, @Nullable ClassLoader> shared,
-      @Nullable ClassLoader fallback) {
+      Role role) {
     ProcessLoader loader =
         LoaderPool.take(
             ProcessLoader.class,
-            List.of(this, program, preemption, fallback == null),
+            List.of(this, program, preemption, role),
             idle -> idle.agreesWith(shared),
-            () -> new ProcessLoader(this, preemption, shared, fallback));
+            () -> new ProcessLoader(this, preemption, shared, role));
     loader.share(shared);
     return loader;
   }

@@ -32,6 +32,19 @@ final class ProcessLoader extends ReusableLoader implements OwnLoader, ClassPath
         .forEach(each -> JDK_PACKAGES.addAll(each.descriptor().packages()));
   }
 
+  /// What the loader's classes run as.
+  enum Role {
+    PROCESS,
+
+    /// A `main` that uses the real JVM's registries. Classes that are not on its path come from the
+    /// simulator's loader.
+    MAIN,
+
+    /// A JUnit test, which has its own registries but shares dcore's classes.
+    TEST
+  }
+
+  private final Role role;
   private final ClassPath path;
   private final @Nullable Preemption preemption;
   private final @Nullable ClassLoader fallback;
@@ -48,18 +61,17 @@ final class ProcessLoader extends ReusableLoader implements OwnLoader, ClassPath
   ///   to leave them unchanged
   /// @param shared a function that returns the loader of a shared class, or null if this loader
   ///   should define its own copy
-  /// @param fallback the loader for classes that are not on the path. It is null for a process,
-  ///   which has no fallback
   ProcessLoader(
       ClassPath path,
       @Nullable Preemption preemption,
       Function<String, @Nullable ClassLoader> shared,
-      @Nullable ClassLoader fallback) {
+      Role role) {
     super(ClassLoader.getPlatformClassLoader(), preemption);
     this.path = path;
     this.preemption = preemption;
     this.shared = shared;
-    this.fallback = fallback;
+    this.role = role;
+    this.fallback = role == Role.MAIN ? ProcessLoader.class.getClassLoader() : null;
     clearAssertionStatus();
     path.access.grantTo(this);
   }
@@ -95,7 +107,10 @@ final class ProcessLoader extends ReusableLoader implements OwnLoader, ClassPath
 
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    return fallback == null ? usedByProcess(find(name)) : usedByMain(find(name));
+    Class<?> type = find(name);
+    return role == Role.MAIN || (role == Role.TEST && delegatedClasses.containsKey(name))
+        ? usedByMain(type)
+        : usedByProcess(type);
   }
 
   private Class<?> find(String name) throws ClassNotFoundException {

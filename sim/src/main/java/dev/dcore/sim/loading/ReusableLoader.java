@@ -46,7 +46,7 @@ public abstract class ReusableLoader extends SecureClassLoader implements Rewrit
   /// run. `dev.dcore.node` is not listed, because its JSON mapper caches enum constants.
   private static final Pattern RETAINS_NOTHING =
       Pattern.compile(
-          "dev\\.dcore\\.(sim|cli|kernel)\\.|org\\.(junit|opentest4j|apiguardian|slf4j)\\.");
+          "dev\\.dcore\\.(sim|cli|kernel|postgres)\\.|org\\.(junit|opentest4j|apiguardian|slf4j)\\.");
 
   /// Maximum number of times that a loader is reused. This limits the buildup of things that a
   /// reset does not remove, such as lambda classes.

@@ -68,14 +68,15 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   final Timers timers;
   final Processor processor;
 
-  /// The simulated JVM of a standalone program. It is null for the test's `main` and for the nodes
-  /// that `main` starts.
+  /// The simulated JVM of a standalone program or a [TestProcess]. It is null for any other `main`,
+  /// and for the nodes that `main` starts.
   @Nullable Jvm jvm;
+
+  SimFiles files;
 
   private final JdkStatics statics = new JdkStatics();
   private final Preemptions preemptions;
   private final SpuriousWakeUps wakeUps;
-  private final SimFiles files;
   private final SimClock clock;
   private final long originNanos;
   private final Choice random;
@@ -319,6 +320,11 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   @Override
   public @Nullable Jvm jvm() {
     return jvm;
+  }
+
+  @Override
+  public @Nullable Jvm machineJvm() {
+    return machine == null ? null : jvm;
   }
 
   @Override

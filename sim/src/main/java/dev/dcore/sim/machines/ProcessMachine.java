@@ -19,7 +19,6 @@ import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.jvm.Jvm;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -200,10 +199,7 @@ public final class ProcessMachine extends Machine {
   /// it includes machines that were started together with this one.
   private boolean runMain(Program program, ReusableLoader loader) throws Exception {
     loader.flushBeanInfo();
-    tree.load("/etc/hosts", world.network().hostsFile().getBytes(StandardCharsets.UTF_8));
-    tree.load("/etc/hostname", (process.name() + "\n").getBytes(StandardCharsets.UTF_8));
-    tree.load("/etc/resolv.conf", "nameserver 127.0.0.1\n".getBytes(StandardCharsets.UTF_8));
-    tree.seedDevices(incarnation().nextRandom());
+    world.loadSystemFiles(tree, incarnation());
     MainMethod main = MainMethod.of(loader.loadClass(program.mainClass)).orElse(null);
     String obstacle = main == null ? "it has no method main" : main.obstacle();
     if (main == null || !obstacle.isEmpty()) {

@@ -46,7 +46,8 @@ public final class RealServer {
       return thread.call(work);
     } catch (ExecutionException e) {
       Throwable cause = Objects.requireNonNull(e.getCause());
-      if (cause instanceof RuntimeException unchecked && world.carrier().home().jvm() == null) {
+      if (cause instanceof RuntimeException unchecked
+          && world.carrier().home().machineJvm() == null) {
         unchecked.setStackTrace(e.getStackTrace());
         throw unchecked;
       }

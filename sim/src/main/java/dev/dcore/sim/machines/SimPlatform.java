@@ -153,7 +153,7 @@ final class SimPlatform extends Platform {
   @Override
   public <T, X extends Exception> T launch(String name, Path directory, Launch<T, X> node)
       throws X, InterruptedException {
-    if (incarnation.jvm != null) {
+    if (incarnation.machineJvm() != null) {
       throw world
           .carrier()
           .refuse("starts a node through a shared object: let the process's own code start it");

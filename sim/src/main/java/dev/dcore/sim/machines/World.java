@@ -10,6 +10,7 @@ import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.files.DiskUser;
 import dev.dcore.sim.files.FileHooks;
 import dev.dcore.sim.files.Keys;
+import dev.dcore.sim.files.Overlay;
 import dev.dcore.sim.files.SimFileSystem;
 import dev.dcore.sim.files.SimFiles;
 import dev.dcore.sim.files.StreamHooks;
@@ -34,6 +35,7 @@ import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.time.EventQueue;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -123,6 +125,9 @@ public final class World {
 
   /// Maximum number of thread turns in the run. The default covers hours of an idle cluster.
   private long turnLimit = 20_000_000;
+
+  /// The main thread of a [TestProcess]. The run's first thread only waits for it.
+  private @Nullable SimThread testThread;
 
   /// Must be called on the carrier thread.
   public World(Simulation simulation, FaultChoice faults, Diary diary) {
@@ -277,7 +282,7 @@ public final class World {
   private boolean runNextEvent(SimThread mainThread) {
     String description = whyStuck();
     if (!description.isEmpty()) {
-      failAsStuck(mainThread, description);
+      failAsStuck(testThread != null ? testThread : mainThread, description);
       return false;
     }
     try {
@@ -355,6 +360,18 @@ public final class World {
     T value = factory.get();
     shared.add(Map.entry(key, value));
     return value;
+  }
+
+  /// Writes the files that the operating system provides to a process.
+  void loadSystemFiles(Overlay tree, Incarnation process) {
+    tree.load("/etc/hosts", network.hostsFile().getBytes(StandardCharsets.UTF_8));
+    tree.load("/etc/hostname", (process.name() + "\n").getBytes(StandardCharsets.UTF_8));
+    tree.load("/etc/resolv.conf", "nameserver 127.0.0.1\n".getBytes(StandardCharsets.UTF_8));
+    tree.seedDevices(process.nextRandom());
+  }
+
+  void onTestStarted(SimThread thread) {
+    testThread = thread;
   }
 
   /// Creates a disk that belongs to no machine.

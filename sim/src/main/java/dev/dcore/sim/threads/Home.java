@@ -82,9 +82,12 @@ public interface Home {
     }
   }
 
-  /// Returns the process's own JVM state. Returns null for `main` and the nodes of a
+  /// Returns the process's own JVM state. Returns null for a plain `main` and the nodes of a
   /// `LocalCluster`, which share their static state with the test.
   @Nullable OwnJvm jvm();
+
+  /// Like [#jvm], but null for any test, since a test shares classes with its `LocalCluster`.
+  @Nullable OwnJvm machineJvm();
 
   /// The objects that the test shares with its processes.
   List<Object> sharedObjects();

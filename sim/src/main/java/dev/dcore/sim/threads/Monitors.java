@@ -83,7 +83,7 @@ final class Monitors {
     }
     for (SimThread other : thread.carrier.threads()) {
       if (!other.equals(thread) && other.locking().holds(monitor)) {
-        if (thread.home.jvm() != other.home.jvm()) {
+        if (thread.home.machineJvm() != other.home.machineJvm()) {
           noteCrossProcess(monitor);
         }
         return true;

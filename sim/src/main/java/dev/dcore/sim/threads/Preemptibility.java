@@ -124,10 +124,10 @@ final class Preemptibility {
     // Never preempt a static initializer if the JVM itself runs it, or if several nodes share its
     // class. A crash would leave the class half initialized for all nodes.
     if (SharedState.initializesClass()
-        || (thread.initializing != null && thread.home.jvm() == null && hasNodes(carrier))) {
+        || (thread.initializing != null && thread.home.machineJvm() == null && hasNodes(carrier))) {
       return ""; // Empty means that the thread must not be preempted here.
     }
-    Walk walk = new Walk(shared, carrier.home().jvm());
+    Walk walk = new Walk(shared, carrier.home().machineJvm());
     STACK.forEach(walk);
     return walk.forbidsPreemption || holdsLastingMonitor(thread, walk.hidesMonitors)
         ? ""
@@ -194,7 +194,8 @@ final class Preemptibility {
   /// Whether the thread holds a monitor that outlives its process. Listing monitors costs as much
   /// as a thread dump, so it is avoided where possible.
   private static boolean holdsLastingMonitor(SimThread thread, boolean hidesMonitors) {
-    List<Object> testObjects = thread.home.jvm() == null ? List.of() : thread.home.sharedObjects();
+    List<Object> testObjects =
+        thread.home.machineJvm() == null ? List.of() : thread.home.sharedObjects();
     if (!hidesMonitors && !thread.mayHoldJvmWideMonitor) {
       return !testObjects.isEmpty() && testObjects.stream().anyMatch(Thread::holdsLock);
     }
@@ -211,7 +212,7 @@ final class Preemptibility {
   /// shares its classes with the test.
   private static boolean hasNodes(Carrier carrier) {
     return carrier.threads().stream()
-        .anyMatch(each -> each.home.jvm() == null && !each.home.equals(carrier.mainHome()));
+        .anyMatch(each -> each.home.machineJvm() == null && !each.home.equals(carrier.mainHome()));
   }
 
   /// Returns whether a user's class was loaded by the test rather than by the simulated process. An

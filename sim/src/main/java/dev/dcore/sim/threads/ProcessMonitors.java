@@ -74,7 +74,7 @@ final class ProcessMonitors {
     if (thread == null) {
       return object;
     }
-    OwnJvm jvm = thread.home.jvm();
+    OwnJvm jvm = thread.home.machineJvm();
     boolean inTestCode = jvm != null && code != null && Preemptibility.isTestClass(code, jvm);
     if (inTestCode && !SharedState.isJvmWide(object)) {
       return held(thread, object);

@@ -96,6 +96,8 @@ public final class SharedState {
     while (loader != null && !loader.equals(type.getClassLoader())) {
       loader = loader.getParent();
     }
-    return Objects.equals(loader, type.getClassLoader()) || type.getName().startsWith("dev.dcore.");
+    return Objects.equals(loader, type.getClassLoader())
+        || type.getName().startsWith("dev.dcore.")
+        || type.getName().startsWith("org.junit.");
   }
 }

@@ -117,7 +117,7 @@ public final class SimThread implements Executor {
     this.ofProduct =
         !(platform instanceof ForkJoinWorkerThread)
             && (carrier.where() == Where.VISIT
-                || (carrier.home().jvm() == null && !Stacks.isCalledByUser()));
+                || (carrier.home().machineJvm() == null && !Stacks.isCalledByUser()));
     this.home = ofProduct ? carrier.home() : carrier.owner(pool);
     this.plainName = name;
     this.virtual = Internals.newThread(this, nameForDebugger(), characteristics, () -> run(task));

@@ -28,6 +28,8 @@ public final class Stacks {
           "io.netty.",
           "org.bouncycastle.",
           "org.junit.",
+          "dev.dcore.sim.jupiter.",
+          "dev.dcore.sim.junit.OnlySimulated",
           "org.opentest4j.",
           "org.assertj.",
           "org.awaitility.",

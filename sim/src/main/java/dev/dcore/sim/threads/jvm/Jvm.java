@@ -21,9 +21,9 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/// The JVM state of a simulated process on its own machine: properties, environment, signal
-/// handlers and shutdown hooks. The process ends on `System.exit`, on TERM, or when its last
-/// non-daemon thread ends.
+/// The JVM state of a process on its own machine, or of a simulated JUnit test: properties,
+/// environment, signal handlers and shutdown hooks. The process ends on `System.exit`, on TERM, or
+/// when its last non-daemon thread ends.
 public final class Jvm implements OwnJvm {
   /// After this time a process that has not shut down is killed, as Kubernetes does.
   private static final Duration GRACE = Duration.ofSeconds(30);
@@ -198,7 +198,8 @@ public final class Jvm implements OwnJvm {
   /// the program sees.
   @Override
   public void onEnded(SimThread thread) {
-    if (!thread.known.isDaemon()
+    if (!isTest()
+        && !thread.known.isDaemon()
         && carrier.threads().stream()
             .noneMatch(each -> each.home().equals(home) && !each.known.isDaemon())) {
       exit(mainStatus);
@@ -215,12 +216,13 @@ public final class Jvm implements OwnJvm {
   }
 
   Properties properties() {
-    Properties result = new Properties();
-    Properties real = carrier.really(System::getProperties);
+    Properties real = (Properties) carrier.really(System::getProperties).clone();
+    Properties result = isTest() ? new Unlisted.SystemProperties(real) : new Properties();
     for (String name : real.stringPropertyNames()) {
       if (INHERITED_PREFIXES.stream().anyMatch(name::startsWith)
           && !name.startsWith("java.util.logging")) {
         result.setProperty(name, real.getProperty(name));
+        real.remove(name);
       }
     }
     HostHooks.standardize(result);
@@ -229,7 +231,14 @@ public final class Jvm implements OwnJvm {
   }
 
   Map<String, String> environment() {
-    return Collections.unmodifiableMap(command.environment);
+    return Collections.unmodifiableMap(
+        isTest()
+            ? new Unlisted.Environment(command.environment, carrier.really(System::getenv))
+            : command.environment);
+  }
+
+  private boolean isTest() {
+    return home.equals(carrier.mainHome());
   }
 
   @Override

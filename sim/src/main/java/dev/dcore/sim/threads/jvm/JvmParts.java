@@ -22,6 +22,7 @@ public final class JvmParts {
 
   /// The classes that must be initialized before a hook runs.
   public static List<Class<?>> preloaded() {
-    return List.of(Jvm.class, JvmHome.class);
+    return List.of(
+        Jvm.class, JvmHome.class, Unlisted.SystemProperties.class, Unlisted.Environment.class);
   }
 }

@@ -1,0 +1,26 @@
+package dev.dcore.sim.jupiter;
+
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.platform.engine.FilterResult;
+import org.junit.platform.engine.TestDescriptor;
+import org.junit.platform.engine.UniqueId;
+import org.junit.platform.launcher.PostDiscoveryFilter;
+
+/// Removes from Jupiter the tests that the [SimulatorEngine] has claimed. If a build excludes that
+/// engine, they stay with Jupiter and fail there, so no test is dropped silently.
+public final class Takeover implements PostDiscoveryFilter {
+  /// JUnit asks all engines and then applies its filters, on one thread.
+  private static final ThreadLocal<Set<String>> CLAIMED = ThreadLocal.withInitial(TreeSet::new);
+
+  static void claim(UniqueId test) {
+    CLAIMED.get().add(test.toString());
+  }
+
+  @Override
+  public FilterResult apply(TestDescriptor test) {
+    return CLAIMED.get().remove(test.getUniqueId().toString())
+        ? FilterResult.excluded("it runs in the simulator")
+        : FilterResult.included(null);
+  }
+}

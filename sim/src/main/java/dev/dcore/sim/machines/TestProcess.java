@@ -1,0 +1,82 @@
+package dev.dcore.sim.machines;
+
+import dev.dcore.sim.files.Overlay;
+import dev.dcore.sim.files.SimFiles;
+import dev.dcore.sim.loading.ClassPath;
+import dev.dcore.sim.loading.ReusableLoader;
+import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.jvm.Jvm;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+
+/// Gives a run's `main` what a process on a machine has: its own classes, JVM and files. A JUnit
+/// test runs in it, so that nothing passes between its seeds, or to the real JVM. No fault strikes
+/// it, and it is not restarted.
+public final class TestProcess implements Jvm.Supervisor {
+  private static final int PID = 100;
+
+  private final Carrier carrier;
+
+  private TestProcess(Carrier carrier) {
+    this.carrier = carrier;
+  }
+
+  /// Runs a test on the process's main thread, and waits for it. Call this at the start of a run.
+  ///
+  /// @param junit the loader of JUnit, which all runs share
+  public static void run(ClassPath path, String className, ClassLoader junit, Runnable test)
+      throws InterruptedException {
+    World world = World.current();
+    Carrier carrier = world.carrier();
+    Incarnation main = (Incarnation) carrier.mainHome();
+    ReusableLoader loader = path.forTest(className, world.preemption(), junit);
+    Overlay tree =
+        new Overlay(
+            world.simulation().queue(),
+            world.spareDisk(),
+            world.simulation().choices("world").of("main").of("disk"));
+    world.loadSystemFiles(tree, main);
+
+    Map<String, String> properties = new TreeMap<>();
+    properties.put("java.class.path", path.text());
+    properties.put("sun.java.command", className);
+    Map<String, String> environment = new TreeMap<>();
+    environment.put("HOSTNAME", main.name());
+    var command = new Jvm.Command(main.name(), PID, loader, properties, environment);
+    Jvm jvm = new Jvm(carrier, main, command, new TestProcess(carrier));
+    main.files = SimFiles.of(tree, World::caller);
+    main.jvm = jvm;
+
+    CountDownLatch ended = new CountDownLatch(1);
+    jvm.start(
+        () -> {
+          world.onTestStarted(Objects.requireNonNull(carrier.running()));
+          try {
+            loader.flushBeanInfo();
+            test.run();
+          } catch (RuntimeException | Error e) {
+            carrier.fail(e);
+          }
+          ended.countDown();
+          return true;
+        });
+    ended.await();
+  }
+
+  @Override
+  public void onUncaught(String thread, Throwable thrown) {
+    if (Thread.getDefaultUncaughtExceptionHandler() == null) {
+      carrier.fail(thrown);
+    }
+  }
+
+  @Override
+  public void onExit(int status) {
+    carrier.fail(
+        "the test exits with status "
+            + status
+            + ": start code that calls System.exit with Simulated.machine");
+  }
+}
