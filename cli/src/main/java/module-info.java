@@ -52,6 +52,18 @@ module dev.dcore.cli {
       info.picocli;
   opens dev.dcore.cli.sim to
       info.picocli;
+  opens dev.dcore.cli.sim.check to
+      info.picocli;
+  opens dev.dcore.cli.sim.lessons to
+      info.picocli;
+  opens dev.dcore.cli.sim.measure to
+      info.picocli;
+  opens dev.dcore.cli.sim.options to
+      info.picocli;
+  opens dev.dcore.cli.sim.run to
+      info.picocli;
+  opens dev.dcore.cli.sim.script to
+      info.picocli;
   opens dev.dcore.cli.store to
       info.picocli;
 

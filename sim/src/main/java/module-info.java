@@ -45,6 +45,8 @@ module dev.dcore.sim {
   exports dev.dcore.sim.shrink;
   exports dev.dcore.sim.campaign to
       dev.dcore.cli;
+  exports dev.dcore.sim.runner to
+      dev.dcore.cli;
   exports dev.dcore.sim.guided to
       dev.dcore.cli;
   exports dev.dcore.sim.aggregation to

@@ -1,7 +1,16 @@
 package dev.dcore.cli.sim;
 
+import static dev.dcore.cli.sim.options.Usage.require;
+
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
+import dev.dcore.cli.sim.options.ClassPathOption;
+import dev.dcore.cli.sim.options.FaultOptions;
+import dev.dcore.cli.sim.options.ShrinkOptions;
+import dev.dcore.cli.sim.options.Surprises;
+import dev.dcore.cli.sim.run.RunCommand;
+import dev.dcore.cli.sim.scenarios.ScenarioPlan;
+import dev.dcore.cli.sim.scenarios.SimScenario;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,11 +116,5 @@ final class PlanOptions {
         seed,
         report,
         output);
-  }
-
-  static void require(boolean condition, String message) throws CommandFailed {
-    if (!condition) {
-      throw CommandFailed.usage(message);
-    }
   }
 }

@@ -2,12 +2,19 @@ package dev.dcore.cli.sim;
 
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
+import dev.dcore.cli.sim.options.ClassPathOption;
+import dev.dcore.cli.sim.options.FaultOptions;
+import dev.dcore.cli.sim.options.ShrinkOptions;
+import dev.dcore.cli.sim.options.Usage;
+import dev.dcore.cli.sim.reports.ReportFile;
+import dev.dcore.cli.sim.reports.SimReport;
+import dev.dcore.cli.sim.scenarios.ScenarioPlan;
+import dev.dcore.cli.sim.scenarios.ScenarioReport;
+import dev.dcore.cli.sim.scenarios.SimCrash;
 import dev.dcore.sim.picture.Recording;
 import dev.dcore.sim.picture.RunPage;
 import dev.dcore.sim.picture.RunText;
 import dev.dcore.sim.runtime.ScenarioResult;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -52,26 +59,24 @@ final class ShowCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    requireDirectory(report);
+    ReportFile.requireDirectory(report);
     if (scenario.toLowerCase(Locale.ROOT).endsWith(".java")) {
       return options
           .ofFile(Path.of(scenario), classPath, faults, shrinking, seed, report, output)
           .call();
     }
-    PlanOptions.require(
+    Usage.require(
         classPath.argument().isEmpty(), "--class-path applies to a file, not to a scenario");
-    PlanOptions.require(
-        !faults.isSet(), "--faults and --strength apply to a file, not to a scenario");
-    PlanOptions.require(
-        !faults.isPreemptionSet(), "--preempt applies to a file, not to a scenario");
-    PlanOptions.require(
+    Usage.require(!faults.isSet(), "--faults and --strength apply to a file, not to a scenario");
+    Usage.require(!faults.isPreemptionSet(), "--preempt applies to a file, not to a scenario");
+    Usage.require(
         !shrinking.isEnabled() && !shrinking.writesTest(),
         "to shrink a run of a scenario, use `dcore sim SCENARIO --seed S --shrink`");
-    PlanOptions.require(
+    Usage.require(
         !scenario.equals(SimCrash.WORD),
         SimCrash.WORD + " has no nodes to show: choose another scenario");
     ScenarioPlan plan = options.plan(scenario, false);
-    PlanOptions.require(
+    Usage.require(
         plan.nodes() <= NODES_MAX, "cannot show a run with more than " + NODES_MAX + " nodes");
     long startNanos = System.nanoTime();
     AtomicReference<@Nullable Recording> recordingRef = new AtomicReference<>();
@@ -88,10 +93,11 @@ final class ShowCommand implements Callable<Integer> {
     result.violations().forEach(recording::broken);
     String title = plan.title(seed);
     if (report != null) {
-      write(report, new RunPage(recording).html(title, plan.replay(seed), result.picture()));
+      ReportFile.write(
+          report, new RunPage(recording).html(title, plan.replay(seed), result.picture()));
     }
     List<String> lines = RunText.of(recording);
-    SimReport summary = SimReport.of(plan, result, (System.nanoTime() - startNanos) / 1e9);
+    SimReport summary = ScenarioReport.of(plan, result, (System.nanoTime() - startNanos) / 1e9);
     String head = title + ": " + SimReport.verdict(result.passed()) + '\n';
     summary.with("timeline", lines).withText(head + text(result, lines)).print(output);
     return summary.exitCode();
@@ -102,20 +108,5 @@ final class ShowCommand implements Callable<Integer> {
         ? String.join("\n", lines).indent(0)
             + "for all events and messages, add: --report run.html\n"
         : String.join("\n", result.violations()).indent(2) + "to see it, open: " + report + '\n';
-  }
-
-  /// Checks that a file's directory exists, so that a typo is reported before any long run.
-  static void requireDirectory(@Nullable Path report) throws CommandFailed {
-    if (report != null && !Files.isDirectory(report.toAbsolutePath().resolveSibling(""))) {
-      throw new CommandFailed("there is no directory for " + report);
-    }
-  }
-
-  static void write(Path file, String page) throws CommandFailed {
-    try {
-      Files.writeString(file, page);
-    } catch (IOException e) {
-      throw new CommandFailed("the page cannot be written to " + file + " (" + e + ")", e);
-    }
   }
 }

@@ -1,13 +1,35 @@
 package dev.dcore.cli.sim;
 
-import static dev.dcore.cli.sim.PlanOptions.require;
+import static dev.dcore.cli.sim.options.Usage.require;
 
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
+import dev.dcore.cli.sim.check.CheckCommand;
+import dev.dcore.cli.sim.lessons.LessonsCommand;
+import dev.dcore.cli.sim.lessons.NewProtocolCommand;
+import dev.dcore.cli.sim.measure.MeasureCommand;
+import dev.dcore.cli.sim.options.CampaignOptions;
+import dev.dcore.cli.sim.options.GuidedOptions;
+import dev.dcore.cli.sim.options.ShrinkOptions;
+import dev.dcore.cli.sim.reports.GuidedReport;
+import dev.dcore.cli.sim.reports.ResultJson;
+import dev.dcore.cli.sim.reports.SimReport;
+import dev.dcore.cli.sim.run.MergeCommand;
+import dev.dcore.cli.sim.run.RunCommand;
+import dev.dcore.cli.sim.scenarios.ScenarioPlan;
+import dev.dcore.cli.sim.scenarios.ScenarioReport;
+import dev.dcore.cli.sim.scenarios.ScenarioSummary;
+import dev.dcore.cli.sim.scenarios.SimCrash;
+import dev.dcore.cli.sim.scenarios.SimScenario;
+import dev.dcore.cli.sim.script.ScriptCommand;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.sim.campaign.FinalReport;
+import dev.dcore.sim.campaign.Progress;
+import dev.dcore.sim.campaign.SeedRunner;
 import dev.dcore.sim.campaign.Shard;
 import dev.dcore.sim.guided.Variant;
+import dev.dcore.sim.runner.Shrunk;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 import java.io.IOException;
@@ -167,7 +189,7 @@ public final class SimCommand implements Callable<Integer> {
     RunChoices runChoices = plan.newChoices(label -> choices != null);
     long startNanos = System.nanoTime();
     ScenarioResult result = plan.run(seed, runChoices);
-    SimReport report = SimReport.of(plan, result, (System.nanoTime() - startNanos) / 1e9);
+    SimReport report = ScenarioReport.of(plan, result, (System.nanoTime() - startNanos) / 1e9);
     if (choices != null) {
       write(choices, runChoices);
     }
@@ -237,12 +259,16 @@ public final class SimCommand implements Callable<Integer> {
           });
       ScenarioSummary summary = currentSummary.get();
       List<ScenarioResult> failed = summary.failed();
-      Shrunk<?> shrunk =
+      Shrunk<ScenarioPlan> shrunk =
           shrinking.isEnabled() && !failed.isEmpty()
               ? plan.shrink(failed.getFirst().seed(), limits.jobs(false))
               : null;
       SimReport report = summary.report();
-      finalReport.print(() -> shrinking.print(output, report, shrunk, "no run failed"));
+      finalReport.print(
+          () -> {
+            shrinking.print(output, report, shrunk, "no run failed");
+            shrinking.write(shrunk, ScenarioPlan::test);
+          });
       return report.exitCode();
     }
   }
@@ -261,12 +287,15 @@ public final class SimCommand implements Callable<Integer> {
     ScenarioPlan forked = plan.withForks(failingVariant.forks());
     long startNanos = System.nanoTime();
     ScenarioResult result = forked.run(failingVariant.seed());
-    SimReport report = SimReport.of(forked, result, (System.nanoTime() - startNanos) / 1e9);
+    SimReport report = ScenarioReport.of(forked, result, (System.nanoTime() - startNanos) / 1e9);
+    Shrunk<ScenarioPlan> shrunk =
+        shrinking.isEnabled() ? forked.shrink(failingVariant.seed(), limits.jobs(false)) : null;
     shrinking.print(
         output,
-        search.report(plan.subject(), report.json()).append(SimReport.failure(forked, result)),
-        shrinking.isEnabled() ? forked.shrink(failingVariant.seed(), limits.jobs(false)) : null,
+        search.report(plan.subject(), report.json()).append(ScenarioReport.failure(forked, result)),
+        shrunk,
         "the failure could not be reproduced");
+    shrinking.write(shrunk, ScenarioPlan::test);
     return 1;
   }
 
@@ -279,13 +308,13 @@ public final class SimCommand implements Callable<Integer> {
       return runSingleSeed(plan);
     }
     if (output.json()) {
-      SimReport.of(shrunk.plan(), shrunk.plan().run(seed), seconds)
-          .withAll(shrunk.json())
+      ScenarioReport.of(shrunk.plan(), shrunk.plan().run(seed), seconds)
+          .withAll(ResultJson.of(shrunk))
           .print(output);
     } else {
       System.out.print(ShownText.lines(shrunk.text()));
     }
-    shrinking.write(shrunk);
+    shrinking.write(shrunk, ScenarioPlan::test);
     if (picture != null) {
       writePicture(shrunk.plan().run(seed));
     }

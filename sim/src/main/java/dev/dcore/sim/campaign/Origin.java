@@ -32,6 +32,15 @@ public record Origin(String jdk, String classPath) {
       Pattern.compile("(?!(.*/)?(pom|git|build-info)\\.properties).*\\.(properties|ya?ml)")
           .asMatchPredicate();
 
+  private static final class ThisJvm {
+    static final Origin ORIGIN = here(List.of());
+  }
+
+  /// Returns the origin of a test's runs. The first call reads the whole class path.
+  public static Origin ofThisJvm() {
+    return ThisJvm.ORIGIN;
+  }
+
   /// Returns the origin of a run in this JVM. The checksum covers the given libraries, and then
   /// this JVM's class path, which includes the simulator.
   public static Origin here(List<Path> libraries) {

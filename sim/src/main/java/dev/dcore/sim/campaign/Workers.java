@@ -39,16 +39,24 @@ public final class Workers {
   ///
   /// @return the results, in the order of `numbers`
   public static <T> List<T> run(int workers, List<Long> numbers, LongFunction<T> run) {
+    return run(workers, numbers, run, () -> {});
+  }
+
+  /// @param onInterrupt runs if the caller is interrupted, before the workers are
+  static <T> List<T> run(
+      int workers, List<Long> numbers, LongFunction<T> run, Runnable onInterrupt) {
     List<Future<T>> futures = new ArrayList<>();
     try (ExecutorService executor = Executors.newFixedThreadPool(workers)) {
       for (long number : numbers) {
         futures.add(executor.submit(() -> run.apply(number)));
       }
+      return futures.stream()
+          .map(each -> join(each, onInterrupt))
+          .collect(Collectors.toCollection(ArrayList::new));
     }
-    return futures.stream().map(Workers::join).collect(Collectors.toCollection(ArrayList::new));
   }
 
-  private static <T> T join(Future<T> future) {
+  private static <T> T join(Future<T> future, Runnable onInterrupt) {
     try {
       return future.get();
     } catch (ExecutionException e) {
@@ -60,6 +68,7 @@ public final class Workers {
       }
       throw new IllegalStateException(e);
     } catch (InterruptedException e) {
+      onInterrupt.run();
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted while running seeds", e);
     }

@@ -1,5 +1,5 @@
-/// Support for campaigns (runs of many seeds), shared by the command line and JUnit. [Workers] and
-/// [Shard] spread seeds over threads and machines; [Origin] and [FirstFailures] report failures.
+/// Selects and schedules the seeds of a campaign, whatever they run. Start with [SeedRunner].
+/// [SeedProperties] and [Shard] select seeds; [Origin] and [FirstFailures] report failures.
 ///
 /// Invariant: this package never affects what happens in a run.
 @NullMarked

@@ -1,5 +1,6 @@
 package dev.dcore.sim.junit;
 
+import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.loading.Reuse;
 import dev.dcore.sim.loading.ReuseGuard;
 import dev.dcore.sim.runtime.ParallelSeeds;
@@ -25,9 +26,7 @@ final class GuardedProperty implements ParallelSeeds.Property {
   private final ParallelSeeds.Property method;
   private final boolean mayRepeat;
   private final ReuseGuard guard =
-      new ReuseGuard(
-          "-D" + Reuse.PROPERTY + "=false",
-          warning -> System.err.println("dcore: warning: " + warning));
+      new ReuseGuard("-D" + Reuse.PROPERTY + "=false", Warnings::print);
 
   /// Wraps a test method.
   ///

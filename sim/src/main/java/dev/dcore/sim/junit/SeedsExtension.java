@@ -2,6 +2,9 @@ package dev.dcore.sim.junit;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.sim.campaign.Origin;
+import dev.dcore.sim.campaign.SeedProperties;
+import dev.dcore.sim.campaign.Warnings;
+import dev.dcore.sim.runner.ReplayCommand;
 import dev.dcore.sim.runtime.ParallelSeeds;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -27,14 +30,6 @@ import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
 @Internal
 @SuppressWarnings("exports")
 public final class SeedsExtension implements TestTemplateInvocationContextProvider {
-  private static final String ORIGIN_PROPERTY = "dcore.seeds.origin";
-
-  /// Holds this JVM's [Origin], which identifies its JDK and class path so that a replay can warn
-  /// if they have changed. It is computed lazily, because that reads the whole class path, and only
-  /// a failure or a replay needs it.
-  private static final class ThisJvm {
-    static final Origin ORIGIN = Origin.here(List.of());
-  }
 
   @Override
   public boolean supportsTestTemplate(ExtensionContext context) {
@@ -51,13 +46,10 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
     boolean validSignature =
         parameters.length == 1 && (parameters[0] == long.class || parameters[0] == Run.class);
     require(validSignature, method, "one parameter, a long or a Run");
-    List<Long> seeds = ParallelSeeds.chosen(settings.first(), settings.value());
-    String origin = System.getProperty(ORIGIN_PROPERTY);
-    if (origin != null) {
-      Origin.parse(origin)
-          .warnings(ThisJvm.ORIGIN)
-          .forEach(warning -> System.err.println("dcore: warning: " + warning));
-    }
+    SeedProperties properties = SeedProperties.ofSystem();
+    properties.checkNames(Warnings::printOnce);
+    properties.checkOrigin();
+    List<Long> seeds = properties.seedsForBudget(settings.first(), settings.value());
     return Stream.of(new AllSeeds(seeds, settings.replay()));
   }
 
@@ -82,6 +74,9 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
 
     @Override
     public String getDisplayName(int index) {
+      if (seeds.size() > 1 && SeedProperties.ofSystem().hasTimeBudget()) {
+        return "seeds from " + seeds.getFirst();
+      }
       long gaps =
           IntStream.range(1, seeds.size())
               .filter(i -> seeds.get(i) != seeds.get(i - 1) + 1)
@@ -135,9 +130,9 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
                   ? command(test.getClass(), testMethod)
                       + seed
                       + " -D"
-                      + ORIGIN_PROPERTY
+                      + SeedProperties.ORIGIN
                       + "="
-                      + ThisJvm.ORIGIN
+                      + Origin.ofThisJvm()
                   : replay + " " + seed;
       List<Object> instances = context.getRequiredTestInstances().getAllInstances();
       ParallelSeeds.check(

@@ -2,6 +2,7 @@ package dev.dcore.sim.program;
 
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.campaign.Assumption;
+import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.loading.Delegating;
 import dev.dcore.sim.loading.LoaderPool;
@@ -15,17 +16,12 @@ import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.install.Installation;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Executes one simulated run of a program for [Simulated], and builds its outcome and failure
 /// report.
 final class ProgramRun {
-  /// The warnings that have been printed. Each is printed only once per JVM, because every seed of
-  /// a test would otherwise repeat it.
-  private static final Set<String> PRINTED_WARNINGS = new ConcurrentSkipListSet<>();
 
   private static final String CAUGHT_ASSERTION_HINT =
       "An AssertionError fails the run even if it is caught. To allow that, call Simulated.allowCaughtAssertions().";
@@ -177,9 +173,7 @@ final class ProgramRun {
   /// Prints the run's warnings, and throws if the run failed or was skipped. A failure report
   /// includes the run's last events.
   void requirePassed() {
-    warnings.stream()
-        .filter(PRINTED_WARNINGS::add)
-        .forEach(each -> System.err.println("dcore: warning: " + ShownText.of(each)));
+    warnings.stream().map(ShownText::of).forEach(Warnings::printOnce);
     Simulated.Outcome result = outcome();
     if (result.skipped() && thrown() instanceof RuntimeException assumption) {
       throw assumption;

@@ -1,18 +1,21 @@
 package dev.dcore.sim.runtime;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.campaign.Assumption;
 import dev.dcore.sim.campaign.FirstFailures;
-import dev.dcore.sim.campaign.Shard;
+import dev.dcore.sim.campaign.SeedProperties;
+import dev.dcore.sim.campaign.SeedRunner;
 import dev.dcore.sim.campaign.ShellWords;
+import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.campaign.Workers;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
@@ -21,26 +24,21 @@ import java.util.stream.Stream;
 @Internal
 public final class ParallelSeeds {
   /// The system property that chooses one seed.
-  public static final String SEED_PROPERTY = "dcore.seed";
+  public static final String SEED_PROPERTY = SeedProperties.SEED;
 
   /// The system property that multiplies the number of seeds.
-  public static final String TIMES_PROPERTY = "dcore.seeds.times";
+  public static final String TIMES_PROPERTY = SeedProperties.TIMES;
 
   /// The system property that varies the seeds between builds. Half of the fixed seeds are replaced
   /// with *fresh* seeds, which are derived from the property's value.
-  public static final String FRESH_PROPERTY = "dcore.seeds.fresh";
-
-  private static final String SHARD_PROPERTY = "dcore.seeds.shard";
+  public static final String FRESH_PROPERTY = SeedProperties.FRESH;
 
   /// The report lists every failing seed, and attaches the exception of the first. It also attaches
   /// at most this many exceptions of seeds that failed for other reasons.
   private static final int OTHER_REASONS_SHOWN = 2;
 
-  /// The range from which the first fresh seed is chosen. These numbers are far from the fixed
-  /// seeds, but still short enough to type.
-  private static final long FRESH_MIN = 100_000_000;
-
-  private static final long FRESH_MAX = 900_000_000;
+  /// A time budget ends early after this many failed or skipped seeds, whose exceptions are kept.
+  private static final int TIMED_FAILURES_MAX = 10_000;
 
   private ParallelSeeds() {}
 
@@ -58,36 +56,38 @@ public final class ParallelSeeds {
   ///
   /// @throws AssertionError listing each failing seed with the command that replays it
   public static void check(int count, Property property) {
-    check(chosen(1, count), ParallelSeeds::commandOfThisProgram, property);
+    check(
+        checkedProperties().seedsForBudget(1, count),
+        ParallelSeeds::commandOfThisProgram,
+        property);
   }
 
   /// Like [#check(int, Property)], for the given seeds.
   ///
   /// @param replay returns the command that replays one seed
   public static void check(List<Long> seeds, LongFunction<String> replay, Property property) {
-    FirstFailures first = new FirstFailures(System.err::println);
-    List<Optional<Failure>> outcomes =
-        Workers.run(
-            Workers.fitting(),
-            seeds,
-            seed -> {
-              try {
-                property.check(seed);
-                return Optional.empty();
-              } catch (Throwable e) {
-                if (seeds.size() > 1 && !Assumption.hasFailed(e)) {
-                  first.onFailure(seed, e.toString(), replay.apply(seed));
-                }
-                return Optional.of(new Failure(seed, e));
-              }
-            });
-    List<Failure> thrown = outcomes.stream().flatMap(Optional::stream).toList();
+    SeedProperties properties = SeedProperties.ofSystem();
+    SeedRunner runner = new SeedRunner(properties.scope(seeds), !properties.isQuiet());
+    Queue<Failure> caught = new LinkedBlockingQueue<>();
+    runner.run(
+        seed -> {
+          try {
+            property.check(seed);
+          } catch (Throwable e) {
+            caught.add(new Failure(seed, e));
+            if (!Assumption.hasFailed(e)) {
+              runner.onFailure(seed, e.toString(), replay.apply(seed));
+            }
+          }
+          return !properties.hasTimeBudget() || caught.size() < TIMED_FAILURES_MAX;
+        });
+    List<Failure> thrown = caught.stream().sorted(Comparator.comparingLong(Failure::seed)).toList();
     List<Failure> failures =
         thrown.stream().filter(each -> !Assumption.hasFailed(each.cause)).toList();
     if (!failures.isEmpty()) {
-      throw report(failures, seeds.size(), replay);
+      throw report(failures, runner.finishedRuns(), replay);
     } else if (!thrown.isEmpty()) {
-      onSkipped(thrown, seeds.size());
+      onSkipped(thrown, runner.finishedRuns());
     }
   }
 
@@ -138,28 +138,17 @@ public final class ParallelSeeds {
   ///
   /// - `-Ddcore.seed=N` selects only seed N.
   /// - `-Ddcore.seeds.times=N` multiplies the count.
-  /// - `-Ddcore.seeds.fresh=N` replaces the second half with consecutive seeds derived from N.
+  /// - `-Ddcore.seeds.fresh=TEXT` replaces the second half with consecutive seeds derived from the
+  ///   text.
   /// - `-Ddcore.seeds.shard=I/N` keeps only one shard, which may be empty.
   public static List<Long> chosen(long first, int count) {
-    Long singleSeed = Long.getLong(SEED_PROPERTY);
-    if (singleSeed != null) {
-      return List.of(singleSeed);
-    }
-    Shard shard = Shard.parse(System.getProperty(SHARD_PROPERTY, Shard.ALL.toString()));
-    List<Long> seeds = seedsBeforeSharding(first, count * Integer.getInteger(TIMES_PROPERTY, 1));
-    seeds.removeIf(seed -> !shard.contains(seed));
-    return seeds;
+    return new ArrayList<>(checkedProperties().seeds(first, count));
   }
 
-  private static List<Long> seedsBeforeSharding(long first, int count) {
-    Long fresh = Long.getLong(FRESH_PROPERTY);
-    if (fresh == null) {
-      return range(first, count);
-    }
-    long firstFresh = Choices.seeded(fresh, "seeds").choice("first").between(FRESH_MIN, FRESH_MAX);
-    List<Long> seeds = range(first, count - count / 2);
-    seeds.addAll(range(firstFresh, count / 2));
-    return seeds;
+  private static SeedProperties checkedProperties() {
+    SeedProperties properties = SeedProperties.ofSystem();
+    properties.checkNames(Warnings::printOnce);
+    return properties;
   }
 
   private static String commandOfThisProgram(long seed) {

@@ -1,0 +1,76 @@
+package dev.dcore.cli.sim.reports;
+
+import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.sim.runner.Plan;
+import dev.dcore.sim.runner.Shrunk;
+import dev.dcore.sim.runtime.Forks;
+import dev.dcore.sim.shrink.Attempt;
+import java.util.stream.Collectors;
+
+/// Generates the source of a JUnit test, for `--junit`. The test replays a failed simulation that
+/// has been shrunk, so that only the random choices that cause the failure remain. These choices
+/// are called *surprises*.
+///
+/// @param inPackage the package of the test; empty for the unnamed package
+/// @param body the statements of the test method. They take the random choices from the variable
+///   `choices`, and fail until the bug is fixed
+public record ReplayTest(String inPackage, Shrunk<?> shrunk, String body) {
+  /// Generates the tests for one kind of plan.
+  public interface Generator<P extends Plan<P>> {
+    /// @throws CommandFailed if the simulated code is not accessible from a test
+    ReplayTest test(Shrunk<P> shrunk) throws CommandFailed;
+  }
+
+  public String source(String name) {
+    Forks forks = shrunk.plan().draws().forks();
+    return """
+    %s%simport dev.dcore.sim.runtime.RunChoices;
+    import java.util.List;
+    import org.junit.jupiter.api.Test;
+
+    /// %s failed as follows:
+    ///
+    /// ```text
+    %s/// ```
+    ///
+    /// To replay it: `%s`
+    class %s {
+      /// The random draws that cause the failure. All others take their fault-free values.
+      private static final List<String> SURPRISES =
+          List.of(%s);
+
+      @Test
+      void thisRunPasses() {
+        RunChoices choices = RunChoices.only(SURPRISES)%s;
+        %s
+      }
+    }
+    """
+        .formatted(
+            inPackage.isEmpty() ? "" : "package " + inPackage + ";\n\n",
+            body.contains("assertEquals")
+                ? "import static org.junit.jupiter.api.Assertions.assertEquals;\n\n"
+                : "",
+            shrunk.plan().title(shrunk.seed()),
+            comment(),
+            shrunk.plan().replay(shrunk.seed()),
+            name,
+            shrunk.smallest().surprises().stream()
+                .map(each -> "\n          \"" + each + '"')
+                .collect(Collectors.joining(",")),
+            forks.isEmpty()
+                ? ""
+                : "\n        .forked(" + Forks.class.getName() + ".parse(\"" + forks + "\"))",
+            body);
+  }
+
+  private String comment() {
+    return shrunk.smallest().wholeStory().stream()
+        .map(Attempt.Happened::toString)
+        .collect(Collectors.joining("\n"))
+        .replace("\\u", "\\ u") // Unicode escapes apply even in comments.
+        .lines()
+        .map(line -> "/// " + line + "\n")
+        .collect(Collectors.joining());
+  }
+}

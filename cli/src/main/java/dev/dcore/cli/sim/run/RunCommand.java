@@ -1,0 +1,411 @@
+package dev.dcore.cli.sim.run;
+
+import static dev.dcore.cli.sim.options.Usage.require;
+
+import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.cli.command.Output;
+import dev.dcore.cli.sim.options.CampaignOptions;
+import dev.dcore.cli.sim.options.ClassPathOption;
+import dev.dcore.cli.sim.options.FaultOptions;
+import dev.dcore.cli.sim.options.GuidedOptions;
+import dev.dcore.cli.sim.options.ShrinkOptions;
+import dev.dcore.cli.sim.options.Surprises;
+import dev.dcore.cli.sim.reports.GuidedReport;
+import dev.dcore.cli.sim.reports.ReportFile;
+import dev.dcore.cli.sim.reports.ResultJson;
+import dev.dcore.cli.sim.reports.SimReport;
+import dev.dcore.cli.sim.source.ProgramFile;
+import dev.dcore.cli.sim.source.SourceFile;
+import dev.dcore.cli.sim.source.StartedJars;
+import dev.dcore.kernel.base.ShownText;
+import dev.dcore.node.admin.JsonObject;
+import dev.dcore.sim.campaign.FinalReport;
+import dev.dcore.sim.campaign.Origin;
+import dev.dcore.sim.campaign.SeedList;
+import dev.dcore.sim.campaign.Shard;
+import dev.dcore.sim.campaign.Warnings;
+import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.guided.Variant;
+import dev.dcore.sim.runner.Campaign;
+import dev.dcore.sim.runner.Dialect;
+import dev.dcore.sim.runner.Findings;
+import dev.dcore.sim.runner.Gaps;
+import dev.dcore.sim.runner.RunLimit;
+import dev.dcore.sim.runner.Shrunk;
+import dev.dcore.sim.runner.Summary;
+import dev.dcore.sim.runner.Target;
+import dev.dcore.sim.runner.TargetPlan;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Implements `dcore sim run`, which simulates a user's source file under faults. The file is
+/// either a *protocol*, whose nodes the simulator starts, or a *program*, which starts its own.
+@Command(
+    name = "run",
+    description = {
+      "Simulates a Java source file many times under faults. The file is a protocol, or a "
+          + "program or JUnit test that starts processes or a LocalCluster.",
+      "Needs no project or build. `dcore sim new` creates a starter protocol.",
+      "Exits 0 if all runs pass, and 1 otherwise."
+    })
+public final class RunCommand implements Callable<Integer> {
+  private static final int DEFAULT_RUNS = 100;
+  private static final int RUNS_MAX = SeedList.SIZE_MAX;
+  private static final int NODES_MAX = 1_000;
+  private static final int DEFAULT_MESSAGES = 40;
+  private static final Duration WATCH_INTERVAL = Duration.ofMillis(100);
+
+  @Mixin private Output output = new Output();
+
+  @Parameters(paramLabel = "FILE", description = "The protocol or program, such as Lease.java.")
+  private Path file = Path.of("");
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "Number of nodes, for a protocol (default: 5).")
+  private @Nullable Integer nodes;
+
+  @Option(
+      names = "--runs",
+      paramLabel = "R",
+      description =
+          "Total number of seeds to run across all shards (default: 100, unless --for is given).")
+  private @Nullable Integer runs;
+
+  @Option(
+      names = "--seed",
+      paramLabel = "S",
+      description =
+          "Runs only this seed, and prints its timeline with messages. With --runs, --for "
+              + "or --shard, sets the first seed.")
+  private @Nullable Long seed;
+
+  @Mixin private ClassPathOption classPath = new ClassPathOption();
+  @Mixin private FaultOptions faults = new FaultOptions();
+
+  @Option(
+      names = "--messages",
+      paramLabel = "N",
+      description = "Prints the last N messages of a run (default: 0; with --seed: 40).")
+  private @Nullable Integer messages;
+
+  @Option(
+      names = "--report",
+      paramLabel = "FILE.html",
+      description =
+          "Writes an HTML report with all events and messages of the --seed run, or of the "
+              + "first failing run printed. With --shrink, shows the shrunk run.")
+  private @Nullable Path report;
+
+  @Option(
+      names = {"--timeout", "--limit"},
+      paramLabel = "TIME",
+      description =
+          "Wall-clock time limit for each run (default: 2m; with --class-path or startJar: 10m).")
+  private @Nullable Duration timeout;
+
+  @Option(names = "--watch", description = "Reruns whenever the file changes.")
+  private boolean watch;
+
+  @Option(
+      names = "--verify",
+      description =
+          "Checks determinism: runs each seed twice, and fails if the runs differ. For a "
+              + "program, reports the first difference.")
+  private boolean verify;
+
+  @Option(
+      names = "--no-reuse",
+      description =
+          "Loads a program's classes afresh for every run, which is several times slower.")
+  private boolean noReuse;
+
+  @Option(
+      names = "--shard",
+      paramLabel = "I/N",
+      description =
+          "Runs only every Nth seed: 3/20 runs 3, 23, 43 and so on. Number the shards from 0 "
+              + "or from 1, and pass their --json results to `dcore sim merge`.")
+  private @Nullable String shard;
+
+  @Mixin private CampaignOptions limits = new CampaignOptions();
+  @Mixin private GuidedOptions guided = new GuidedOptions();
+
+  /// The options that restrict or reseed a run's random choices, such as `--only`.
+  @Mixin private Surprises drawOptions = new Surprises();
+
+  @Mixin private ShrinkOptions shrinking = new ShrinkOptions();
+
+  /// Whether the file has libraries or starts a jar, and therefore gets a longer default timeout.
+  private boolean isLarge;
+
+  /// Creates a command that runs a single seed. `dcore sim show` delegates to it.
+  public static RunCommand forSingleSeed(
+      Path file,
+      ClassPathOption classPath,
+      @Nullable Integer nodes,
+      FaultOptions faults,
+      ShrinkOptions shrinking,
+      Surprises drawOptions,
+      long seed,
+      @Nullable Path report,
+      Output output) {
+    RunCommand command = new RunCommand();
+    command.file = file;
+    command.classPath = classPath;
+    command.nodes = nodes;
+    command.faults = faults;
+    command.shrinking = shrinking;
+    command.drawOptions = drawOptions;
+    command.seed = seed;
+    command.report = report;
+    command.output = output;
+    return command;
+  }
+
+  @Override
+  public Integer call() throws CommandFailed, InterruptedException {
+    require(nodes == null || (nodes >= 1 && nodes <= NODES_MAX), "--nodes takes 1 to " + NODES_MAX);
+    require(runs == null || (runs > 0 && runs <= RUNS_MAX), "--runs takes 1 to " + RUNS_MAX);
+    require(messages == null || messages >= 0, "--messages takes 0 or more");
+    ReportFile.requireDirectory(report);
+    shrinking.check(drawOptions.only());
+    limits.check();
+    Shard _ = shard();
+    require(!guided.isEnabled() || shard == null, "use --guided or --shard, not both");
+    guided.check(drawOptions.isSet());
+    require(!guided.isEnabled() || !verify, "use --guided or --verify, not both");
+    require(!watch || !shrinking.writesTest(), "use --watch or --junit, not both");
+    Path source = SourceFile.find(file);
+    FaultChoice choice = faults.choice();
+    if (!watch) {
+      return run(source, choice);
+    }
+    while (true) {
+      byte[] previousContents = bytes(source);
+      try {
+        int _ = run(source, choice);
+      } catch (CommandFailed e) {
+        System.err.println("dcore: " + ShownText.lines(String.valueOf(e.getMessage())));
+      }
+      System.err.println("dcore: watching " + source + " for changes; press Ctrl-C to stop");
+      while (Arrays.equals(previousContents, bytes(source))) {
+        Thread.sleep(WATCH_INTERVAL);
+      }
+      System.out.println(
+          "\n--- " + LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS));
+    }
+  }
+
+  private int run(Path source, FaultChoice choice) throws CommandFailed {
+    List<Path> libraries = classPath.entries();
+    SourceFile loaded = SourceFile.load(source, libraries);
+    StartedJars jars = StartedJars.of(loaded.source());
+    isLarge = jars.callsStartJar() || !libraries.isEmpty();
+    Supplier<Origin> origin = () -> jars.addTo(Origin.here(libraries));
+    classPath.checkOrigin(origin);
+    require(
+        loaded instanceof ProgramFile || !faults.isPreemptionSet(),
+        "--preempt does not apply to a protocol, which has no threads");
+    String command =
+        FileReplay.command(
+            source.toString(), classPath.argument(), nodes(loaded), choice, faults.preemption());
+    TargetPlan plan =
+        new TargetPlan(
+            target(loaded),
+            Dialect.COMMAND,
+            command,
+            nodes(loaded),
+            choice,
+            faults.preemption(),
+            drawOptions.draws());
+    return guided.isEnabled() ? search(loaded, plan) : runSeeds(loaded, plan, origin);
+  }
+
+  private Target target(SourceFile loaded) {
+    return noReuse ? loaded.target().withoutReuse() : loaded.target();
+  }
+
+  /// Runs a coverage-guided search for a failure (`--guided`), and returns the exit code.
+  private int search(SourceFile loaded, TargetPlan plan) throws CommandFailed {
+    GuidedReport search;
+    Findings findings;
+    Target instrumented = target(SourceFile.of(loaded.source().probed()));
+    try (RunLimit runLimit = new RunLimit(plan.with(instrumented), runTimeout())) {
+      GuidedFile guidedFile = new GuidedFile(plan, runLimit);
+      search =
+          guided.search(
+              seed == null ? 1 : seed,
+              runs,
+              limits.time(),
+              limits.jobs(loaded instanceof ProgramFile),
+              guidedFile);
+      findings = guidedFile.findings();
+    }
+    String name = loaded.source().name();
+    Variant failingVariant = search.status().failure().orElse(null);
+    if (failingVariant == null) {
+      findings.runWarnings().forEach(Warnings::print);
+      Gaps gaps = new Gaps(findings);
+      JsonObject json =
+          new JsonObject()
+              .with("file", name)
+              .with("unreached", gaps.unreached())
+              .with("unexplored", gaps.unexplored())
+              .with("warnings", findings.runWarnings());
+      SimReport passed = search.report(plan.subject(), json).append(gaps.text());
+      shrinking.print(output, passed, null, "no run failed");
+      if (report != null) {
+        System.err.println("dcore: " + report + " was not written: no run failed");
+      }
+      return 0;
+    }
+    // Replay the failure. Its forks are the times at which the search reseeded the random choices.
+    TargetPlan forked = plan.withForks(failingVariant.forks());
+    int messagesToPrint = messages == null ? 0 : messages;
+    Summary replaySummary =
+        new Campaign(
+                forked, limits.scope(failingVariant.seed(), 1, Shard.ALL, plan.isProgram()), null)
+            .run(runTimeout(), messagesToPrint, false);
+    SimReport rerun = result(replaySummary);
+    StringBuilder text = new StringBuilder("\n" + rerun.text());
+    if (replaySummary.passed()) {
+      text.append("\nThe failure could not be reproduced. ");
+      text.append(plan.target().difference(forked, failingVariant.seed(), null)).append('\n');
+    }
+    text.append("  again: ").append(forked.replay(failingVariant.seed())).append('\n');
+    Shrunk<TargetPlan> shrunk = shrink(replaySummary);
+    SimReport failed = search.report(plan.subject(), rerun.json()).append(text.toString());
+    shrinking.print(output, failed, shrunk, whyNoRun(replaySummary));
+    shrinking.write(shrunk, each -> FileReplay.test(loaded, each));
+    writeReport(replaySummary, shrunk);
+    return 1;
+  }
+
+  /// Returns the wall-clock timeout of a run. The default is longer for programs with libraries,
+  /// because the first runs of a framework can take minutes on a busy machine.
+  private Duration runTimeout() {
+    return timeout != null ? timeout : Duration.ofMinutes(isLarge ? 10 : 2);
+  }
+
+  private Shard shard() throws CommandFailed {
+    try {
+      return shard == null ? Shard.ALL : Shard.parse(shard);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailed.usage(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /// Runs a range of seeds, and returns the exit code.
+  private int runSeeds(SourceFile loaded, TargetPlan plan, Supplier<Origin> currentOrigin)
+      throws CommandFailed {
+    boolean singleSeed = seed != null && runs == null && limits.time() == null && shard == null;
+    long defaultRuns = limits.time() == null ? DEFAULT_RUNS : (long) RUNS_MAX * shard().count();
+    long count = singleSeed ? 1 : runs == null ? defaultRuns : runs;
+    int messagesToPrint = messages != null ? messages : singleSeed ? DEFAULT_MESSAGES : 0;
+    boolean program = plan.isProgram();
+    long firstSeed = seed == null ? 1 : seed;
+    // The origin is a fingerprint of the JDK and the class path. Shards always record it. Other
+    // multi-seed runs record it only if a replay could depend on it, which is true of programs and
+    // of files with libraries. A plain protocol has no threads, and runs identically on any JDK.
+    boolean hasOrigin =
+        shard != null || (count > 1 && (program || !classPath.argument().isEmpty()));
+    Origin origin = hasOrigin ? currentOrigin.get() : null;
+    Campaign campaign =
+        new Campaign(
+            plan,
+            limits.scope(firstSeed, count, shard(), program),
+            origin == null ? null : () -> origin);
+    Function<Summary, SimReport> conclude =
+        summary -> {
+          summary.findings().printWarnings();
+          return shard == null || origin == null
+              ? result(summary)
+              : result(summary)
+                  .with(
+                      "shard",
+                      ShardReport.of(summary, loaded.source(), origin, firstSeed, count).json());
+        };
+    try (FinalReport finalReport =
+        new FinalReport(() -> conclude.apply(campaign.interrupted()).print(output))) {
+      Summary summary = campaign.run(runTimeout(), messagesToPrint, verify);
+      Shrunk<TargetPlan> shrunk = shrink(summary);
+      finalReport.print(
+          () -> {
+            shrinking.print(output, conclude.apply(summary), shrunk, whyNoRun(summary));
+            shrinking.write(shrunk, each -> FileReplay.test(loaded, each));
+          });
+      writeReport(summary, shrunk);
+      return summary.passed() ? 0 : 1;
+    }
+  }
+
+  private SimReport result(Summary summary) {
+    JsonObject json =
+        ResultJson.of(summary.findings(), summary.wallSeconds()).with("events", summary.events());
+    return new SimReport(summary.passed(), json, summary.text(report != null));
+  }
+
+  private @Nullable Shrunk<TargetPlan> shrink(Summary summary) {
+
+    return shrinking.isEnabled() ? summary.shrink(runTimeout(), null) : null;
+  }
+
+  /// The explanation to print if there is no run to shrink or to report.
+  private static String whyNoRun(Summary summary) {
+    return summary.passed() ? "no run failed" : "the failing run timed out or is not reproducible";
+  }
+
+  private void writeReport(Summary summary, @Nullable Shrunk<TargetPlan> shrunk)
+      throws CommandFailed {
+    if (report != null) {
+      String page = summary.page(shrunk, runTimeout());
+      if (page != null) {
+        ReportFile.write(report, page);
+        System.err.println(
+            "dcore: the " + (shrunk == null ? "" : "shrunk ") + "run is in " + report);
+      } else {
+        String hint = summary.passed() ? "; add --seed S to report on a passing run" : "";
+        System.err.println("dcore: " + report + " was not written: " + whyNoRun(summary) + hint);
+      }
+    }
+  }
+
+  private int nodes(SourceFile loaded) throws CommandFailed {
+    if (loaded instanceof ProgramFile) {
+      require(
+          nodes == null,
+          "--nodes does not apply to a program: "
+              + loaded.source().name()
+              + " starts its own nodes");
+      return TargetPlan.NODES_SET_BY_PROGRAM;
+    }
+    return nodes == null ? TargetPlan.DEFAULT_NODES : nodes;
+  }
+
+  /// Returns the file's contents, or an empty array if it cannot be read, as happens while an
+  /// editor is replacing it.
+  private static byte[] bytes(Path source) {
+    try {
+      return Files.readAllBytes(source);
+    } catch (IOException _) {
+      return new byte[0];
+    }
+  }
+}

@@ -1,0 +1,203 @@
+package dev.dcore.cli.sim.scenarios;
+
+import static dev.dcore.sim.cluster.MembershipScenario.MUST_AGREE;
+
+import dev.dcore.cli.sim.reports.SimReport;
+import dev.dcore.node.admin.JsonObject;
+import dev.dcore.sim.campaign.FinalReport;
+import dev.dcore.sim.runtime.ScenarioResult;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/// Judges and reports a *campaign*, which runs a built-in scenario with many seeds. A campaign
+/// fails if any run fails. It also fails if it tested too little: either some kind of fault never
+/// occurred, or too few runs checked that the nodes agree on the stable membership view.
+public record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, double wallSeconds) {
+  /// Coverage checks, such as whether every kind of fault occurred, apply only to campaigns with at
+  /// least this many runs.
+  private static final int COVERAGE_RUNS_MIN = 50;
+
+  /// Once runs × nodes reaches this value, every buggify point (a fault injection site in the code)
+  /// must have fired. The node count matters because each node triggers these points independently.
+  /// The rarest point does not fire reliably at a threshold of 600.
+  private static final int COVERAGE_NODE_RUNS_MIN = 50 * 50;
+
+  /// The names of events that a campaign is not required to trigger. Their absence is only
+  /// reported. The first is too rare, occurring in about one seed in 2,000. The second needs
+  /// on-disk state, which the nodes of a campaign do not have.
+  private static final List<String> OPTIONAL_EVENTS =
+      List.of("tails_settled_by_all", "flush-within-received-state");
+
+  /// Minimum fraction of runs that must check the stable views for agreement. A run skips that
+  /// check if its faults remove a majority. Measured over 200 runs, the fraction is 91 % with 3
+  /// nodes (94 % with `--swarm`), 96 % with 5, and 100 % with 50.
+  private static final double MUST_AGREE_SHARE = 0.8;
+
+  /// Minimum cluster size for [#MUST_AGREE_SHARE] to apply. A smaller cluster loses its majority
+  /// whenever one node stays down.
+  private static final int MUST_AGREE_NODES = 3;
+
+  /// Maximum number of violations listed per seed. Replaying the seed shows all of them.
+  private static final int VIOLATIONS_LISTED = 3;
+
+  boolean passed() {
+    return failed().isEmpty()
+        && OPTIONAL_EVENTS.containsAll(neverFired())
+        && hasAgreementCoverage();
+  }
+
+  public List<ScenarioResult> failed() {
+    return results().stream().filter(result -> !result.passed()).toList();
+  }
+
+  /// Number of faults of each kind, over all runs.
+  Map<String, Long> faults() {
+    return sum("faults");
+  }
+
+  /// Number of times that each buggify point fired, over all runs.
+  Map<String, Long> buggify() {
+    return sum("buggify");
+  }
+
+  /// Faults and buggify points that should have fired and did not.
+  List<String> neverFired() {
+    // Full coverage is not expected if there are few runs, or if options disable some faults.
+    if (results().size() < COVERAGE_RUNS_MIN || !plan.allowsAllFaults()) {
+      return List.of();
+    }
+    boolean nodesEnough = (long) results().size() * plan.nodes() >= COVERAGE_NODE_RUNS_MIN;
+    Map<String, Long> buggifyCounts = nodesEnough ? buggify() : Map.of();
+    return Stream.concat(faults().entrySet().stream(), buggifyCounts.entrySet().stream())
+        .filter(each -> each.getValue() == 0)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /// Returns the number of runs that required the stable views to agree at the end.
+  long mustAgree() {
+    return mustAgree(true);
+  }
+
+  /// Returns the number of runs that did not require the stable views to agree.
+  long needNotAgree() {
+    return mustAgree(false);
+  }
+
+  private long mustAgree(boolean agreementRequired) {
+    return results().stream()
+        .filter(
+            result -> Boolean.valueOf(agreementRequired).equals(result.figures().get(MUST_AGREE)))
+        .count();
+  }
+
+  /// Whether enough runs required the stable views to agree.
+  boolean hasAgreementCoverage() {
+    long totalRuns = mustAgree() + needNotAgree();
+    return totalRuns < COVERAGE_RUNS_MIN
+        || plan.nodes() < MUST_AGREE_NODES
+        || mustAgree() >= MUST_AGREE_SHARE * totalRuns;
+  }
+
+  private Map<String, Long> sum(String figure) {
+    Map<String, Long> sum = new LinkedHashMap<>();
+    for (ScenarioResult result : results()) {
+      if (result.figures().get(figure) instanceof Map<?, ?> fired) {
+        fired.forEach(
+            (kind, count) -> {
+              if (count instanceof Number times) {
+                sum.merge(String.valueOf(kind), times.longValue(), Long::sum);
+              }
+            });
+      }
+    }
+    return sum;
+  }
+
+  public SimReport report() {
+    ScenarioReport.Totals totals =
+        new ScenarioReport.Totals(
+            plan.scenario().word(),
+            results.getFirst().seed(),
+            results.size(),
+            plan.nodes(),
+            traceHash(),
+            results.stream().mapToDouble(ScenarioResult::virtualSeconds).sum(),
+            wallSeconds,
+            results.stream().mapToLong(ScenarioResult::events).sum());
+    return totals
+        .report(passed(), text(totals))
+        .with("faults", faults())
+        .with("buggify", buggify())
+        .with("neverFired", neverFired())
+        .with("stableMustAgree", mustAgree())
+        .with("stableNeedNotAgree", needNotAgree())
+        .with("failed", failed().stream().map(this::failure).toList());
+  }
+
+  /// Reports a campaign that a signal interrupted, possibly before any run finished.
+  public SimReport interrupted() {
+    SimReport soFar =
+        results.isEmpty() ? new SimReport(false, new JsonObject().with("runs", 0), "") : report();
+    return soFar.withVerdict(false).with("incomplete", true).append(FinalReport.INTERRUPTED);
+  }
+
+  private JsonObject failure(ScenarioResult result) {
+    return new JsonObject()
+        .with("seed", result.seed())
+        .with("violations", result.violations())
+        .with("replay", plan.replay(result.seed()));
+  }
+
+  private String text(ScenarioReport.Totals totals) {
+    StringBuilder text = new StringBuilder();
+    text.append(
+        String.format(
+            Locale.ROOT,
+            "%s, %d nodes, seeds %d to %d: %s, %d of %d runs passed\n",
+            plan.scenario().word(),
+            plan.nodes(),
+            results().getFirst().seed(),
+            results().getLast().seed(),
+            SimReport.verdict(passed()),
+            results().size() - failed().size(),
+            results().size()));
+    text.append(
+        String.format(
+            Locale.ROOT,
+            "  %,.0f s of virtual time in %s\n",
+            totals.virtualSeconds(),
+            totals.wallTime()));
+    if (!faults().isEmpty()) {
+      text.append("  faults: ").append(ScenarioReport.counts(faults())).append('\n');
+    }
+    if (!faults().isEmpty() && !buggify().isEmpty()) {
+      text.append("  buggify points: ").append(ScenarioReport.counts(buggify())).append('\n');
+    }
+    text.append(ScenarioReport.untested(neverFired()));
+    if (mustAgree() + needNotAgree() > 0) {
+      text.append(
+          String.format(
+              Locale.ROOT,
+              "  the stable views had to agree in %d of %d runs%s\n",
+              mustAgree(),
+              mustAgree() + needNotAgree(),
+              hasAgreementCoverage() ? "" : ": too few to test it"));
+    }
+    for (ScenarioResult result : failed()) {
+      List<String> listed = result.violations().stream().limit(VIOLATIONS_LISTED).toList();
+      text.append(ScenarioReport.failure(plan, result.seed(), listed));
+    }
+    return text.toString();
+  }
+
+  /// One fingerprint for all runs.
+  private String traceHash() {
+    int hash = Objects.hash(results().stream().map(ScenarioResult::traceHash).toArray());
+    return String.format("%08x", hash);
+  }
+}

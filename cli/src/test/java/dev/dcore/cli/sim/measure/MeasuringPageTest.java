@@ -1,0 +1,109 @@
+package dev.dcore.cli.sim.measure;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.cli.Dcore;
+import dev.dcore.cli.Main;
+import dev.dcore.cli.sim.lessons.Lessons;
+import dev.dcore.cli.sim.lessons.Starter;
+import dev.dcore.cli.sim.source.ProtocolFile;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The manual's simulated comparisons and plots match the product's output.
+@Tag("soak")
+final class MeasuringPageTest {
+  private static final Path PAGE = Path.of("../docs/reference/simulated-results.md");
+  private static final Pattern PLOT =
+      Pattern.compile("(?m)^\\./dcore (sim measure .* --report) (measuring-\\w+\\.svg)$");
+
+  @TempDir private Path directory;
+
+  /// fantoch's plot shows 157 ms and 240 ms. With so few clients, round trips dominate the latency.
+  @Test
+  void flexiblePaxosHasThePublishedLatencies() throws Exception {
+    String command =
+        "sim measure MultiPaxos.java --regions ireland,california,singapore,canada,sao-paulo"
+            + " --clients 2 --operations 400 --reads 0 --vary quorum=2,3 --runs 1 --csv";
+
+    List<String> rows =
+        new Dcore(directory).run(command.split(" ")).succeeded().out().lines().toList();
+
+    int column = List.of(rows.getFirst().split(",")).indexOf("latencyMillis.average");
+    assertEquals(157, number(rows.get(1), column), 0.05 * 157);
+    assertEquals(240, number(rows.get(2), column), 0.05 * 240);
+  }
+
+  @Test
+  void aHigherThresholdDetectsLaterAndErrsLess() throws Exception {
+    List<String> rows = compareDetectors(1);
+
+    String low = rows.get(0);
+    String high = rows.get(4);
+    assertTrue(low.startsWith("loss,phi 2,") && high.startsWith("loss,phi 32,"), rows::toString);
+    assertTrue(number(low, 2) < number(high, 2), rows::toString);
+    assertTrue(number(low, 3) > number(high, 3), rows::toString);
+  }
+
+  /// The short form is [#aHigherThresholdDetectsLaterAndErrsLess].
+  @Tag("soak-only")
+  @Test
+  void theTableOfDetectorsIsCurrent() throws Exception {
+    List<String> rows = compareDetectors(30);
+
+    int detectors = rows.size() / 2;
+    StringBuilder table = new StringBuilder();
+    for (int i = 0; i < detectors; i++) {
+      List<String> loss = List.of(rows.get(i).split(","));
+      List<String> pause = List.of(rows.get(detectors + i).split(","));
+      table.append(
+          "| %s | %s | %s | %s | %s |\n"
+              .formatted(loss.get(1), loss.get(2), loss.get(3), pause.get(2), pause.get(3)));
+    }
+    assertTrue(Files.readString(PAGE).contains(table), "the page should have\n" + table);
+  }
+
+  /// The short form is [#flexiblePaxosHasThePublishedLatencies].
+  @Tag("soak-only")
+  @Test
+  void thePlotsAreWhatTheirCommandsDraw() throws IOException {
+    List<MatchResult> plots = PLOT.matcher(Files.readString(PAGE)).results().toList();
+
+    assertFalse(plots.isEmpty());
+    for (MatchResult plot : plots) {
+      Path golden = Path.of("../docs/images").resolve(plot.group(2));
+      boolean rewrites = "rewrite".equals(System.getProperty("dcore.golden"));
+      Path drawn = rewrites ? golden : directory.resolve(plot.group(2));
+      String[] arguments = (plot.group(1) + " FILE").split(" ");
+      arguments[arguments.length - 1] = drawn.toString();
+      // Avoids Dcore, whose timeout is too short for a whole sweep.
+      assertEquals(0, Main.commandLine().execute(arguments), plot.group());
+      assertEquals(
+          Files.readString(golden),
+          Files.readString(drawn),
+          "to redraw, run this test with -Ddcore.golden=rewrite; then update the page's figures");
+    }
+  }
+
+  private static List<String> compareDetectors(int crashes) throws Exception {
+    ProtocolFile file =
+        (ProtocolFile) Lessons.load("PhiAccrual.java", Starter.named("phi-accrual").source());
+    Method compare = file.simulate().getDeclaringClass().getDeclaredMethod("compare", int.class);
+    compare.setAccessible(true);
+    return ((List<?>) compare.invoke(null, crashes)).stream().map(String::valueOf).toList();
+  }
+
+  private static double number(String row, int column) {
+    return Double.parseDouble(List.of(row.split(",")).get(column));
+  }
+}

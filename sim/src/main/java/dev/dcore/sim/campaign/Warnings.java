@@ -1,0 +1,23 @@
+package dev.dcore.sim.campaign;
+
+import dev.dcore.kernel.base.ShownText;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+
+/// Prints warnings on stderr. Thread-safe.
+public final class Warnings {
+  private static final Set<String> PRINTED = new ConcurrentSkipListSet<>();
+
+  private Warnings() {}
+
+  public static void print(String text) {
+    System.err.println("dcore: warning: " + ShownText.lines(text));
+  }
+
+  /// Prints a warning only once per JVM, because every seed or test would otherwise repeat it.
+  public static void printOnce(String text) {
+    if (PRINTED.add(text)) {
+      print(text);
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package dev.dcore.sim.runner;
+
+import dev.dcore.sim.campaign.Plural;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// What the runs of a campaign did not test.
+public final class Gaps {
+  private static final int FAULTS_LISTED = 6;
+
+  /// A campaign with at least this many runs fails if the user passed `--faults` but no fault had
+  /// an effect. With fewer runs, that could happen by chance.
+  private static final int MIN_RUNS_TO_REQUIRE_FAULT = 20;
+
+  private final Findings findings;
+  private final Totals totals;
+
+  public Gaps(Findings findings) {
+    this.findings = findings;
+    this.totals = findings.totals();
+  }
+
+  /// Returns a warning if fault injection was enabled but the runs passed without any fault taking
+  /// effect. In a campaign of only a few seeds, this can happen by chance.
+  Optional<Findings.Warning> noFaultsWarning() {
+    if (totals.runs() == totals.skipped()
+        || findings.failed() > 0
+        || !expectsFaults()
+        || findings.faults().values().stream().anyMatch(times -> times > 0)) {
+      return Optional.empty();
+    }
+    if (findings.faults().isEmpty()) {
+      String advice =
+          findings.subject().isProgram()
+              ? "start processes with Simulated.machine or nodes with LocalCluster.start, and let time pass before the faults are healed"
+              : "call runWithFaults";
+      return Optional.of(
+          new Findings.Warning(
+              "no fault could be injected: " + advice, findings.subject().faultsNamed()));
+    }
+    String text =
+        "no fault had an effect, perhaps because the workload ends before the faults begin."
+            + " Keep it running while the faults last, run more seeds, or choose other faults";
+    return totals.runs() == 1
+        ? Optional.empty()
+        : Optional.of(
+            new Findings.Warning(
+                text,
+                findings.subject().faultsNamed() && totals.runs() >= MIN_RUNS_TO_REQUIRE_FAULT));
+  }
+
+  /// A test without machines is about threads. The command has `--faults none` to say so.
+  private boolean expectsFaults() {
+    return findings.subject().faultsWanted()
+        && (findings.hasMachines() || findings.subject().dialect() == Dialect.COMMAND);
+  }
+
+  public List<String> unreached() {
+    return findings.reached().keySet().stream()
+        .filter(each -> !findings.reached().getOrDefault(each, false))
+        .toList();
+  }
+
+  /// Lists what the runs did not test, since a passing program may still have bugs there. The list
+  /// is empty for a protocol.
+  public List<String> unexplored() {
+    List<String> gaps = new ArrayList<>();
+    if (!findings.subject().isProgram()) {
+      return gaps;
+    }
+    List<String> absent =
+        findings.faults().entrySet().stream()
+            .filter(each -> each.getValue() == 0)
+            .map(each -> TargetPlan.faultName(each.getKey()))
+            .toList();
+    if (absent.size() == findings.faults().size()) {
+      gaps.add("faults");
+    } else if (findings.subject().faultsNamed() || absent.size() > FAULTS_LISTED) {
+      gaps.add("other kinds of faults");
+    } else if (!absent.isEmpty()) {
+      gaps.add(String.join(", ", absent));
+    }
+    Dialect dialect = findings.subject().dialect();
+    switch (findings.subject().preemption()) {
+      case NONE -> gaps.add("races between threads" + dialect.either(" (omit --preempt none)", ""));
+      case SYNCHRONIZATION ->
+          gaps.add("data races" + dialect.either(" (add --preempt fields)", ""));
+      case FIELDS -> {}
+    }
+    gaps.add("weak memory");
+    if (totals.skipped() > 0) {
+      gaps.add(Plural.of(totals.skipped(), "skipped run"));
+    }
+    if (!findings.runWarnings().isEmpty()) {
+      gaps.add("the gaps named in " + Plural.of(findings.runWarnings().size(), "warning"));
+    }
+    return gaps;
+  }
+
+  /// Returns the report lines that list what the runs did not cover.
+  public String text() {
+    StringBuilder text = new StringBuilder();
+    unreached().forEach(each -> text.append("  never reached: ").append(each).append('\n'));
+    if (!unexplored().isEmpty()) {
+      text.append("  not explored: ").append(String.join("; ", unexplored())).append('\n');
+    }
+    return text.toString();
+  }
+}

@@ -1,0 +1,83 @@
+package dev.dcore.sim.runner;
+
+import dev.dcore.sim.picture.Recording;
+import dev.dcore.sim.picture.RunPage;
+import dev.dcore.sim.picture.RunText;
+import dev.dcore.sim.runtime.Observer;
+import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.story.Story;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/// A run that was replayed and recorded, so that the report can show its events.
+///
+/// @param observers null if the run could not be replayed
+record ShownRun(RunResult run, @Nullable Observers observers) {
+  /// The observers that recorded the run.
+  ///
+  /// @param recording records all events and messages, for the HTML report
+  /// @param story collects the notable events, for the text report
+  record Observers(Recording recording, Story story) {
+    static Observers of(Simulation simulation) {
+      Story story = new Story(simulation);
+      simulation.observe(Observer.both(simulation.observer(), story));
+      return new Observers(Recording.of(simulation), story);
+    }
+  }
+
+  /// Runs a seed again, and records it. If the original run timed out, it is returned without a
+  /// replay.
+  static ShownRun replay(RunResult original, TargetPlan plan, RunLimit limit) {
+    return original.timedOut() ? new ShownRun(original, null) : of(original.seed(), plan, limit);
+  }
+
+  /// Runs a seed, and records it.
+  static ShownRun of(long seed, TargetPlan plan, RunLimit limit) {
+    AtomicReference<@Nullable Observers> attachedObservers = new AtomicReference<>();
+    RunResult run =
+        limit.run(plan.trial(seed, simulation -> attachedObservers.set(Observers.of(simulation))));
+    Observers observers = run.timedOut() ? null : attachedObservers.get();
+    if (observers != null && !run.passed()) {
+      // Add the failure to the timeline.
+      observers.recording.broken(run.failure());
+    }
+    return new ShownRun(run, observers);
+  }
+
+  /// Returns the events that led to the result, merged in time order with the last `messages`
+  /// network messages. If the run has no recorded messages, its last output lines are used instead.
+  List<String> lines(int messages) {
+    if (observers == null) {
+      return run.recentEvents();
+    }
+    Deque<String> messageLines = new ArrayDeque<>(RunText.messages(observers.recording, messages));
+    List<String> lines = new ArrayList<>();
+    for (String line :
+        observers.story.excerpt(run.violation(), messageLines.isEmpty() ? messages : 0)) {
+      // A line that starts with an ellipsis stands for omitted events, and has no timestamp.
+      boolean gap = line.strip().startsWith("…");
+      while (!gap && !messageLines.isEmpty() && seconds(messageLines.element()) < seconds(line)) {
+        lines.add(messageLines.remove());
+      }
+      lines.add(line);
+    }
+    lines.addAll(messageLines);
+    return lines;
+  }
+
+  /// Parses the timestamp at the start of a line.
+  private static double seconds(String line) {
+    return Double.parseDouble(line.strip().replaceFirst(" .*", ""));
+  }
+
+  /// Returns the run's HTML report, or null if the run was not recorded.
+  @Nullable String page(TargetPlan plan, String title) {
+    return observers == null
+        ? null
+        : new RunPage(observers.recording).html(title, plan.replay(run.seed()));
+  }
+}
