@@ -48,6 +48,8 @@ module dev.dcore.sim {
       dev.dcore.cli;
   exports dev.dcore.sim.runner to
       dev.dcore.cli;
+  exports dev.dcore.sim.jupiter to
+      dev.dcore.cli;
   exports dev.dcore.sim.guided to
       dev.dcore.cli;
   exports dev.dcore.sim.aggregation to

@@ -60,7 +60,7 @@ final class ShowCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
     ReportFile.requireDirectory(report);
-    if (scenario.toLowerCase(Locale.ROOT).endsWith(".java")) {
+    if (scenario.toLowerCase(Locale.ROOT).endsWith(".java") || scenario.contains(".java#")) {
       return options
           .ofFile(Path.of(scenario), classPath, faults, shrinking, seed, report, output)
           .call();

@@ -6,6 +6,7 @@ import dev.dcore.sim.campaign.SeedProperties;
 import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.runner.ReplayCommand;
 import dev.dcore.sim.runtime.ParallelSeeds;
+import dev.dcore.sim.threads.Carrier;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -46,6 +47,9 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
     boolean validSignature =
         parameters.length == 1 && (parameters[0] == long.class || parameters[0] == Run.class);
     require(validSignature, method, "one parameter, a long or a Run");
+    if (Carrier.current() != null) {
+      return Stream.of(new CurrentSeed());
+    }
     SeedProperties properties = SeedProperties.ofSystem();
     properties.checkNames(Warnings::printOnce);
     properties.checkOrigin();

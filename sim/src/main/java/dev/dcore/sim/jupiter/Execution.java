@@ -1,8 +1,11 @@
 package dev.dcore.sim.jupiter;
 
+import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.junit.SimulatedTest;
 import dev.dcore.sim.loading.ClassPath;
+import dev.dcore.sim.runner.TestCampaign;
+import dev.dcore.sim.runtime.Preemption;
 import java.util.Optional;
 import org.junit.jupiter.api.Disabled;
 import org.junit.platform.engine.ConfigurationParameters;
@@ -11,6 +14,7 @@ import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.support.hierarchical.OpenTest4JAwareThrowableCollector;
 import org.junit.platform.engine.support.hierarchical.ThrowableCollector;
 import org.junit.platform.launcher.TestIdentifier;
+import org.opentest4j.TestAbortedException;
 
 /// Runs a campaign for each test of a tree, and reports the results to JUnit. Tests run one at a
 /// time, because a campaign already uses all processors.
@@ -62,30 +66,12 @@ record Execution(EngineExecutionListener listener, ConfigurationParameters param
       throw new IllegalArgumentException("@SimulatedTest needs at least one seed, not " + count);
     }
     long first = older.map(Seeds::first).orElse(1L);
-    var guard =
-        new dev.dcore.sim.loading.ReuseGuard("-Ddcore.seeds.reuse=false", System.err::println);
-    dev.dcore.sim.runtime.ParallelSeeds.check(
-        dev.dcore.sim.runtime.ParallelSeeds.chosen(first, count),
-        seed -> "-Ddcore.seed=" + seed,
-        seed -> {
-          var outcome =
-              guard
-                  .run(
-                      seed,
-                      () ->
-                          dev.dcore.sim.program.Simulated.attempt(
-                              new dev.dcore.sim.service.Trial(
-                                  seed, 0, dev.dcore.sim.chaos.FaultChoice.DRAWN, _ -> {}),
-                              program),
-                      it ->
-                          new dev.dcore.sim.loading.ReuseGuard.Verdict(
-                              it.why().isEmpty() ? null : it.why(), false))
-                  .result();
-          if (outcome.skipped()) {
-            throw new org.opentest4j.TestAbortedException(outcome.details());
-          } else if (!outcome.why().isEmpty()) {
-            throw new AssertionError(outcome.why() + "\n" + outcome.details());
-          }
-        });
+    Optional<String> whySkipped =
+        new TestCampaign(
+                program.className(), test.method().getMethodName(), program.target(test.name()))
+            .run(first, count, FaultChoice.DRAWN, Preemption.SYNCHRONIZATION);
+    if (whySkipped.isPresent()) {
+      throw new TestAbortedException(whySkipped.get());
+    }
   }
 }

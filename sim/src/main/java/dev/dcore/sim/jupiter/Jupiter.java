@@ -24,13 +24,13 @@ import org.junit.platform.launcher.core.LauncherFactory;
 final class Jupiter {
   static final String ID = "junit-jupiter";
 
-  static final ClassLoader LOADER = Jupiter.class.getClassLoader();
+  private static final ClassLoader LOADER = Jupiter.class.getClassLoader();
 
   /// The settings that concern the real JVM. Default timeouts are meant for real time.
   private static final Pattern NOT_INHERITED =
       Pattern.compile("junit\\.(platform|jupiter\\.execution\\.(parallel|timeout))\\..*");
 
-  /// JUnit's static caches, whose keys are classes or methods.
+  /// JUnit's static caches, which would keep all classes of earlier runs in memory.
   private static final List<Map<?, ?>> CACHES =
       Stream.concat(
               cache("AnnotationUtils", "repeatableAnnotationContainerCache"),
@@ -69,6 +69,7 @@ final class Jupiter {
 
   /// Executes a test on the calling thread, with the classes of its context class loader.
   static void execute(UniqueId test, Map<String, String> settings, TestExecutionListener listener) {
+    CACHES.forEach(Map::clear);
     LauncherConfig onlyJupiter =
         LauncherConfig.builder()
             .enableTestEngineAutoRegistration(false)
@@ -86,11 +87,6 @@ final class Jupiter {
                 .configurationParameters(settings)
                 .build(),
             listener);
-  }
-
-  /// Empties JUnit's caches, which would otherwise keep all classes of earlier runs in memory.
-  static void clearCaches() {
-    CACHES.forEach(Map::clear);
   }
 
   private static Stream<Map<?, ?>> cache(String type, String name) {

@@ -10,6 +10,7 @@ import org.junit.platform.engine.support.descriptor.EngineDescriptor;
 
 /// The JUnit engine for [SimulatedTest], which JUnit finds as a service. An extension of Jupiter
 /// would not do: it cannot keep other extensions, such as Spring's, from running in the real JVM.
+@SuppressWarnings("exports") // Only JUnit calls it.
 public final class SimulatorEngine implements TestEngine {
   static final String ID = "dcore-simulator";
 

@@ -9,6 +9,7 @@ import org.junit.platform.launcher.PostDiscoveryFilter;
 
 /// Removes from Jupiter the tests that the [SimulatorEngine] has claimed. If a build excludes that
 /// engine, they stay with Jupiter and fail there, so no test is dropped silently.
+@SuppressWarnings("exports") // Only JUnit calls it.
 public final class Takeover implements PostDiscoveryFilter {
   /// JUnit asks all engines and then applies its filters, on one thread.
   private static final ThreadLocal<Set<String>> CLAIMED = ThreadLocal.withInitial(TreeSet::new);

@@ -70,6 +70,19 @@ final class TestNode extends AbstractTestDescriptor {
     return (MethodSource) getSource().orElseThrow();
   }
 
+  /// Returns the name of a method or an invocation, such as `WalletTest.withdraws[2]`.
+  String name() {
+    String className = method().getClassName();
+    StringBuilder name = new StringBuilder(className.substring(className.lastIndexOf('.') + 1));
+    name.append('.').append(method().getMethodName());
+    for (UniqueId.Segment segment : getUniqueId().getSegments()) {
+      if (segment.getValue().startsWith("#")) {
+        name.append('[').append(segment.getValue().substring(1)).append(']');
+      }
+    }
+    return name.toString();
+  }
+
   /// Finds an annotation on this node, or else on the classes around it.
   <A extends Annotation> Optional<A> nearest(Class<A> annotation) {
     return nearest(original, annotation);

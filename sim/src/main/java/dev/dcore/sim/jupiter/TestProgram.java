@@ -3,8 +3,8 @@ package dev.dcore.sim.jupiter;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.machines.TestProcess;
-import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;
+import dev.dcore.sim.runner.ProgramTarget;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.service.Trial;
 import dev.dcore.sim.threads.Carrier;
@@ -25,15 +25,17 @@ import org.opentest4j.TestAbortedException;
 ///
 /// @param id Jupiter's ID of the test
 /// @param settings JUnit's configuration parameters
-record TestProgram(ClassPath path, String className, UniqueId id, Map<String, String> settings)
-    implements Simulated.Program {
+record TestProgram(ClassPath path, String className, UniqueId id, Map<String, String> settings) {
   /// With this setting, the extension of `@SimulatedTest` skips all tests.
   private static final String LISTING = "dcore.listing";
 
-  @Override
-  public void run() throws Exception {
+  ProgramTarget target(String name) {
+    return IsolatedTest.target(name, path, className, _ -> run());
+  }
+
+  private void run() {
     Results results = new Results();
-    execute(() -> Jupiter.execute(id, settings, results));
+    Jupiter.execute(id, settings, results);
     results.requireNotSkipped();
     if (results.tests.isEmpty()) {
       throw new AssertionError(
@@ -48,25 +50,22 @@ record TestProgram(ClassPath path, String className, UniqueId id, Map<String, St
     Map<String, String> listing = new TreeMap<>(settings);
     listing.put(LISTING, "true");
     Results results = new Results();
-    Runnable list =
-        () -> {
+    TestProcess.Body list =
+        _ -> {
           Simulated.preempt(Preemption.NONE);
-          World.current().programFaults().end();
+          Simulated.heal();
           Jupiter.execute(id, listing, results);
         };
     Simulated.Outcome outcome =
-        Simulated.attempt(new Trial(1, 0, FaultChoice.DRAWN, _ -> {}), () -> execute(list));
+        Simulated.attempt(
+            new Trial(1, 0, FaultChoice.DRAWN, _ -> {}),
+            new IsolatedTest(path, className, Preemption.SYNCHRONIZATION, list));
     if (!outcome.why().isEmpty()) {
       throw new AssertionError(outcome.why() + "\n" + outcome.details());
     } else if (results.tests.isEmpty()) {
       results.requireNotSkipped();
     }
     return results.tests;
-  }
-
-  private void execute(Runnable jupiter) throws InterruptedException {
-    Jupiter.clearCaches();
-    TestProcess.run(path, className, Jupiter.LOADER, jupiter);
   }
 
   /// Collects what Jupiter reports, and fails the run at the first failure.

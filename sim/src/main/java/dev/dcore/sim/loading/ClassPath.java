@@ -137,7 +137,7 @@ public final class ClassPath {
     }
   }
 
-  private static URL url(Path entry) {
+  public static URL url(Path entry) {
     try {
       return entry.toUri().toURL();
     } catch (MalformedURLException e) {

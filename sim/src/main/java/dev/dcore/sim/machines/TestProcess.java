@@ -17,6 +17,12 @@ import java.util.concurrent.CountDownLatch;
 public final class TestProcess implements Jvm.Supervisor {
   private static final int PID = 100;
 
+  /// Executes a test, given the run's copy of its class.
+  @FunctionalInterface
+  public interface Body {
+    void run(Class<?> type) throws Exception;
+  }
+
   private final Carrier carrier;
 
   private TestProcess(Carrier carrier) {
@@ -25,13 +31,12 @@ public final class TestProcess implements Jvm.Supervisor {
 
   /// Runs a test on the process's main thread, and waits for it. Call this at the start of a run.
   ///
-  /// @param junit the loader of JUnit, which all runs share
-  public static void run(ClassPath path, String className, ClassLoader junit, Runnable test)
+  /// @param type the test's class, from `loader`
+  public static void run(ReusableLoader loader, Class<?> type, Body test)
       throws InterruptedException {
     World world = World.current();
     Carrier carrier = world.carrier();
     Incarnation main = (Incarnation) carrier.mainHome();
-    ReusableLoader loader = path.forTest(className, world.preemption(), junit);
     Overlay tree =
         new Overlay(
             world.simulation().queue(),
@@ -40,8 +45,8 @@ public final class TestProcess implements Jvm.Supervisor {
     world.loadSystemFiles(tree, main);
 
     Map<String, String> properties = new TreeMap<>();
-    properties.put("java.class.path", path.text());
-    properties.put("sun.java.command", className);
+    properties.put("java.class.path", ClassPath.of(type).text());
+    properties.put("sun.java.command", type.getName());
     Map<String, String> environment = new TreeMap<>();
     environment.put("HOSTNAME", main.name());
     var command = new Jvm.Command(main.name(), PID, loader, properties, environment);
@@ -55,8 +60,8 @@ public final class TestProcess implements Jvm.Supervisor {
           world.onTestStarted(Objects.requireNonNull(carrier.running()));
           try {
             loader.flushBeanInfo();
-            test.run();
-          } catch (RuntimeException | Error e) {
+            test.run(type);
+          } catch (Exception | Error e) {
             carrier.fail(e);
           }
           ended.countDown();

@@ -14,7 +14,7 @@ import dev.dcore.cli.sim.reports.GuidedReport;
 import dev.dcore.cli.sim.reports.ReportFile;
 import dev.dcore.cli.sim.reports.ResultJson;
 import dev.dcore.cli.sim.reports.SimReport;
-import dev.dcore.cli.sim.source.ProgramFile;
+import dev.dcore.cli.sim.source.ProtocolFile;
 import dev.dcore.cli.sim.source.SourceFile;
 import dev.dcore.cli.sim.source.StartedJars;
 import dev.dcore.kernel.base.ShownText;
@@ -155,6 +155,9 @@ public final class RunCommand implements Callable<Integer> {
   /// Whether the file has libraries or starts a jar, and therefore gets a longer default timeout.
   private boolean isLarge;
 
+  /// The name after `#` in the file argument, if any.
+  private @Nullable String test;
+
   /// Creates a command that runs a single seed. `dcore sim show` delegates to it.
   public static RunCommand forSingleSeed(
       Path file,
@@ -192,7 +195,9 @@ public final class RunCommand implements Callable<Integer> {
     guided.check(drawOptions.isSet());
     require(!guided.isEnabled() || !verify, "use --guided or --verify, not both");
     require(!watch || !shrinking.writesTest(), "use --watch or --junit, not both");
-    Path source = SourceFile.find(file);
+    String[] fileAndTest = file.toString().split("(?<=\\.java)#", 2);
+    test = fileAndTest.length == 2 ? fileAndTest[1] : null;
+    Path source = SourceFile.find(Path.of(fileAndTest[0]));
     FaultChoice choice = faults.choice();
     if (!watch) {
       return run(source, choice);
@@ -215,17 +220,21 @@ public final class RunCommand implements Callable<Integer> {
 
   private int run(Path source, FaultChoice choice) throws CommandFailed {
     List<Path> libraries = classPath.entries();
-    SourceFile loaded = SourceFile.load(source, libraries);
+    SourceFile loaded = SourceFile.load(source, libraries, test);
     StartedJars jars = StartedJars.of(loaded.source());
     isLarge = jars.callsStartJar() || !libraries.isEmpty();
     Supplier<Origin> origin = () -> jars.addTo(Origin.here(libraries));
     classPath.checkOrigin(origin);
     require(
-        loaded instanceof ProgramFile || !faults.isPreemptionSet(),
+        !(loaded instanceof ProtocolFile) || !faults.isPreemptionSet(),
         "--preempt does not apply to a protocol, which has no threads");
     String command =
         FileReplay.command(
-            source.toString(), classPath.argument(), nodes(loaded), choice, faults.preemption());
+            test == null ? source.toString() : source + "#" + test,
+            classPath.argument(),
+            nodes(loaded),
+            choice,
+            faults.preemption());
     TargetPlan plan =
         new TargetPlan(
             target(loaded),
@@ -246,7 +255,7 @@ public final class RunCommand implements Callable<Integer> {
   private int search(SourceFile loaded, TargetPlan plan) throws CommandFailed {
     GuidedReport search;
     Findings findings;
-    Target instrumented = target(SourceFile.of(loaded.source().probed()));
+    Target instrumented = target(SourceFile.of(loaded.source().probed(), test));
     try (RunLimit runLimit = new RunLimit(plan.with(instrumented), runTimeout())) {
       GuidedFile guidedFile = new GuidedFile(plan, runLimit);
       search =
@@ -254,7 +263,7 @@ public final class RunCommand implements Callable<Integer> {
               seed == null ? 1 : seed,
               runs,
               limits.time(),
-              limits.jobs(loaded instanceof ProgramFile),
+              limits.jobs(!(loaded instanceof ProtocolFile)),
               guidedFile);
       findings = guidedFile.findings();
     }
@@ -388,7 +397,7 @@ public final class RunCommand implements Callable<Integer> {
   }
 
   private int nodes(SourceFile loaded) throws CommandFailed {
-    if (loaded instanceof ProgramFile) {
+    if (!(loaded instanceof ProtocolFile)) {
       require(
           nodes == null,
           "--nodes does not apply to a program: "

@@ -4,6 +4,7 @@ import dev.dcore.cli.applications.SourceCompiler;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.base.TypedText;
+import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.loading.LoaderPool;
 import dev.dcore.sim.loading.Outlines;
 import dev.dcore.sim.loading.Preemptible;
@@ -112,6 +113,11 @@ public final class CompiledSource {
 
   public Collection<byte[]> classes() {
     return classes.values();
+  }
+
+  /// Returns a class path with the classes as they were compiled, and their libraries.
+  ClassPath classPath() {
+    return libraries.processClassPath();
   }
 
   /// Returns a new loader for the classes, with assertions enabled.

@@ -12,10 +12,11 @@ import dev.dcore.sim.runtime.Preemption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// A Java source file for `dcore sim run`. It is either a *protocol*, which has a `simulate`
-/// method, or a *program*, which has a `main` method.
-public sealed interface SourceFile permits ProtocolFile, ProgramFile {
+/// A Java source file for `dcore sim run`. It is a *protocol*, which has a `simulate` method, a
+/// *program*, which has a `main` method, or a JUnit test.
+public sealed interface SourceFile permits ProtocolFile, ProgramFile, TestFile {
 
   /// Resolves a path whose `.java` extension may be omitted.
   static Path find(Path file) throws CommandFailed {
@@ -35,30 +36,32 @@ public sealed interface SourceFile permits ProtocolFile, ProgramFile {
   }
 
   static SourceFile load(Path source) throws CommandFailed {
-    return load(source, List.of());
+    return load(source, List.of(), null);
   }
 
   /// Compiles and loads a source file.
   ///
   /// @param libraries the class path entries that the file needs
+  /// @param test the name of one of the file's tests, or null
   /// @throws CommandFailed if the file does not compile, or has no entry point
-  static SourceFile load(Path source, List<Path> libraries) throws CommandFailed {
-    return of(CompiledSource.of(source, libraries));
+  static SourceFile load(Path source, List<Path> libraries, @Nullable String test)
+      throws CommandFailed {
+    return of(CompiledSource.of(source, libraries), test);
   }
 
   /// Loads a compiled file as a protocol or a program, depending on its entry point.
   ///
   /// @throws CommandFailed if the file has no entry point
-  static SourceFile of(CompiledSource compiled) throws CommandFailed {
+  static SourceFile of(CompiledSource compiled, @Nullable String test) throws CommandFailed {
     try {
-      SourceFile protocol = ProtocolFile.find(compiled);
-      SourceFile found = protocol != null ? protocol : ProgramFile.find(compiled);
+      SourceFile protocol = test != null ? null : ProtocolFile.find(compiled);
+      SourceFile found = protocol != null ? protocol : TestFile.orProgram(compiled, test);
       if (found == null) {
         throw new CommandFailed(
             compiled.name()
                 + " has no entry point: add a method `"
                 + ProtocolFile.SIGNATURE
-                + "` for a protocol, or `void main()` for a program; `dcore sim new` makes a"
+                + "` for a protocol, `void main()` for a program, or @SimulatedTest to a test; `dcore sim new` makes a"
                 + " protocol to start from");
       }
       return found;
