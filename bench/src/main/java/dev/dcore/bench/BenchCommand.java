@@ -97,7 +97,7 @@ public final class BenchCommand implements Callable<Integer> {
               + "all: store, etcd, failover, membership, locks, queues, simulator, "
               + "and these optional parts, which do not run by default: "
               + "messaging, crdt-puts, crdt-simulated, aggregates, log, races, "
-              + "seeds, detection, redis, killed-holders, crdt. "
+              + "seeds, junit, detection, redis, killed-holders, crdt. "
               + "ground: starts, idle, simulator. "
               + "membership: life, idle, slow, "
               + "slow-large, loss, gray, split, simulator, or with --real nodes-16, nodes-64. "

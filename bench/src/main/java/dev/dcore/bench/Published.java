@@ -20,6 +20,7 @@ import dev.dcore.bench.process.Dcore;
 import dev.dcore.bench.process.Scratch;
 import dev.dcore.bench.races.Races;
 import dev.dcore.bench.redis.Redis;
+import dev.dcore.bench.seeds.JUnitSeeds;
 import dev.dcore.bench.seeds.SeedCosts;
 import dev.dcore.bench.wal.Wal;
 import java.nio.file.Files;
@@ -97,6 +98,7 @@ final class Published {
               (_, extent, progress) -> SimulatedAggregates.measure(extent, progress)),
           new Part("log", STARTS, 85, (dcore, extent, _) -> Wal.published(dcore, extent)),
           new Part("seeds", 1, 600, SeedCosts::published),
+          new Part("junit", 1, 70, (dcore, extent, _) -> JUnitSeeds.published(dcore, extent)),
           new Part("races", 1, 150, Races::published),
           new Part("detection", 1, 70, (_, extent, _) -> Membership.detection(extent)),
           new Part("redis", STARTS, 90, Redis::published),

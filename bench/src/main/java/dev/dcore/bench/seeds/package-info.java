@@ -1,5 +1,5 @@
 /// Measures the CPU time and memory that `dcore sim run` needs per seed of a large program, in this
-/// build and in release 0.4. Start with [SeedCosts].
+/// build and in release 0.4. Start with [SeedCosts]. [JUnitSeeds] measures a small test.
 ///
 /// Invariant: this package never gives the two simulators different programs.
 @NullMarked
