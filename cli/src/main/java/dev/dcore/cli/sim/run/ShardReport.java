@@ -57,6 +57,7 @@ record ShardReport(
     SeedRunner.Scope scope = summary.scope();
     List<Object> settings =
         List.of(
+            plan.target().name(),
             plan.nodes(),
             plan.faults(),
             plan.preemption(),

@@ -30,7 +30,8 @@ record TestFile(CompiledSource source, Target target, @Nullable ProgramFile seed
       throws CommandFailed, ClassNotFoundException {
     List<Class<?>> types = source.types(source.loader(() -> {}));
     if (name != null || types.stream().anyMatch(type -> isAnnotated(type, SIMULATED))) {
-      return new TestFile(source, select(source, types, name), null);
+      String title = name == null ? source.name() : source.name() + "#" + name;
+      return new TestFile(source, new ProgramTarget(title, select(source, types, name)), null);
     }
     ProgramFile program = ProgramFile.find(source);
     if (program == null
@@ -43,8 +44,8 @@ record TestFile(CompiledSource source, Target target, @Nullable ProgramFile seed
               + " junit-platform-launcher to --class-path");
       return program;
     }
-    ProgramTarget test = select(source, types, program.main().method().getName());
-    return new TestFile(source, new ProgramTarget(source.name(), test.factory()), program);
+    ProgramTarget.Factory test = select(source, types, program.main().method().getName());
+    return new TestFile(source, new ProgramTarget(source.name(), test), program);
   }
 
   /// Whether the class, a superclass or one of their members has a matching annotation.
@@ -65,7 +66,7 @@ record TestFile(CompiledSource source, Target target, @Nullable ProgramFile seed
         Stream.concat(Stream.of(type.getDeclaredMethods()), Stream.of(type.getDeclaredFields())));
   }
 
-  private static ProgramTarget select(
+  private static ProgramTarget.Factory select(
       CompiledSource source, List<Class<?>> types, @Nullable String name) throws CommandFailed {
     List<ProgramTarget> all;
     try {
@@ -84,7 +85,7 @@ record TestFile(CompiledSource source, Target target, @Nullable ProgramFile seed
               + "#NAME: "
               + all.stream().map(ProgramTarget::name).sorted().collect(Collectors.joining(", ")));
     }
-    return selected.getFirst();
+    return selected.getFirst().factory();
   }
 
   @Override
