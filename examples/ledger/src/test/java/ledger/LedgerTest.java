@@ -1,7 +1,7 @@
 package ledger;
 
 import dev.dcore.postgres.SimulatedPostgres;
-import dev.dcore.sim.junit.Seeds;
+import dev.dcore.sim.junit.SimulatedTest;
 import dev.dcore.sim.program.Simulated;
 import java.io.IOException;
 import java.net.URI;
@@ -45,12 +45,8 @@ class LedgerTest {
         GROUP BY customer_id HAVING sum(balance) < 0
       """;
 
-  @Seeds(10)
-  void theBooksBalance(long seed) {
-    Simulated.run(seed, LedgerTest::payAndAudit);
-  }
-
-  static void payAndAudit() throws Exception {
+  @SimulatedTest(seeds = 10)
+  void theBooksBalance() throws Exception {
     Simulated.heal(); // No faults until all have started.
     String url = SimulatedPostgres.on(Simulated.machine("db")).start().jdbcUrl();
     for (String instance : INSTANCES) {

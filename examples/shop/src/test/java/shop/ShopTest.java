@@ -1,7 +1,7 @@
 package shop;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.dcore.sim.junit.Seeds;
+import dev.dcore.sim.junit.SimulatedTest;
 import dev.dcore.sim.program.Simulated;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -24,12 +24,8 @@ class ShopTest {
   private static final List<String> SHOPS = List.of("shop1", "shop2", "shop3");
   private static final int ORDERS = 20;
 
-  @Seeds(10)
-  void noOrderIsChargedTwiceOrLost(long seed) {
-    Simulated.run(seed, ShopTest::placeOrders);
-  }
-
-  static void placeOrders() throws Exception {
+  @SimulatedTest(seeds = 10)
+  void noOrderIsChargedTwiceOrLost() throws Exception {
     Map<String, String> charges = new TreeMap<>(); // The order of each idempotency key.
     Simulated.share(
         "ledger", (BiConsumer<String, String>) (key, order) -> book(charges, key, order));

@@ -41,8 +41,9 @@ public final class PagePrograms implements AutoCloseable {
   /// Detects a compact source file, whose class is named after the file.
   private static final Pattern COMPACT = Pattern.compile("^void main\\(", Pattern.MULTILINE);
 
-  private static final Pattern TEST = Pattern.compile("@Test\n|@Seeds\\(");
-  private static final Pattern SEEDS = Pattern.compile("@Seeds\\((\\d+)\\)");
+  private static final Pattern TEST = Pattern.compile("@Test\n|@Seeds\\(|@SimulatedTest");
+  private static final Pattern SEEDS =
+      Pattern.compile("(?<=@Seeds\\(|@SimulatedTest\\(seeds = )\\d+");
   private static final String RELATIVE_PATH = "Path.of(\"";
 
   /// The working directory of the program on this thread.
@@ -118,7 +119,7 @@ public final class PagePrograms implements AutoCloseable {
             .replace("createTempDirectory(", "createTempDirectory(" + directory + ", ");
     return SEEDS
         .matcher(source)
-        .replaceAll(seeds -> "@Seeds(" + Math.ceilDiv(Integer.parseInt(seeds.group(1)), 10) + ")");
+        .replaceAll(seeds -> String.valueOf(Math.ceilDiv(Integer.parseInt(seeds.group()), 10)));
   }
 
   private static String className(Block program) {

@@ -66,7 +66,7 @@ class ServiceBuildsIT {
 
   @BeforeEach
   void layTheService(@TempDir Path scratch) throws IOException {
-    ManualSection section = ManualSection.of(PAGE, "The test");
+    ManualSection section = ManualSection.of(PAGE, "A test under faults");
     test = section.block("Java");
     server = find("test dependency `(.*?)`", section.text());
     service = Files.readString(Path.of("src/test/resources/service/Orders.java"));
