@@ -144,7 +144,7 @@ class Lanes {
         pen.fillRect(begin, y - thick / 2, 2, thick);
       }
     }
-    const told = seen.filter(i => run.kind[i] !== BROKEN && (run.kind[i] !== DOWN || run.from[i] > 0));
+    const told = seen.filter(i => run.kind[i] !== BROKEN && !run.isBeforeStart(i));
     this.paintLabels(told, thick, right);
   }
 
@@ -219,7 +219,7 @@ class Lanes {
       }
       if (run.kind[i] < NOTABLE) {
         common.push(i);
-      } else if (run.kind[i] === WARNING || this.x(run.from[i]) > last[run.node[i]] + 1.5) {
+      } else if (run.kind[i] === WARNING || run.isPreemption(i) || this.x(run.from[i]) > last[run.node[i]] + 1.5) {
         points.push(i);
         last[run.node[i]] = this.x(run.from[i]);
       }
@@ -284,21 +284,22 @@ class Lanes {
     }
   }
 
-  /** Draws a program's output in rows below its lane, where there is room. */
+  /** Draws a program's output in rows below its lane, where there is room. The latest preemptions come first. */
   paintOutput() {
     const { run, pen, colours: { ink, line } } = this;
     const top = 38;
     const rows = Math.floor((this.lane - top - 28) / 14) + 1;
-    const ends = run.nodes.map(() => Array(Math.max(0, rows)).fill(-Infinity));
-    for (const i of this.seen.filter(each => run.protocol[each] === OUTPUT && this.visible(each))) {
-      const text = this.fitting(run.text[i], 220);
+    const taken = run.nodes.map(() => Array.from({ length: rows }, () => []));
+    const output = this.seen.filter(i => run.protocol[i] === OUTPUT && this.visible(i));
+    for (const i of [...output.filter(each => run.isPreemption(each)).reverse(), ...output.filter(each => !run.isPreemption(each))]) {
+      const text = this.fitting(run.text[i], run.isPreemption(i) ? Math.min(440, this.width) : 220);
       const width = pen.measureText(text).width;
       const at = this.x(run.from[i]);
       const x = Math.min(at + 3, this.names + this.width - width);
-      const row = ends[run.node[i]].findIndex(end => end < x);
+      const row = taken[run.node[i]].findIndex(labels => labels.every(([begin, end]) => end + 8 < x || x + width + 8 < begin));
       if (row >= 0) {
         const y = this.y(run.node[i]);
-        ends[run.node[i]][row] = x + width + 8;
+        taken[run.node[i]][row].push([x, x + width]);
         pen.fillStyle = line;
         pen.fillRect(at - 0.5, y + 4, 1, top + row * 14);
         pen.fillStyle = ink;

@@ -79,6 +79,16 @@ class Run {
     return node < 0 ? '' : this.nodes[node];
   }
 
+  /** Whether a moment is the time before a node's first start, which is no fault. */
+  isBeforeStart(i) {
+    return this.kind[i] === DOWN && this.from[i] === 0;
+  }
+
+  /** Whether a moment is one of the run's last preemptions. */
+  isPreemption(i) {
+    return this.kind[i] === NOTABLE && this.text[i].startsWith('preempts "');
+  }
+
   /** Whether a word is in a moment's text, or names its node or its protocol. */
   has(i, { word, node }) {
     return (node >= 0 && (this.node[i] === node || this.peer[i] === node))
@@ -94,7 +104,7 @@ class Run {
     const found = [];
     for (let i = 0; i < this.size; i++) {
       if (this.kind[i] >= level
-          && (level <= NOTABLE || this.kind[i] !== DOWN || this.from[i] > 0)
+          && (level <= NOTABLE || !this.isBeforeStart(i))
           && (node < 0 || this.node[i] === node || this.peer[i] === node || this.kind[i] === BROKEN)
           && (protocol === '' || this.protocol[i] === protocol || (this.kind[i] >= DOWN && this.protocol[i] === '')
             || (protocol === this.own && this.protocol[i] === OUTPUT))

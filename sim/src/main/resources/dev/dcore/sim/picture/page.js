@@ -24,7 +24,7 @@ function drawRows() {
   const first = Math.max(0, Math.floor(box.scrollTop / ROW) - 5);
   const last = Math.min(found.length, first + Math.ceil(box.clientHeight / ROW) + 10);
   box.firstElementChild.replaceChildren(...found.slice(first, last).map((i, at) => {
-    const row = element('p', '', { className: CLASSES[run.kind[i]], id: `row-${i}` });
+    const row = element('p', '', { className: CLASSES[run.isBeforeStart(i) ? DETAIL : run.kind[i]], id: `row-${i}` });
     row.style.top = `${(first + at) * ROW}px`;
     row.role = 'option';
     row.ariaSelected = String(i === chosen);
