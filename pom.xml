@@ -109,7 +109,7 @@
     <!-- ./dcore sets the flag for huge pages where the system has them. -->
     <dcore.test.hugePages></dcore.test.hugePages>
     <!-- JDK 25 warns about native access and Unsafe, which Netty uses; tests stay silent. -->
-    <dcore.test.jvmFlags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf=true -Xshare:auto -Xmx2g ${dcore.test.hugePages}</dcore.test.jvmFlags>
+    <dcore.test.jvmFlags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf=true -Ddcore.seeds.quiet=true -Xshare:auto -Xmx2g ${dcore.test.hugePages}</dcore.test.jvmFlags>
   </properties>
 
   <dependencyManagement>

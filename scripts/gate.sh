@@ -30,7 +30,7 @@ gate_check() {
   gate check check_phases "${ordered[@]}"
 }
 
-# The long forms of the tests with the tag `soak`. Each test knows its own size.
+# The long forms of the tests with the tag `soak`, or with @Seeds. Each test knows its own size.
 gate_soak() {
   local parts
   parts=$(awk '/^[a-z]/ { print $1 }' "$parts_table" | xargs)
@@ -170,8 +170,8 @@ soak_parts() {
     stage "part $part"
     classes=()
     [[ $part == chosen ]] || classes=("-Dtest=$(classes_of "$part" Test)" "-Dit.test=$(classes_of "$part" IT)")
-    test_step "$part" 'soak & !real-time' ${classes[@]+"${classes[@]}"} || status=1
-    test_step "$part-real-time" 'soak & real-time' -Ddcore.test.classes=same_thread ${classes[@]+"${classes[@]}"} \
+    test_step "$part" '(soak | dcore-seeds) & !real-time' ${classes[@]+"${classes[@]}"} || status=1
+    test_step "$part-real-time" '(soak | dcore-seeds) & real-time' -Ddcore.test.classes=same_thread ${classes[@]+"${classes[@]}"} \
       || status=1
     has_reports "$part" "$part-real-time" || status=1
   done

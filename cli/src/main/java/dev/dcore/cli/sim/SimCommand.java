@@ -189,6 +189,9 @@ public final class SimCommand implements Callable<Integer> {
     RunChoices runChoices = plan.newChoices(label -> choices != null);
     long startNanos = System.nanoTime();
     ScenarioResult result = plan.run(seed, runChoices);
+    if (result.passed()) {
+      runChoices.warnIfStale();
+    }
     SimReport report = ScenarioReport.of(plan, result, (System.nanoTime() - startNanos) / 1e9);
     if (choices != null) {
       write(choices, runChoices);

@@ -3,17 +3,12 @@ package dev.dcore.sim.junit;
 import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.loading.Reuse;
 import dev.dcore.sim.loading.ReuseGuard;
+import dev.dcore.sim.machines.RunListener;
 import dev.dcore.sim.runtime.ParallelSeeds;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.platform.commons.support.AnnotationSupport;
-import org.junit.platform.commons.support.HierarchyTraversalMode;
 
 /// Calls a `@Seeds` test method under a [ReuseGuard]. Runs normally reuse loaded classes, so state
 /// could leak from one seed to the next. The guard detects this by repeating some seeds on freshly
@@ -33,24 +28,18 @@ final class GuardedProperty implements ParallelSeeds.Property {
   /// @param instances the test instance and its enclosing instances
   GuardedProperty(List<Object> instances, ParallelSeeds.Property method) {
     this.method = method;
-    this.mayRepeat =
-        Reuse.isRequested() || instances.stream().noneMatch(GuardedProperty::hasLifecycle);
-  }
-
-  /// Whether the test has setup or teardown methods. If so, repeating a seed is unsafe: the first
-  /// call may use up a fixture, or a teardown check may count the seed twice.
-  private static boolean hasLifecycle(Object test) {
-    return Stream.of(BeforeAll.class, BeforeEach.class, AfterEach.class, AfterAll.class)
-        .map(
-            annotation ->
-                AnnotationSupport.findAnnotatedMethods(
-                    test.getClass(), annotation, HierarchyTraversalMode.TOP_DOWN))
-        .anyMatch(methods -> !methods.isEmpty());
+    this.mayRepeat = Reuse.isRequested() || instances.stream().noneMatch(Fixtures::hasLifecycle);
   }
 
   @Override
   public void check(long seed) throws Throwable {
-    Supplier<Optional<Throwable>> call = () -> failureOf(seed);
+    // A repeated seed must not count twice in the test's summary.
+    AtomicReference<RunListener> listener =
+        new AtomicReference<>(RunListener.CURRENT.orElse(RunListener.NONE));
+    Supplier<Optional<Throwable>> call =
+        () ->
+            ScopedValue.where(RunListener.CURRENT, listener.getAndSet(RunListener.NONE))
+                .call(() -> failureOf(seed));
     Optional<Throwable> failure =
         mayRepeat
             ? guard.run(seed, call, GuardedProperty::verdict).result()

@@ -34,7 +34,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// The method takes either the seed as a `long`, or a [Run], which provides the seed and random
 /// choices derived from it. The method runs on several threads concurrently, on one instance of the
 /// test class. Keep its state in local variables, and use thread-safe objects for totals over all
-/// seeds.
+/// seeds. To test threads or services, prefer `@SimulatedTest`, which gives each seed its own
+/// instance and preempts the code under test.
 ///
 /// To save time, simulated processes reuse the classes that were loaded for earlier seeds. A few
 /// seeds are then run again with freshly loaded classes, to check that reuse does not change the
@@ -43,9 +44,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// this.
 ///
 /// `-Ddcore.seed=N` runs only seed N, and `-Ddcore.seeds.times=N` runs N times as many seeds.
-/// `-Ddcore.seeds.fresh=N` replaces half of the seeds with seeds derived from N. If you pass the
-/// build number, each build tries new seeds. `-Ddcore.seeds.shard=3/20` runs every twentieth seed,
-/// so that twenty machines can share the work. The JUnit tag `soak` selects all tests of this kind.
+/// `-Ddcore.seeds.fresh=TEXT` replaces half of the seeds with seeds derived from the text. If you
+/// pass the build number, each build tries new seeds. `-Ddcore.seeds.shard=3/20` runs every
+/// twentieth seed, so that twenty machines can share the work. The JUnit tag `dcore-seeds` selects
+/// all tests of this kind.
 // The "exports" warning is suppressed because JUnit need not be a transitive dependency. Any module
 // that uses @Seeds already requires it.
 @Api
@@ -54,7 +56,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 @TestTemplate
-@Tag("soak")
+@Tag("dcore-seeds")
 @ExtendWith(SeedsExtension.class)
 public @interface Seeds {
   /// The system property that selects a single seed to run.

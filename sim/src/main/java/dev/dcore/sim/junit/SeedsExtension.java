@@ -105,7 +105,7 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
 
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-      return true;
+      return parameter.getDeclaringExecutable().equals(context.getTestMethod().orElse(null));
     }
 
     /// Returns a placeholder. JUnit's own invocation is skipped, and each real call gets its own
@@ -135,8 +135,14 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
                       + Origin.ofThisJvm()
                   : replay + " " + seed;
       List<Object> instances = context.getRequiredTestInstances().getAllInstances();
-      ParallelSeeds.check(
-          seeds, command, new GuardedProperty(instances, seed -> run(testMethod, test, seed)));
+      GuardedProperty property =
+          new GuardedProperty(instances, seed -> run(testMethod, test, seed));
+      if (SeedProperties.ofSystem().isQuiet()) {
+        ParallelSeeds.check(seeds, command, property);
+      } else {
+        new SeedsReview(test.getClass().getSimpleName() + "." + testMethod.getName(), instances)
+            .check(seeds, command, property);
+      }
     }
 
     private static void run(Method testMethod, Object test, long seed) throws Throwable {

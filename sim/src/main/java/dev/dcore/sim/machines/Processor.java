@@ -102,6 +102,11 @@ final class Processor extends Event {
     }
   }
 
+  /// Whether any thread can continue without being woken.
+  boolean hasWork() {
+    return !ready.isEmpty() || !delayed.isEmpty();
+  }
+
   /// Returns how long the process has had no ready thread.
   long idleNanos() {
     return ready.isEmpty() ? queue.nowNanos() - lastTurnNanos : 0;

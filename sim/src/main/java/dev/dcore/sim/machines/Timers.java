@@ -27,6 +27,7 @@ final class Timers {
               .thenComparingLong(timer -> timer.number));
 
   private long nextNumber;
+  private boolean stopped;
   private long alarmNanos = Long.MAX_VALUE;
 
   /// @param onFailure a handler for the exceptions that timer actions throw
@@ -48,6 +49,11 @@ final class Timers {
     return timer;
   }
 
+  /// Lets no timer fire from now on.
+  void stop() {
+    stopped = true;
+  }
+
   boolean isEmpty() {
     return pending.isEmpty();
   }
@@ -55,7 +61,7 @@ final class Timers {
   /// Fires the timers that are due. Must also be called when the process resumes or its clock
   /// changes.
   void fireDue() {
-    if (paused.getAsBoolean()) {
+    if (stopped || paused.getAsBoolean()) {
       return;
     }
     while (!pending.isEmpty() && pending.first().deadlineNanos <= clock.nowNanos()) {

@@ -114,6 +114,7 @@ public final class World {
   private final List<Map.Entry<Object, Object>> shared = new ArrayList<>();
   private final ProgramFaults programFaults;
   private final Incarnation main;
+  private final LeftoverThreads leftovers;
   private Preemption preemption = Preemption.SYNCHRONIZATION;
   private long memoryBytes = 256L << 20;
 
@@ -139,6 +140,7 @@ public final class World {
     this.effects = new Effects(simulation, network);
     this.programFaults = new ProgramFaults(simulation, faults, machines, effects, network);
     this.main = new Incarnation(this, null, "main", new SimClock(queue, 0));
+    this.leftovers = new LeftoverThreads(this, main);
     simulation.observe(Observer.both(simulation.observer(), programFaults));
     network.tap(this::onPacket);
   }
@@ -166,6 +168,10 @@ public final class World {
 
   public ProgramFaults programFaults() {
     return programFaults;
+  }
+
+  public LeftoverThreads leftovers() {
+    return leftovers;
   }
 
   public Shares shares() {
@@ -268,10 +274,12 @@ public final class World {
     turnLimit = limit;
   }
 
-  /// Runs the program until its `main` returns or the run fails.
+  /// Runs the program until the run fails, or its `main` returns and the [LeftoverThreads] are
+  /// done.
   public void run(Callable<?> program) {
     SimThread mainThread = main.spawn("main", () -> runMain(program));
-    carrier.runEvents(() -> carrier.failure() == null && runNextEvent(mainThread));
+    carrier.runEvents(
+        () -> carrier.failure() == null && !leftovers.areDone() && runNextEvent(mainThread));
   }
 
   private boolean runNextEvent(SimThread mainThread) {
@@ -315,7 +323,7 @@ public final class World {
   private void runMain(Callable<?> program) {
     try {
       var _ = program.call();
-      carrier.end();
+      leftovers.onMainReturned(!machines.isEmpty());
     } catch (Exception e) {
       carrier.fail(e);
     }

@@ -7,6 +7,7 @@ import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.loading.Delegating;
 import dev.dcore.sim.loading.LoaderPool;
 import dev.dcore.sim.loading.Reuse;
+import dev.dcore.sim.machines.RunListener;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.service.Trial;
@@ -50,6 +51,18 @@ final class ProgramRun {
     this.recorderFactory = recorderFactory;
   }
 
+  /// Like [#run()], but tells the calling test's listener, if there is one.
+  ProgramRun runForTest() {
+    RunListener listener = RunListener.CURRENT.orElse(RunListener.NONE);
+    carrier.onNewThread = listener::onNewThread;
+    run();
+    World world = startedWorld;
+    if (world != null && !carrier.isAbandoned() && !outcome().skipped()) {
+      listener.onEnded(world, outcome().faults());
+    }
+    return this;
+  }
+
   ProgramRun run() {
     LoaderPool.runToEnd(carrier);
     Reuse.onRunEnded(outcome().traceHash());
@@ -64,6 +77,7 @@ final class ProgramRun {
     World world = new World(simulation, trial.faults(), recorderFactory.apply(simulation));
     startedWorld = world;
     world.run(this::runMain);
+    world.leftovers().report(Delegating.originOf(main));
     warn(world);
     warnings = world.warnings();
     String details = collectFailureDetails(world);

@@ -146,7 +146,7 @@ public final class Simulated {
       return;
     }
     ProgramRun run = new ProgramRun(new Trial(seed, 0, FaultChoice.DRAWN, _ -> {}), main);
-    Reuse.onlyIfGuarded(run::run).requirePassed();
+    Reuse.onlyIfGuarded(run::runForTest).requirePassed();
   }
 
   private static void runInside(Program main) {
@@ -160,7 +160,11 @@ public final class Simulated {
   /// Like [#run(long, Program)], but uses the trial's seed and faults, and returns a failure
   /// instead of throwing it. An interrupt abandons the run.
   public static Outcome attempt(Trial trial, Program main) {
-    return new ProgramRun(trial, main).run().outcome();
+    Outcome outcome = new ProgramRun(trial, main).run().outcome();
+    if (outcome.why().isEmpty()) {
+      trial.choices().warnIfStale();
+    }
+    return outcome;
   }
 
   /// Checks determinism by running a trial twice, on freshly loaded classes.

@@ -1,6 +1,7 @@
 package dev.dcore.sim.runner;
 
 import dev.dcore.sim.loading.Reuse;
+import dev.dcore.sim.machines.LeftoverThreads;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.Simulation;
@@ -20,6 +21,9 @@ public record ProgramTarget(String name, Factory factory, boolean reusesClasses)
       "Add --verify to compare the output and preemptions of every run, including the first.";
   private static final String NOT_REPRODUCED =
       "Two further runs agreed, so the cause is rare, or affects only a JVM's first run.";
+
+  /// This many method calls and loop iterations count as one long computation.
+  private static final int CHECKS_PER_COMPUTATION = 1 << 14;
 
   /// Creates the `main` of each run. It is called outside the run, on several threads.
   @FunctionalInterface
@@ -80,6 +84,7 @@ public record ProgramTarget(String name, Factory factory, boolean reusesClasses)
     private final RunNotes notes = new RunNotes();
     private volatile Thread worker = Thread.currentThread();
     private volatile boolean finished;
+    private long checks;
 
     /// Whether the user's code has run since [#isSimulatorBusy] was last called. Two threads update
     /// this flag without a lock. That is harmless, because a lost update only delays the detection
@@ -124,6 +129,9 @@ public record ProgramTarget(String name, Factory factory, boolean reusesClasses)
       }
       if (!userCodeRan) {
         userCodeRan = true;
+      }
+      if (++checks % CHECKS_PER_COMPUTATION == 0) {
+        LeftoverThreads.onLongComputation();
       }
     }
 

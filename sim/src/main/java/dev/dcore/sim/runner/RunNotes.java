@@ -14,13 +14,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /// Observes one run of a program, and collects what its outcome does not say.
-public final class RunNotes implements Observer {
+final class RunNotes implements Observer {
   private final Queue<String> applicationFailures = new ConcurrentLinkedQueue<>();
   private final Queue<String> warnings = new ConcurrentLinkedQueue<>();
   private volatile @Nullable Simulation simulation;
 
   /// Begins to observe a simulation that has not started yet.
-  public void watch(Simulation next) {
+  void watch(Simulation next) {
     simulation = next;
     next.observe(Observer.both(next.observer(), this));
   }
@@ -47,7 +47,7 @@ public final class RunNotes implements Observer {
   }
 
   /// Combines the notes with the run's outcome.
-  public RunResult result(long seed, Simulated.Outcome outcome) {
+  RunResult result(long seed, Simulated.Outcome outcome) {
     Simulation watched = simulation;
     boolean wasAbandoned = outcome.traceHash().isEmpty();
     return new RunResult(

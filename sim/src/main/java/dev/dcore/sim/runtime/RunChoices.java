@@ -2,10 +2,13 @@ package dev.dcore.sim.runtime;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.ChoiceLog;
+import dev.dcore.sim.campaign.Warnings;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -62,6 +65,9 @@ public final class RunChoices implements ChoiceLog {
   /// The ordinals of the surprises to keep, by label; null to keep all.
   private final @Nullable Map<String, Set<Long>> allowedOrdinals;
 
+  /// The surprises that a saved run is expected to draw; empty for any other run.
+  private final List<String> expected;
+
   private final Forks forks;
   private LongSupplier clock = () -> 0;
   private final List<Drawn> drawn = new ArrayList<>();
@@ -76,7 +82,7 @@ public final class RunChoices implements ChoiceLog {
   /// @param quietLabels a filter for the labels whose draws are forced to their quiet value
   /// @param recordedLabels a filter for the labels whose draws are recorded for [#drawn]
   public RunChoices(Predicate<String> quietLabels, Predicate<String> recordedLabels) {
-    this(quietLabels, recordedLabels, false, null, Forks.NONE);
+    this(quietLabels, recordedLabels, false, null, List.of(), Forks.NONE);
   }
 
   private RunChoices(
@@ -84,7 +90,9 @@ public final class RunChoices implements ChoiceLog {
       Predicate<String> recordedLabels,
       boolean surprises,
       @Nullable Map<String, Set<Long>> allowedOrdinals,
+      List<String> expected,
       Forks forks) {
+    this.expected = expected;
     this.forks = forks;
     this.quietLabels = quietLabels;
     this.recordedLabels = recordedLabels;
@@ -99,7 +107,7 @@ public final class RunChoices implements ChoiceLog {
 
   /// Returns a log that changes no draws and records the surprises; see [#only].
   public static RunChoices withSurprises() {
-    return new RunChoices(label -> false, label -> false, true, null, Forks.NONE);
+    return new RunChoices(label -> false, label -> false, true, null, List.of(), Forks.NONE);
   }
 
   /// Returns a log that allows only the given surprises, and records them. All other draws of the
@@ -109,6 +117,15 @@ public final class RunChoices implements ChoiceLog {
   ///
   /// @param surprises the names ([Drawn#name]) of the surprises to allow
   public static RunChoices only(List<String> surprises) {
+    return allowing(surprises, List.copyOf(surprises));
+  }
+
+  /// Like [#only], for a run that need not draw all these surprises, and so is never stale.
+  public static RunChoices atMost(List<String> surprises) {
+    return allowing(surprises, List.of());
+  }
+
+  private static RunChoices allowing(List<String> surprises, List<String> expected) {
     Map<String, Set<Long>> allowedOrdinals = new TreeMap<>();
     for (String each : surprises) {
       int separator = each.lastIndexOf('#');
@@ -116,7 +133,8 @@ public final class RunChoices implements ChoiceLog {
       long ordinal = separator < 0 ? 0 : Long.parseLong(each.substring(separator + 1));
       allowedOrdinals.computeIfAbsent(label, _ -> new TreeSet<>()).add(ordinal);
     }
-    return new RunChoices(label -> false, label -> false, true, allowedOrdinals, Forks.NONE);
+    return new RunChoices(
+        label -> false, label -> false, true, allowedOrdinals, expected, Forks.NONE);
   }
 
   /// Returns a new log like this one that overrides and records additional draws.
@@ -129,12 +147,13 @@ public final class RunChoices implements ChoiceLog {
         recordedLabels.or(recorded),
         surprises,
         allowedOrdinals,
+        expected,
         forks);
   }
 
   /// Returns a new log with these settings that reseeds the run at the given forks.
   public RunChoices forked(Forks next) {
-    return new RunChoices(quietLabels, recordedLabels, surprises, allowedOrdinals, next);
+    return new RunChoices(quietLabels, recordedLabels, surprises, allowedOrdinals, expected, next);
   }
 
   public Forks forks() {
@@ -209,6 +228,24 @@ public final class RunChoices implements ChoiceLog {
   /// Returns the recorded draws, in order.
   public List<Drawn> drawn() {
     return drawn;
+  }
+
+  /// Warns if a run has passed without drawing all the surprises given to [#only]. The code has
+  /// then changed since they were saved, and the pass says nothing about the failure.
+  ///
+  /// @return whether the saved run is stale
+  public boolean warnIfStale() {
+    if (expected.isEmpty()) {
+      return false;
+    }
+    SequencedSet<String> missed = new LinkedHashSet<>(expected);
+    drawn.forEach(each -> missed.remove(each.name()));
+    if (!missed.isEmpty()) {
+      Warnings.printOnce(
+          "the saved run no longer applies, so its pass does not show that the bug is fixed: it never drew "
+              + missed.getFirst());
+    }
+    return !missed.isEmpty();
   }
 
   /// Counts draws without recording or changing them. All labels that are neither recorded nor

@@ -173,7 +173,7 @@ public record Attempt(
   }
 
   static Attempt of(Run run, List<String> surprises, long limitNanos) {
-    return of(run, RunChoices.only(surprises), false, limitNanos);
+    return of(run, RunChoices.atMost(surprises), false, limitNanos);
   }
 
   private static Attempt of(Run run, RunChoices choices, boolean runsToEnd, long limitNanos) {

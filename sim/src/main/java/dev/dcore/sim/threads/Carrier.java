@@ -110,6 +110,9 @@ public final class Carrier extends Thread {
   boolean preemptsSharedClasses;
   boolean allowsCaughtAssertions;
 
+  /// Called by each thread of the program that creates a thread.
+  public Runnable onNewThread = () -> {};
+
   /// An assertion error that has been thrown but has not terminated its thread, so the program may
   /// have caught it.
   volatile @Nullable Throwable mayBeCaught;
@@ -457,6 +460,11 @@ public final class Carrier extends Thread {
 
   public @Nullable Failure failure() {
     return failure.get();
+  }
+
+  /// Lets a run that has ended with a failure pass.
+  public void dismissFailure() {
+    failure.set(null);
   }
 
   /// Ends the run. Later failures are ignored.

@@ -126,6 +126,9 @@ public final class SimThread implements Executor {
       Internals.inherit(platform, virtual);
       MEMORY.putReference(platform, STAND_IN, new WeakReference<>(virtual));
     }
+    if (!ofProduct) {
+      carrier.onNewThread.run();
+    }
   }
 
   /// Returns a thread's stand-in, even if that belongs to another run. Returns the thread itself if

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 /// are called *surprises*.
 ///
 /// @param inPackage the package of the test; empty for the unnamed package
-/// @param body the statements of the test method. They take the random choices from the variable
-///   `choices`, and fail until the bug is fixed
+/// @param body the statements that perform one run. They use the variables `seed` and `choices`,
+///   and throw if it fails
 public record ReplayTest(String inPackage, Shrunk<?> shrunk, String body) {
   /// Generates the tests for one kind of plan.
   public interface Generator<P extends Plan<P>> {
@@ -24,7 +24,8 @@ public record ReplayTest(String inPackage, Shrunk<?> shrunk, String body) {
   public String source(String name) {
     Forks forks = shrunk.plan().draws().forks();
     return """
-    %s%simport dev.dcore.sim.runtime.RunChoices;
+    %s%simport dev.dcore.sim.runtime.ParallelSeeds;
+    import dev.dcore.sim.runtime.RunChoices;
     import java.util.List;
     import org.junit.jupiter.api.Test;
 
@@ -35,13 +36,29 @@ public record ReplayTest(String inPackage, Shrunk<?> shrunk, String body) {
     ///
     /// To replay it: `%s`
     class %s {
+      private static final long SEED = %sL;
+
+      /// How many seeds to try if the code has changed so that the surprises no longer occur.
+      private static final int SEARCHED_SEEDS = 100;
+
       /// The random draws that cause the failure. All others take their fault-free values.
       private static final List<String> SURPRISES =
           List.of(%s);
 
       @Test
       void thisRunPasses() {
-        RunChoices choices = RunChoices.only(SURPRISES)%s;
+        RunChoices saved = RunChoices.only(SURPRISES)%s;
+        run(SEED, saved);
+        if (saved.warnIfStale()) {
+          System.err.println("dcore: searching for the failure again");
+          ParallelSeeds.check(
+              ParallelSeeds.chosen(SEED, SEARCHED_SEEDS),
+              seed -> "this test and -Ddcore.seed=" + seed,
+              seed -> run(seed, RunChoices.plain()));
+        }
+      }
+
+      private static void run(long seed, RunChoices choices) {
         %s
       }
     }
@@ -55,6 +72,7 @@ public record ReplayTest(String inPackage, Shrunk<?> shrunk, String body) {
             comment(),
             shrunk.plan().replay(shrunk.seed()),
             name,
+            shrunk.seed(),
             shrunk.smallest().surprises().stream()
                 .map(each -> "\n          \"" + each + '"')
                 .collect(Collectors.joining(",")),

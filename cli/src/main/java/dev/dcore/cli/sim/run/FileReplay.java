@@ -53,11 +53,7 @@ final class FileReplay {
     String trial =
         "new dev.dcore.sim.service.Trial(\n            "
             + String.join(
-                ", ",
-                shrunk.seed() + "L",
-                String.valueOf(plan.nodes()),
-                asSource(plan.faults()),
-                "choices")
+                ", ", "seed", String.valueOf(plan.nodes()), asSource(plan.faults()), "choices")
             + ", _ -> {})";
     return new ReplayTest(file.packageName(), shrunk, file.statements(trial, plan.preemption()));
   }

@@ -33,12 +33,7 @@ public enum SimScenario {
       MembershipScenario.Settings config = settings(seed, plan);
       return sourceOf(
           MembershipScenario.class,
-          List.of(
-              config.seed(),
-              config.nodes(),
-              config.settleNanos(),
-              config.faultNanos(),
-              config.runNanos()),
+          List.of(config.nodes(), config.settleNanos(), config.faultNanos(), config.runNanos()),
           config.swarm());
     }
 
@@ -71,7 +66,7 @@ public enum SimScenario {
     @Override
     String source(long seed, ScenarioPlan plan) {
       String name = BootstrapScenario.class.getName();
-      return name + ".run(" + seed + "L, " + plan.nodes() + ", choices, _ -> {})";
+      return name + ".run(seed, " + plan.nodes() + ", choices, _ -> {})";
     }
   },
   RAFT(RaftScenario.NAME, "a replicated store and its clients under faults") {
@@ -101,12 +96,7 @@ public enum SimScenario {
       RaftScenario.Settings config = settings(seed, plan);
       return sourceOf(
           RaftScenario.class,
-          List.of(
-              config.seed(),
-              config.nodes(),
-              config.settleNanos(),
-              config.faultNanos(),
-              config.runNanos()),
+          List.of(config.nodes(), config.settleNanos(), config.faultNanos(), config.runNanos()),
           config.swarm());
     }
 
@@ -220,7 +210,7 @@ public enum SimScenario {
       CrdtScenario.Settings config = settings(seed, plan);
       return sourceOf(
           CrdtScenario.class,
-          List.of(config.seed(), config.nodes(), config.faultNanos(), config.runNanos()),
+          List.of(config.nodes(), config.faultNanos(), config.runNanos()),
           config.swarm());
     }
 
@@ -261,7 +251,7 @@ public enum SimScenario {
       AggregateScenario.Settings config = settings(seed, plan);
       return sourceOf(
           AggregateScenario.class,
-          List.of(config.seed(), config.nodes(), config.faultNanos(), config.runNanos()),
+          List.of(config.nodes(), config.faultNanos(), config.runNanos()),
           config.swarm());
     }
 
@@ -339,8 +329,7 @@ public enum SimScenario {
   ///   without its arguments
   static String productSource(String factory, long seed, ScenarioPlan plan) {
     ProductScenario.Settings config = productSettings(seed, plan);
-    List<Number> settings =
-        List.of(config.seed(), config.nodes(), config.faultNanos(), config.runNanos());
+    List<Number> settings = List.of(config.nodes(), config.faultNanos(), config.runNanos());
     return factory
         + arguments(ProductScenario.class, settings, config.swarm())
         + "\n        .withPreemption()\n        .run()";
@@ -355,7 +344,7 @@ public enum SimScenario {
         settings.stream()
             .map(each -> each instanceof Long ? each + "L" : each.toString())
             .collect(Collectors.joining(", "));
-    return "(\n            new %s.Settings(%s, %s), choices)"
+    return "(\n            new %s.Settings(seed, %s, %s), choices)"
         .formatted(scenario.getName(), numbers, swarm);
   }
 

@@ -224,6 +224,9 @@ public record ProtocolFile(CompiledSource source, Method simulate) implements So
       String noClusterMessage = "simulate starts no cluster: it needs trial.start(…)";
       return RunResult.of(trial.seed(), failure == null ? noClusterMessage : failure);
     }
+    if (failure == null) {
+      trial.choices().warnIfStale();
+    }
     return new RunResult(
         trial.seed(),
         failure,
