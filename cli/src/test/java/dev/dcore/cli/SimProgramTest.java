@@ -330,6 +330,29 @@ final class SimProgramTest {
   }
 
   @Test
+  void aSavedRunThatNoLongerAppliesSearchesAgain() throws Exception {
+    String program =
+        """
+    volatile int sold;
+
+    void sell() { sold++; }
+
+    void main() throws Exception {
+      Thread other = Thread.ofPlatform().start(this::sell);
+      sell();
+      other.join();
+      assert sold == 2 : "a sale is lost";
+    }
+    """;
+    Path test = directory.resolve("SmallTest.java");
+    assertEquals(1, run(program, "--shrink", "--junit=" + test).exitCode());
+
+    Files.writeString(file(), program.replace("sell", "sellOne"));
+
+    assertTrue(failureOf(test).matches("(?s).* seeds fail:.*a sale is lost.*"));
+  }
+
+  @Test
   void aNodeThatCrashesInsideACheckerDoesNotLeaveItLocked() throws IOException {
     String program =
         """

@@ -3,6 +3,7 @@ package dev.dcore.checks.dashboard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.monitoring.Remark;
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.sim.picture.Recording;
 import dev.dcore.sim.picture.RunPage;
@@ -91,6 +92,38 @@ class RunPageTest {
 
     assertEquals(true, tab.value(shown.formatted("Lease")));
     assertEquals(false, tab.value(shown.formatted("Swim")));
+  }
+
+  @Test
+  void aCrowdedRunKeepsItsNamesAndItsPreemptionLegible() throws Exception {
+    Simulation simulation = new Simulation(1, RunChoices.plain(), false);
+    Recording recording = Recording.of(simulation);
+    var process = simulation.add("recorded", "payments", List.of("payments"));
+    process.start();
+    simulation.runFor(SECOND);
+    for (int i = 0; i < 6; i++) {
+      recording.traced(process, new Remark("a long line ".repeat(20)));
+    }
+    recording.preempted(process, "preempts \"worker\" at Shop.java:7 for 1.00 ms");
+    recording.broken("charged twice");
+    Path page =
+        Files.writeString(
+            directory.resolve("crowded.html"), new RunPage(recording).html("A run", "again"));
+    Browser.Tab tab = browser.open(page.toUri().toString(), 1400, 800);
+    tab.await("document.body.dataset.ready && document.querySelector('#rows b') !== null");
+
+    assertEquals(
+        true,
+        tab.value(
+            "[...document.querySelectorAll('#rows b')].every(name => name.scrollWidth <= name.clientWidth)"));
+    assertEquals(
+        "detail",
+        tab.value(
+            "[...document.querySelectorAll('#rows p')].find(row => row.innerText.includes('has not started')).className"));
+    assertEquals(
+        true,
+        tab.value(
+            "var labels = []; lanes.write = text => labels.push(text); lanes.paint(); labels.some(text => text.includes('Shop.java:7'))"));
   }
 
   @Test

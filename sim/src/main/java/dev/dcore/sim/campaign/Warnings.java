@@ -1,6 +1,7 @@
 package dev.dcore.sim.campaign;
 
 import dev.dcore.kernel.base.ShownText;
+import java.io.PrintStream;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 
@@ -11,7 +12,11 @@ public final class Warnings {
   private Warnings() {}
 
   public static void print(String text) {
-    System.err.println("dcore: warning: " + ShownText.lines(text));
+    print(text, System.err);
+  }
+
+  public static void print(String text, PrintStream log) {
+    log.println("dcore: warning: " + ShownText.lines(text));
   }
 
   /// Prints a warning only once per JVM, because every seed or test would otherwise repeat it.

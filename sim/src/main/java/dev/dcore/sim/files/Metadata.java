@@ -75,6 +75,9 @@ final class Metadata {
 
   private @Nullable String name;
 
+  /// The key to which the file was last renamed, for reports; null if it was not.
+  @Nullable String renamedTo;
+
   private record ProcessUser() implements GroupPrincipal {
     @Override
     public String getName() {
@@ -127,6 +130,14 @@ final class Metadata {
     accessed = source.accessed;
     dosFlags.addAll(source.dosFlags);
     extended.putAll(source.extended);
+  }
+
+  /// Names the file in a report, by a key that it has or had.
+  String describe(String key) {
+    return Keys.name(key)
+        + (renamedTo == null || renamedTo.equals(key)
+            ? ""
+            : " (renamed to " + Keys.name(renamedTo) + ")");
   }
 
   void locate(Metadata parent, String name) {

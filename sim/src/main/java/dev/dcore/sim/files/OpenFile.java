@@ -96,7 +96,7 @@ final class OpenFile {
   /// Prepares a range for reading or mapping, and throws if a disk fault hits the read.
   void beforeRead(long offset, long count) throws IOException {
     if (count > 0 && calls.faultsApply() && disk.fails(DiskFault.READ_FAILED)) {
-      calls.note("cannot read " + Keys.name(key), true);
+      calls.note("cannot read " + metadata.describe(key), true);
       throw new IOException("Input/output error");
     }
     flushMappedWrites(offset, offset + count);
@@ -135,7 +135,7 @@ final class OpenFile {
         target.write(start, bytes);
       }
     } catch (IOException e) {
-      calls.note("cannot write " + Keys.name(key) + ": " + e.getMessage(), true);
+      calls.note("cannot write " + metadata.describe(key) + ": " + e.getMessage(), true);
       throw e;
     } finally {
       maps.refresh(metadata, from, start + bytes.length);
@@ -188,9 +188,9 @@ final class OpenFile {
     boolean mayFail = calls.beforeSync(disk);
     try {
       sync.run(mayFail);
-      calls.note("syncs " + Keys.name(key), false);
+      calls.note("syncs " + metadata.describe(key), false);
     } catch (IOException e) {
-      calls.note("cannot sync " + Keys.name(key), true);
+      calls.note("cannot sync " + metadata.describe(key), true);
       throw e;
     }
   }

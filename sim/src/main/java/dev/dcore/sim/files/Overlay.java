@@ -441,8 +441,9 @@ public final class Overlay implements FileTree {
     visible.forEach(
         (key, entry) -> {
           if (entry instanceof Inode file) {
-            file.content.onLoss(
-                how -> losses.accept("loses unsynced data: " + Keys.name(key) + " " + how));
+            String name = file.metadata.describe(key);
+            file.metadata.renamedTo = null;
+            file.content.onLoss(how -> losses.accept("loses unsynced data: " + name + " " + how));
           }
         });
   }

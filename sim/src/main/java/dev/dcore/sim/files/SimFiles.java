@@ -401,7 +401,10 @@ public final class SimFiles extends FileSystemProvider {
       maps.flush(tree.metadata(from), 0, Long.MAX_VALUE);
     }
     tree.move(names.existing(source, false), to);
-    names.locate(to).changed = calls.now();
+    Metadata moved = names.locate(to);
+    moved.changed = calls.now();
+    moved.renamedTo = to;
+    calls.note("renames " + Keys.name(from) + " to " + Keys.name(to), false);
     names.onEntry(ENTRY_DELETE, from);
     names.onEntry(ENTRY_CREATE, to);
   }

@@ -144,7 +144,8 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
       if (SeedProperties.ofSystem().isQuiet()) {
         ParallelSeeds.check(seeds, command, property);
       } else {
-        new SeedsReview(test.getClass().getSimpleName() + "." + testMethod.getName(), instances)
+        new SeedsReview(
+                test.getClass().getSimpleName() + "." + testMethod.getName(), instances, System.err)
             .check(seeds, command, property);
       }
     }

@@ -15,6 +15,7 @@ import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.OwnLoader;
 import dev.dcore.sim.threads.Stacks;
+import java.io.PrintStream;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ final class SeedsReview implements RunListener {
 
   private final String name;
   private final List<Object> instances;
+  private final PrintStream log;
   private final Findings findings;
   private final OutsideThreads outside = new OutsideThreads();
   private final long startNanos = System.nanoTime();
@@ -41,7 +43,8 @@ final class SeedsReview implements RunListener {
   private volatile @Nullable String threadCreator;
 
   /// @param instances the test instance and its enclosing instances
-  SeedsReview(String name, List<Object> instances) {
+  SeedsReview(String name, List<Object> instances, PrintStream log) {
+    this.log = log;
     this.name = name;
     this.instances = instances;
     this.findings =
@@ -131,8 +134,8 @@ final class SeedsReview implements RunListener {
       Fixtures.sharedBySeeds(instances).ifPresent(this::warn);
     }
     if (passed) {
-      findings.warnings().forEach(warning -> Warnings.print(name + ": " + warning.text()));
-      System.err.print(
+      findings.warnings().forEach(warning -> Warnings.print(name + ": " + warning.text(), log));
+      log.print(
           "dcore: "
               + new FindingsText(findings).head(name, (System.nanoTime() - startNanos) / 1e9));
     } else {
@@ -144,7 +147,7 @@ final class SeedsReview implements RunListener {
                       "the real thread \""
                           + thread
                           + "\" was active, so a library may have handed it work that left the simulation"));
-      findings.runWarnings().forEach(warning -> Warnings.print(name + ": " + warning));
+      findings.runWarnings().forEach(warning -> Warnings.print(name + ": " + warning, log));
     }
   }
 

@@ -24,6 +24,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.platform.engine.TestExecutionResult;
@@ -51,6 +52,12 @@ final class SeedsTest {
   /// A fixture that is enabled only while the tests below run it.
   @EnabledIf("dev.dcore.sim.junit.SeedsTest#within")
   static final class Properties {
+    /// Its parameter is for JUnit to resolve.
+    @BeforeEach
+    void begin(TestInfo test) {
+      assertEquals(Set.of("dcore-seeds"), test.getTags());
+    }
+
     @Seeds(20)
     void holds(long seed) {
       RUN.add(seed);

@@ -219,6 +219,36 @@ final class EvidenceTest {
         .forEach(kind -> assertTrue(all.toString().contains(kind), kind));
   }
 
+  static final class RenamesUnsynced {
+    static void main() throws IOException {
+      Path file =
+          Files.writeString(
+              Path.of("/new"), "synced", StandardOpenOption.CREATE, StandardOpenOption.SYNC);
+      Files.move(Files.writeString(file, "more", StandardOpenOption.APPEND), Path.of("/current"));
+    }
+  }
+
+  @Test
+  void lostDataHasBothNamesOfARenamedFile() {
+    List<String> lines = new ArrayList<>();
+    for (long seed = 1; seed <= 20; seed++) {
+      lines.addAll(
+          Trials.attempt(
+                  seed,
+                  FaultChoice.DRAWN,
+                  _ -> {
+                    Simulated.heal();
+                    Simulated.machine("a").start(RenamesUnsynced.class).awaitExit();
+                    Simulated.machine("a").losePower();
+                  })
+              .lately());
+    }
+
+    assertTrue(
+        lines.toString().contains("loses unsynced data: /new (renamed to /current) "),
+        lines::toString);
+  }
+
   @Test
   void aShrunkRunNamesTheFileInPlaceOfTheDraws() {
     Simulated.Program main = () -> assertTrue(afterPowerLoss().read("/stock/log").length > 0);
