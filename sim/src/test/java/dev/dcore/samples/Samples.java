@@ -73,6 +73,11 @@ public final class Samples {
       assertEquals(0, balance.get(), "overdrawn");
     }
 
+    @AfterEach
+    void closesSlowly() throws InterruptedException {
+      Thread.sleep(10);
+    }
+
     private void withdraw() {
       if (balance.get() > 0) {
         balance.decrementAndGet();

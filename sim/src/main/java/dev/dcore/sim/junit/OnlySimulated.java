@@ -8,10 +8,12 @@ import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
 /// Keeps Jupiter from executing a [SimulatedTest] anywhere but in one of its seeds. Outside the
 /// simulator, the test fails. In a run that only lists a method's invocations, they are skipped.
-final class OnlySimulated implements ExecutionCondition, InvocationInterceptor {
+final class OnlySimulated
+    implements ExecutionCondition, InvocationInterceptor, TestExecutionExceptionHandler {
   @Override
   public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
     if (Carrier.current() == null) {
@@ -36,6 +38,18 @@ final class OnlySimulated implements ExecutionCondition, InvocationInterceptor {
     } else {
       invocation.proceed();
     }
+  }
+
+  /// Confirms that the assertion which has failed the run was not caught by the test. Jupiter
+  /// itself reports it only after `@AfterEach`, and a failed run may end before that.
+  @Override
+  public void handleTestExecutionException(ExtensionContext context, Throwable thrown)
+      throws Throwable {
+    Carrier carrier = Carrier.current();
+    if (carrier != null && carrier.hasFailedEarly()) {
+      carrier.fail(thrown);
+    }
+    throw thrown;
   }
 
   private static boolean isListing(ExtensionContext context) {

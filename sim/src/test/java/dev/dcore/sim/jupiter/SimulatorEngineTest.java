@@ -41,7 +41,9 @@ final class SimulatorEngineTest {
 
   @Test
   void findsARaceInAnOrdinaryTest() {
-    expect(run(selectClass(Samples.Race.class)), "withdraws.. FAILED .*overdrawn.*-Ddcore.seed=");
+    expect(
+        run(selectClass(Samples.Race.class)),
+        "withdraws.. FAILED (?!.*is caught).*overdrawn.*-Ddcore.seed=.*report: ");
   }
 
   @Test
