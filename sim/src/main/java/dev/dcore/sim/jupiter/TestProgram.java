@@ -8,11 +8,13 @@ import dev.dcore.sim.runner.ProgramTarget;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.service.Trial;
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.Stacks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.UniqueId;
@@ -83,10 +85,23 @@ record TestProgram(ClassPath path, String className, UniqueId id, Map<String, St
     public void executionFinished(TestIdentifier node, TestExecutionResult result) {
       note(node);
       if (result.getStatus() == TestExecutionResult.Status.FAILED) {
-        Objects.requireNonNull(Carrier.current()).fail(result.getThrowable().orElseThrow());
+        fail(result.getThrowable().orElseThrow());
       } else if (result.getStatus() == TestExecutionResult.Status.ABORTED) {
         whySkipped = result.getThrowable().map(Throwable::getMessage).orElse("the test is aborted");
       }
+    }
+
+    private static void fail(Throwable thrown) {
+      Carrier carrier = Objects.requireNonNull(Carrier.current());
+      if (Stream.of(thrown.getStackTrace()).anyMatch(Stacks::isUsers)) {
+        carrier.fail(thrown);
+        return;
+      }
+      // JUnit or an extension has thrown it. For a timeout, the suppressed interrupt has the line.
+      Throwable[] suppressed = thrown.getSuppressed();
+      String line =
+          suppressed.length == 0 ? "" : " (" + Stacks.line(suppressed[0].getStackTrace()) + ")";
+      carrier.fail(thrown + line, thrown);
     }
 
     private void note(TestIdentifier node) {

@@ -106,7 +106,7 @@ final class SimulatorEngineTest {
 
   @ParameterizedTest
   @CsvSource({
-    "timesOut, timed out after 3600 seconds",
+    "timesOut, timed out after 3600 seconds .Samples.java",
     "isSlow, exceeded timeout of 3600000 ms",
     "isCutShort, timed out after 3600000 ms",
     "hangs, Samples.java:\\d+ waits forever",
