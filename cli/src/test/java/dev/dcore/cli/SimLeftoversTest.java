@@ -43,6 +43,7 @@ class SimLeftoversTest {
   @ValueSource(
       strings = {
         "new Thread(() -> { assert false : 42; }).start();",
+        "var pool = Executors.newFixedThreadPool(1); pool.submit(() -> {}).get(); pool.submit(() -> { assert false : 42; }); pool.shutdown();",
         "var main = Thread.currentThread(); start(() -> { main.join(); throw new AssertionError(42); });"
       })
   void aThreadGetsItsTurn(String body) throws IOException {
@@ -69,8 +70,22 @@ class SimLeftoversTest {
   @Test
   void aThreadThatCannotBePreemptedIsOnlyNamed() throws IOException {
     assertPassesWith(
-        "the thread \"worker-N\" had not begun",
+        "the thread \"worker-N\" was waiting for its turn",
         run("start(() -> { while (true) {} });", "--preempt=none"));
+  }
+
+  @Test
+  void aTaskThatIsLeftBesideMachinesIsNamed() throws IOException {
+    Ended ended =
+        run(
+            """
+    dev.dcore.sim.program.Simulated.machine("a");
+    var pool = Executors.newSingleThreadExecutor();
+    pool.submit(() -> {}).get();
+    pool.submit(() -> {});
+    """);
+
+    assertPassesWith("the thread \"pool-N-thread-N\" was waiting for its turn", ended);
   }
 
   @Test

@@ -12,25 +12,19 @@ import dev.dcore.sim.runner.TargetPlan;
 import dev.dcore.sim.runtime.ParallelSeeds;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.Simulation;
-import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.OwnLoader;
 import dev.dcore.sim.threads.Stacks;
 import java.io.PrintStream;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.LongFunction;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Summarizes the runs that a [Seeds] test starts with `Simulated.run`, and warns where that form
 /// of test can hide a bug. It says nothing about a test without such runs. Thread-safe.
 final class SeedsReview implements RunListener {
   private static final String ADVICE = "use @SimulatedTest instead of @Seeds and Simulated.run";
-
-  private static final StackWalker STACK =
-      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
   private final String name;
   private final List<Object> instances;
@@ -40,7 +34,7 @@ final class SeedsReview implements RunListener {
   private final long startNanos = System.nanoTime();
 
   /// Where code that is not preempted has created a thread.
-  private volatile @Nullable String threadCreator;
+  private volatile StackWalker.@Nullable StackFrame threadCreator;
 
   /// @param instances the test instance and its enclosing instances
   SeedsReview(String name, List<Object> instances, PrintStream log) {
@@ -80,27 +74,12 @@ final class SeedsReview implements RunListener {
   }
 
   @Override
-  public void onNewThread() {
-    if (threadCreator == null) {
-      Carrier.outside(() -> STACK.walk(SeedsReview::sharedCaller))
-          .ifPresent(line -> threadCreator = line);
+  public void onNewThread(StackWalker.StackFrame creator) {
+    if (threadCreator == null
+        && Stacks.isUsers(creator.getClassName())
+        && !OwnLoader.covers(creator.getDeclaringClass().getClassLoader())) {
+      threadCreator = creator;
     }
-  }
-
-  /// Returns the line that has called the JDK, if it is the user's and was loaded by JUnit.
-  private static Optional<String> sharedCaller(Stream<StackWalker.StackFrame> frames) {
-    return frames
-        .filter(
-            frame ->
-                frame.getDeclaringClass() != SeedsReview.class
-                    && !Stacks.isOfHook(frame.getClassName()))
-        .filter(frame -> !frame.getDeclaringClass().getModule().equals(Object.class.getModule()))
-        .findFirst()
-        .filter(
-            frame ->
-                Stacks.isUsers(frame.getClassName())
-                    && !OwnLoader.covers(frame.getDeclaringClass().getClassLoader()))
-        .map(frame -> Stacks.lineOf(frame.toStackTraceElement()));
   }
 
   @Override
@@ -128,7 +107,9 @@ final class SeedsReview implements RunListener {
       return;
     }
     if (threadCreator != null) {
-      warn(threadCreator + " starts a thread that cannot be preempted, so its races are not found");
+      warn(
+          Stacks.lineOf(threadCreator.toStackTraceElement())
+              + " starts a thread that cannot be preempted, so its races are not found");
     }
     if (findings.totals().runs() > 1) {
       Fixtures.sharedBySeeds(instances).ifPresent(this::warn);

@@ -1,13 +1,14 @@
 package dev.dcore.sim.machines;
 
+import dev.dcore.sim.loading.ReusableLoader;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.threads.Carrier;
-import dev.dcore.sim.threads.OwnLoader;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Deals with the threads that `main` has not joined. They continue until all have ended or
@@ -49,9 +50,10 @@ public final class LeftoverThreads {
     boolean isPreemptible =
         world.preemption() != Preemption.NONE
             && (main.jvm != null
-                || OwnLoader.covers(Thread.currentThread().getContextClassLoader()));
+                || Thread.currentThread().getContextClassLoader() instanceof ReusableLoader);
     continuing = isPreemptible && !hasMachines && carrier.failure() == null;
     if (continuing) {
+      cancelled.removeIf(LeftoverThreads::isIdleWorker);
       cancelled.forEach(SimThread::freeze);
       main.timers.stop();
       lastTurn = carrier.steps() + TURNS_MAX;
@@ -59,6 +61,12 @@ public final class LeftoverThreads {
     } else {
       carrier.end();
     }
+  }
+
+  /// An orderly `shutdown` interrupts a pool's idle workers too, which still run the queued tasks.
+  private static boolean isIdleWorker(SimThread thread) {
+    StackTraceElement[] stack = thread.stack();
+    return stack.length > 0 && Stream.of(stack).noneMatch(Stacks::isUsers);
   }
 
   /// Whether `main` has returned, and the other threads have had their turns.
@@ -119,19 +127,22 @@ public final class LeftoverThreads {
         : Stacks.line(thrown.getStackTrace()) + " throws " + thrown.getClass().getName();
   }
 
-  /// Describes a thread that has not begun, or is inside the program's packages. That omits idle
-  /// workers and the threads of libraries. The text has no thread number, so that seeds share it.
+  /// Describes a thread that is inside the program's packages, or that the program has created and
+  /// that is ready to run. That omits idle workers and the threads of libraries. The text has no
+  /// thread number, so that seeds share it.
   private static Optional<String> unfinished(SimThread thread, Class<?> program) {
     String name = "the thread \"" + thread.name().replaceAll("\\d+", "N") + '"';
-    StackTraceElement[] stack = thread.stack();
-    if (stack.length == 0) {
-      return thread.isUsers() ? Optional.of(name + " had not begun") : Optional.empty();
-    }
     String root = rootPackage(program.getName());
-    return Stream.of(stack)
-        .filter(frame -> Stacks.isUsers(frame) && rootPackage(frame.getClassName()).equals(root))
+    Predicate<String> isOwn = type -> Stacks.isUsers(type) && rootPackage(type).equals(root);
+    return Stream.of(thread.stack())
+        .filter(frame -> isOwn.test(frame.getClassName()))
         .reduce((_, outer) -> outer)
-        .map(frame -> name + " was still at " + Stacks.lineOf(frame));
+        .map(frame -> name + " was still at " + Stacks.lineOf(frame))
+        .or(
+            () ->
+                Optional.ofNullable(thread.creator)
+                    .filter(creator -> thread.isReady() && isOwn.test(creator.getClassName()))
+                    .map(_ -> name + " was waiting for its turn"));
   }
 
   /// Returns `com.example` for `com.example.shop.Cart`, and `shop` for `shop.orders.Cart`.

@@ -10,8 +10,8 @@ public interface RunListener {
 
   RunListener NONE = new RunListener() {};
 
-  /// Called inside the run, by a thread of the program that creates a thread.
-  default void onNewThread() {}
+  /// Called inside the run, with each call that creates a thread of `main`.
+  default void onNewThread(StackWalker.StackFrame creator) {}
 
   /// Called at the end of a run.
   ///

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -110,8 +111,8 @@ public final class Carrier extends Thread {
   boolean preemptsSharedClasses;
   boolean allowsCaughtAssertions;
 
-  /// Called by each thread of the program that creates a thread.
-  public Runnable onNewThread = () -> {};
+  /// Receives the [SimThread#creator] of each new thread that has one.
+  public Consumer<StackWalker.StackFrame> onNewThread = _ -> {};
 
   /// An assertion error that has been thrown but has not terminated its thread, so the program may
   /// have caught it.

@@ -35,6 +35,10 @@ public final class SimThread implements Executor {
 
   final Home home;
 
+  /// The call that created this thread of `main`, directly or through a pool; null for other
+  /// threads.
+  public final StackWalker.@Nullable StackFrame creator;
+
   /// The name that the program sees. The real name field of [#virtual] holds the
   /// [#nameForDebugger].
   volatile @Nullable String plainName;
@@ -126,8 +130,10 @@ public final class SimThread implements Executor {
       Internals.inherit(platform, virtual);
       MEMORY.putReference(platform, STAND_IN, new WeakReference<>(virtual));
     }
-    if (!ofProduct) {
-      carrier.onNewThread.run();
+    this.creator =
+        ofProduct || !home.equals(carrier.mainHome()) ? null : carrier.really(Stacks::callerOfJdk);
+    if (creator != null) {
+      carrier.onNewThread.accept(creator);
     }
   }
 
@@ -270,6 +276,11 @@ public final class SimThread implements Executor {
   /// Stops the thread for the rest of the run.
   public void freeze() {
     frozen = true;
+  }
+
+  /// Whether the thread can continue without being woken.
+  public boolean isReady() {
+    return continuation != null;
   }
 
   public boolean isInitializing() {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Classifies stack frames as the user's program, a library or dcore itself, and formats stack
 /// traces for failure reports.
@@ -101,6 +102,21 @@ public final class Stacks {
                     .findFirst()
                     .map(type -> !Prefixes.match(DCORE, type))
                     .orElse(true));
+  }
+
+  /// Returns the innermost frame outside `java.base` and the hooks, or null if there is none.
+  static StackWalker.@Nullable StackFrame callerOfJdk() {
+    Module base = Object.class.getModule();
+    return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+        .walk(
+            frames ->
+                frames
+                    .filter(
+                        frame ->
+                            !frame.getDeclaringClass().getModule().equals(base)
+                                && !isOfHook(frame.getClassName()))
+                    .findFirst())
+        .orElse(null);
   }
 
   /// Whether the frame belongs to a hook, through which the simulator intercepts the program's
