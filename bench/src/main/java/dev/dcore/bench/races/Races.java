@@ -111,13 +111,11 @@ public final class Races {
   public static List<Row> published(Dcore dcore, Extent extent, Consumer<String> progress)
       throws InterruptedException {
     try {
-      String lincheck =
-          OutsideProject.in(dcore.scratch().resolve("maven"))
-              .download("org.jetbrains.lincheck", "lincheck", LINCHECK_VERSION);
       List<Tool> tools =
           List.of(
               new Tool("ours", SIMULATOR_SEARCH, dcore.classPath(), null),
-              new Tool("Lincheck", LINCHECK_SEARCH, lincheck, "Lincheck " + LINCHECK_VERSION));
+              new Tool(
+                  "Lincheck", LINCHECK_SEARCH, download(dcore), "Lincheck " + LINCHECK_VERSION));
       for (Tool tool : tools) {
         compile(dcore, tool);
       }
@@ -135,6 +133,32 @@ public final class Races {
     } catch (IOException | TestbedFailed e) {
       return List.of(Row.of(Figure.atMost("races", "s", Figure.NONE), Samples.failed(e)));
     }
+  }
+
+  /// Downloads Lincheck with Maven, and returns its class path.
+  private static String download(Dcore dcore)
+      throws IOException, InterruptedException, TestbedFailed {
+    OutsideProject project = OutsideProject.in(dcore.scratch().resolve("maven"));
+    project.write(
+        "pom.xml",
+        """
+      <project>
+        <modelVersion>4.0.0</modelVersion>
+        <groupId>bench</groupId>
+        <artifactId>races</artifactId>
+        <version>1</version>
+        <dependencies>
+          <dependency>
+            <groupId>org.jetbrains.lincheck</groupId>
+            <artifactId>lincheck</artifactId>
+            <version>%s</version>
+          </dependency>
+        </dependencies>
+      </project>
+      """
+            .formatted(LINCHECK_VERSION));
+    project.maven("org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies");
+    return project.directory().resolve("target/dependency") + "/*";
   }
 
   private static void compile(Dcore dcore, Tool tool) throws IOException, TestbedFailed {

@@ -18,7 +18,10 @@ import java.util.List;
 /// threads. It includes the start of the JVM, of JUnit and of the simulator.
 public final class JUnitSeeds {
   private static final String NAME = "1,000 seeds of a two-thread JUnit test, CPU time";
-  private static final String JUNIT_VERSION = "6.1.3";
+  private static final List<String> JUNIT =
+      List.of(
+          "org.junit.jupiter:junit-jupiter:6.1.3",
+          "org.junit.platform:junit-platform-launcher:6.1.3");
   private static final double TARGET_SECONDS = 10;
   private static final int ROUNDS = 3;
   private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -66,11 +69,10 @@ public final class JUnitSeeds {
   /// Measures the results that `dcore bench all` publishes under the name `junit`.
   public static List<Row> published(Dcore dcore, Extent extent) throws InterruptedException {
     try {
-      String junit =
-          OutsideProject.in(dcore.scratch().resolve("maven"))
-              .download("org.junit.platform", "junit-platform-console-standalone", JUNIT_VERSION);
+      Path junit = dcore.scratch().resolve("junit");
+      OutsideProject.in(dcore.scratch().resolve("maven")).fetch(JUNIT, junit);
       Path source = Files.writeString(dcore.scratch().resolve("CounterTest.java"), SOURCE);
-      String path = String.join(":", dcore.scratch().toString(), junit, dcore.classPath());
+      String path = String.join(":", dcore.scratch().toString(), junit + "/*", dcore.classPath());
       Child.run(LIMIT, List.of(Child.ofJdk("javac"), "-proc:none", "-cp", path, source.toString()));
       int rounds = extent.rounds(ROUNDS);
       return List.of(

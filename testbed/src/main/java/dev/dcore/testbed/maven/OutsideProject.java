@@ -35,13 +35,7 @@ public final class OutsideProject {
         <groupId>com.example</groupId>
         <artifactId>libraries</artifactId>
         <version>1</version>
-        <dependencies>
-            <dependency>
-              <groupId>%s</groupId>
-              <artifactId>%s</artifactId>
-              <version>%s</version>
-            </dependency>
-          </dependencies>
+        <dependencies>%s</dependencies>
       </project>
       """;
 
@@ -233,24 +227,5 @@ public final class OutsideProject {
         }
       }
     }
-  }
-
-  /// Downloads a library with its dependencies, and returns their class path.
-  public String download(String group, String artifact, String version)
-      throws IOException, InterruptedException, TestbedFailed {
-    write(
-        "pom.xml",
-        """
-        <project>
-          <modelVersion>4.0.0</modelVersion>
-          <groupId>outside</groupId>
-          <artifactId>download</artifactId>
-          <version>1</version>
-          <dependencies>%s</dependencies>
-        </project>
-        """
-            .formatted(group, artifact, version));
-    maven("org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies");
-    return directory().resolve("target/dependency") + "/*";
   }
 }
