@@ -1,5 +1,6 @@
 # The image of job.yaml. Build it in your project, with the archive of `./dcore dist` unpacked to
-# `dcore`, after `mvn package dependency:copy-dependencies`.
+# `dcore`, after `mvn package dependency:copy-dependencies`. The dependencies of a JUnit test must
+# include junit-platform-launcher.
 FROM eclipse-temurin:25.0.3_9-jdk
 COPY dcore /opt/dcore
 ENV PATH=/opt/dcore/bin:$PATH

@@ -11,6 +11,7 @@ permissions:
 
 env:
   FILE: src/test/java/shop/ShopTest.java
+  # The dependencies of a JUnit test must include junit-platform-launcher.
   CLASS_PATH: target/classes:target/dependency/*
   ARCHIVE: ${{ vars.DCORE_ARCHIVE }}
 

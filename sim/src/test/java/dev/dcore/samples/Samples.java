@@ -18,6 +18,7 @@ import dev.dcore.sim.junit.SimulatedTest;
 import dev.dcore.sim.program.Simulated;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -247,7 +248,7 @@ public final class Samples {
       Simulated.heal();
       Simulated.share("calls", CALLS);
       Simulated.machine("server").start(Server.class).awaitPort(80);
-      try (Socket socket = new Socket("server", 80)) {
+      try (Socket socket = new Socket(InetAddress.getAllByName("server")[0], 80)) {
         assertEquals(7, socket.getInputStream().read());
       }
       assertEquals(List.of("served"), CALLS);

@@ -112,11 +112,13 @@ class ServiceBuildsIT {
   }
 
   private void assertReplays(String found, String build) throws Exception {
-    String replayed = project.shell(find("again with: (" + build + " .*)", found), 1);
+    String command = find("(?s)and before that:.*?again: (" + build + " [^\n]*)", found);
+    String replayed = project.shell(command, 1);
 
-    String excerpt = "(?s)(seed \\d+: .*?charges of order.*?)again with";
+    String excerpt = "(seed \\d+, at \\S+ s), and before that";
+    assertTrue(replayed.contains("charges of order"), replayed);
     assertEquals(find(excerpt, found), find(excerpt, replayed));
-    assertFalse(replayed.contains("of 20 seeds") || replayed.contains("dcore: warning"), replayed);
+    assertFalse(replayed.contains("of 20 runs") || replayed.contains("dcore: warning"), replayed);
   }
 
   /// Only the constructor and the line for a refused payment never run.

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The `carrier` parameter is the real thread that executes the simulation. Its `home()` is the
 /// simulated process of the calling thread, and its `really(...)` runs code with the simulation
-/// suspended. `Jvm.current(carrier)` is null unless the caller runs on its own simulated machine.
+/// suspended. `Jvm.current(carrier)` is null unless the caller has its own simulated JVM.
 // Hooks are called only by generated code, which passes the JDK method's arguments by position. A
 // hook may therefore have to declare parameters that it does not use.
 @SuppressWarnings({"UnusedVariable", "DoNotCallSuggester"})

@@ -1,4 +1,4 @@
-/// JUnit support for property tests that run with many seeds. Start with [Seeds].
+/// JUnit support for tests that run with many seeds. Start with [SimulatedTest].
 ///
 /// Invariant: this package never lets the number of threads change what a test finds.
 @NullMarked

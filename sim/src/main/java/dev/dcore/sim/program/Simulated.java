@@ -32,14 +32,12 @@ import java.util.function.Supplier;
 /// and suffer random faults that the seed determines. The same seed always produces the same run.
 ///
 /// ```java
-/// @Seeds(100)
-/// void noOrderIsLost(long seed) {
-///   Simulated.run(seed, () -> {
-///     Simulated.machine("shop").start(Shop.class, "--port=8080").awaitPort(8080);
-///     // Call http://shop:8080/ while faults strike, then:
-///     Simulated.heal();
-///     // Check the orders.
-///   });
+/// @SimulatedTest
+/// void noOrderIsLost() throws Exception {
+///   Simulated.machine("shop").start(Shop.class, "--port=8080").awaitPort(8080);
+///   // Call http://shop:8080/ while faults strike, then:
+///   Simulated.heal();
+///   // Check the orders.
 /// }
 /// ```
 ///

@@ -4,9 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What the scheduler knows of a process that has a simulated JVM to itself.
 public interface OwnJvm {
-  /// Returns the simulated JVM of the calling thread. Returns null in the test's own `main`, in a
-  /// node of a `LocalCluster`, and in the static initializer of a class that is shared between
-  /// runs.
+  /// Returns the simulated JVM of the calling thread. Returns null in a plain `main`, in a node of
+  /// a `LocalCluster`, and in the static initializer of a class that is shared between runs.
   static @Nullable OwnJvm current(Thread carrier) {
     Carrier run = Carrier.of(carrier);
     OwnJvm jvm = run != null && run.where().isInProcess() ? run.home().jvm() : null;

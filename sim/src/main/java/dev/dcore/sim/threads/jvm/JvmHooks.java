@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// void.
 ///
 /// The `carrier` is the real thread that runs the simulation (the *run*), and its *home* is the
-/// simulated process of the calling thread. `Jvm.current` returns null for the test's own code and
-/// its embedded nodes, which have no simulated JVM.
+/// simulated process of the calling thread. `Jvm.current` returns null for a plain `main` and
+/// embedded nodes, which have no simulated JVM.
 // Some parameters are unused. Generated code passes arguments by position, so a hook must declare
 // every parameter up to the last one that it needs.
 @SuppressWarnings({"UnusedVariable", "DoNotCallSuggester", "ReferenceEquality"})

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class Unlisted {
   private Unlisted() {}
 
+  @SuppressWarnings("UnsynchronizedOverridesSynchronized") // Properties reads without a lock too.
   static final class SystemProperties extends Properties {
     private static final long serialVersionUID = 1;
 
