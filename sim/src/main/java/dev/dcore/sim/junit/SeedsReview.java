@@ -83,6 +83,12 @@ final class SeedsReview implements RunListener {
   }
 
   @Override
+  public synchronized void onRefused() {
+    warn(
+        "the test shares its libraries with other seeds and tests, which may be why a call was refused");
+  }
+
+  @Override
   public synchronized void onEnded(World world, Map<FaultKind, Integer> faults) {
     Simulation simulation = world.simulation();
     findings.add(

@@ -13,6 +13,9 @@ public interface RunListener {
   /// Called inside the run, with each call that creates a thread of `main`.
   default void onNewThread(StackWalker.StackFrame creator) {}
 
+  /// Called after a run in which the simulator has refused something that `main` did.
+  default void onRefused() {}
+
   /// Called at the end of a run.
   ///
   /// @param faults the number of faults that had an effect, by kind

@@ -59,6 +59,9 @@ final class ProgramRun {
     World world = startedWorld;
     if (world != null && !carrier.isAbandoned() && !outcome().skipped()) {
       listener.onEnded(world, outcome().faults());
+      if (carrier.failure() != null && thrown() == null && failureDetails == null) {
+        listener.onRefused();
+      }
     }
     return this;
   }

@@ -15,8 +15,10 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -107,6 +109,17 @@ class SeedsReviewTest {
 
     assertContains(
         "^dcore: warning: A.b: no fault could be injected", reviewRuns(new Object(), program));
+  }
+
+  @Test
+  void workForARealPoolNamesTheAnnotation() throws Exception {
+    try (var pool = Executors.newSingleThreadExecutor()) {
+      Thread worker = pool.submit(Thread::currentThread).get();
+      assertThrows(
+          AssertionError.class, () -> reviewRuns(new Object(), () -> LockSupport.unpark(worker)));
+    }
+
+    assertContains("a call was refused: use @SimulatedTest", log.toString(StandardCharsets.UTF_8));
   }
 
   @Test
