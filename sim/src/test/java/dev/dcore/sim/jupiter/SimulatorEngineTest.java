@@ -41,7 +41,9 @@ final class SimulatorEngineTest {
 
   @Test
   void findsARaceInAnOrdinaryTest() {
-    expect(run(selectClass(Samples.Race.class)), "withdraws.. FAILED .*overdrawn.*-Ddcore.seed=");
+    expect(
+        run(selectClass(Samples.Race.class)),
+        "withdraws.. FAILED (?!.*is caught).*overdrawn.*-Ddcore.seed=.*report: ");
   }
 
   @Test
@@ -104,7 +106,7 @@ final class SimulatorEngineTest {
 
   @ParameterizedTest
   @CsvSource({
-    "timesOut, timed out after 3600 seconds",
+    "timesOut, timed out after 3600 seconds .Samples.java",
     "isSlow, exceeded timeout of 3600000 ms",
     "isCutShort, timed out after 3600000 ms",
     "hangs, Samples.java:\\d+ waits forever",
