@@ -20,7 +20,7 @@ import org.junit.platform.launcher.core.LauncherConfig;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/// Calls the user's own JUnit Jupiter, which can be any version from 5.9 on.
+/// Calls the user's own JUnit Jupiter, which can be any version from 5.10 on.
 final class Jupiter {
   static final String ID = "junit-jupiter";
 
