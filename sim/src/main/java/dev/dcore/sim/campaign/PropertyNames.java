@@ -34,7 +34,8 @@ final class PropertyNames {
     String unknown = "there is no property " + ShownText.of(name);
     for (String known : SeedProperties.NAMES) {
       if (isTypo(name.toLowerCase(Locale.ROOT), known)) {
-        throw new IllegalArgumentException(unknown + ": did you mean " + known + "?");
+        onUnknown.accept(unknown + ": did you mean " + known + "?");
+        return;
       }
     }
     if (LIKE_OURS.matcher(name).matches()) {

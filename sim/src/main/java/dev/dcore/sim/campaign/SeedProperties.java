@@ -50,10 +50,8 @@ public final class SeedProperties {
     return new SeedProperties(System.getProperties());
   }
 
-  /// Rejects a misspelt name.
-  ///
-  /// @param onUnknown receives a message for each other name that looks like one of ours. A program
-  ///   may use such a property itself
+  /// Reports each unknown name that resembles one of ours. The caller decides whether that is an
+  /// error, because a build may use such a property itself.
   public void checkNames(Consumer<String> onUnknown) {
     for (String name : new TreeSet<>(properties.stringPropertyNames())) {
       PropertyNames.check(name, properties.getProperty(name, ""), onUnknown);
@@ -92,6 +90,13 @@ public final class SeedProperties {
                 SeedList.of(first, fixed, shard)
                     .followedBy(SeedList.of(firstFresh(fresh), total - fixed, shard)))
         .orElseGet(() -> SeedList.of(first, total, shard));
+  }
+
+  /// Explains an empty list of seeds.
+  public String whyNoSeeds() {
+    return number(TIMES).orElse(1L) == 0
+        ? TIMES + " is 0"
+        : "other shards run all seeds of this test";
   }
 
   private static long firstFresh(String text) {

@@ -46,8 +46,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// `-Ddcore.seed=N` runs only seed N, and `-Ddcore.seeds.times=N` runs N times as many seeds.
 /// `-Ddcore.seeds.fresh=TEXT` replaces half of the seeds with seeds derived from the text. If you
 /// pass the build number, each build tries new seeds. `-Ddcore.seeds.shard=3/20` runs every
-/// twentieth seed, so that twenty machines can share the work. The JUnit tag `dcore-seeds` selects
-/// all tests of this kind.
+/// twentieth seed, so that twenty machines can share the work. All tests of this kind have the
+/// JUnit tags `dcore-seeds` and `soak`.
 // The "exports" warning is suppressed because JUnit need not be a transitive dependency. Any module
 // that uses @Seeds already requires it.
 @Api
@@ -57,6 +57,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Documented
 @TestTemplate
 @Tag("dcore-seeds")
+@Tag("soak")
 @ExtendWith(SeedsExtension.class)
 public @interface Seeds {
   /// The system property that selects a single seed to run.

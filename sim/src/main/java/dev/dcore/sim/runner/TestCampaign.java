@@ -68,7 +68,7 @@ public final class TestCampaign {
     Duration shrinkBudget = shrinkBudget();
     List<Long> seeds = properties.seedsForBudget(firstSeed, count);
     if (seeds.isEmpty()) {
-      return Optional.of("other shards run all seeds of this test");
+      return Optional.of(properties.whyNoSeeds());
     }
 
     Campaign campaign = new Campaign(plan, properties.scope(seeds), Origin::ofThisJvm);

@@ -65,12 +65,12 @@ class SeedPropertiesTest {
     "dcore.seeds.frehs, dcore.seeds.fresh",
     "dcore.seeds.shards, dcore.seeds.shard"
   })
-  void aMisspeltNameIsAnError(String typed, String meant) {
-    var error =
-        assertThrows(IllegalArgumentException.class, () -> of(typed + "=1").checkNames(_ -> {}));
+  void aMisspeltNameGetsASuggestion(String typed, String meant) {
+    List<String> unknown = new ArrayList<>();
+    of(typed + "=1").checkNames(unknown::add);
 
     assertEquals(
-        "there is no property " + typed + ": did you mean " + meant + "?", error.getMessage());
+        List.of("there is no property " + typed + ": did you mean " + meant + "?"), unknown);
   }
 
   @ParameterizedTest

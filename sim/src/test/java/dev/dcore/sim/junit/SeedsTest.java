@@ -55,7 +55,7 @@ final class SeedsTest {
     /// Its parameter is for JUnit to resolve.
     @BeforeEach
     void begin(TestInfo test) {
-      assertEquals(Set.of("dcore-seeds"), test.getTags());
+      assertEquals(Set.of("dcore-seeds", "soak"), test.getTags());
     }
 
     @Seeds(20)
