@@ -59,12 +59,36 @@ class SimLeftoversTest {
       strings = {
         "Thread.sleep(60_000); throw new AssertionError();",
         "while (true) {}",
+        "return Stream.generate(() -> 1).anyMatch(each -> each == 2);",
         "while (true) Thread.yield();",
         "var count = new AtomicLong(); while (true) count.incrementAndGet();"
       })
   void aThreadThatDoesNotEndIsNamed(String task) throws IOException {
     assertPassesWith(
         "the thread \"worker-N\" was still at Left.java:2", run("start(() -> { " + task + " });"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "var pool = Executors.newScheduledThreadPool(1); pool.schedule(() -> {}, 1, TimeUnit.HOURS); pool.shutdown();",
+        "Executors.newScheduledThreadPool(1).scheduleAtFixedRate(() -> {}, 1, 1, TimeUnit.HOURS);",
+        "new Timer().schedule(new TimerTask() { public void run() {} }, 60_000);",
+        "CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(1, TimeUnit.HOURS));"
+      })
+  void aTaskThatIsNotDueIsNamed(String body) throws IOException {
+    assertPassesWith("the task scheduled at Left.java:2 had not run", run(body));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ofPlatform().daemon()", "ofVirtual()"})
+  void aDaemonThatTheJvmWouldEndCannotFailTheRun(String builder) throws IOException {
+    String body =
+        "var main = Thread.currentThread(); Thread.%s.start(() -> { while (main.isAlive()) Thread.yield(); assert false; });";
+
+    assertPassesWith(
+        "after main returned, Left.java:2 throws java.lang.AssertionError",
+        run(body.formatted(builder)));
   }
 
   @Test
@@ -104,6 +128,17 @@ class SimLeftoversTest {
             """
     Executors.newFixedThreadPool(2).submit(() -> {}).get();
     Executors.newScheduledThreadPool(1).scheduleAtFixedRate(() -> {}, 1, 1, TimeUnit.SECONDS);
+    var later = Executors.newScheduledThreadPool(1);
+    later.schedule(() -> {}, 1, TimeUnit.HOURS);
+    later.shutdownNow();
+    Executors.newScheduledThreadPool(1).schedule(() -> {}, 1, TimeUnit.HOURS).cancel(false);
+    class Tick extends TimerTask { public void run() {} }
+    new Timer().schedule(new Tick(), 1);
+    new Timer().schedule(new Tick(), 1, 1_000);
+    var timer = new Timer();
+    timer.schedule(new Tick(), 60_000);
+    timer.cancel();
+    new CompletableFuture<>().orTimeout(1, TimeUnit.HOURS).complete(1);
     var pool = Executors.newCachedThreadPool();
     pool.submit(() -> { try { return new SynchronousQueue<>().take(); } finally { assert false; } });
     Thread.sleep(10_000);

@@ -30,12 +30,14 @@ import java.lang.classfile.attribute.StackMapFrameInfo.ObjectVerificationTypeInf
 import java.lang.classfile.attribute.StackMapFrameInfo.SimpleVerificationTypeInfo;
 import java.lang.classfile.attribute.StackMapFrameInfo.VerificationTypeInfo;
 import java.lang.classfile.attribute.StackMapTableAttribute;
+import java.lang.classfile.instruction.BranchInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.LineNumber;
 import java.lang.classfile.instruction.ReturnInstruction;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.reflect.AccessFlag;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +62,11 @@ public final class Preemptible implements CodeTransform {
   private final ClassModel type;
   private final MethodModel method;
   private final CodeAttribute original;
+
+  /// The backward jumps that get a hook, each as its index among the method's jumps.
+  private final BitSet loopEnds;
+
+  private int jumps;
   private final Points points;
   private final boolean shared;
   private final boolean locksExplicitly;
@@ -91,6 +98,7 @@ public final class Preemptible implements CodeTransform {
     this.type = type;
     this.method = method;
     this.original = original;
+    this.loopEnds = shared || points.isEmpty() ? new BitSet() : backwardJumps(original);
     this.points = points;
     this.shared = shared;
     this.locksExplicitly = isSynchronized() && !shared;
@@ -155,7 +163,8 @@ public final class Preemptible implements CodeTransform {
               && code.codeLength() <= codeBytesMax) {
             Preemptible change = new Preemptible(type, method, code, classPoints, shared);
             if ((points.isEmpty() ? change.entersMonitor() : change.isNeeded())
-                || change.rethrows()) {
+                || change.rethrows()
+                || !change.loopEnds.isEmpty()) {
               out.transformMethod(method, change.ofMethod());
               return;
             }
@@ -169,6 +178,19 @@ public final class Preemptible implements CodeTransform {
         needsSerialVersion
             ? methods.andThen(ClassTransform.endHandler(out -> SerialVersion.declare(out, type)))
             : methods);
+  }
+
+  private static BitSet backwardJumps(CodeAttribute code) {
+    BitSet result = new BitSet();
+    int offset = 0;
+    int jumps = 0;
+    for (CodeElement element : code) {
+      if (element instanceof BranchInstruction jump) {
+        result.set(jumps++, code.labelToBci(jump.target()) <= offset);
+      }
+      offset += element instanceof Instruction instruction ? instruction.sizeInBytes() : 0;
+    }
+    return result;
   }
 
   private static String name(ClassModel type) {
@@ -282,6 +304,9 @@ public final class Preemptible implements CodeTransform {
     if (locksExplicitly && lockedRangeStart == null) {
       lockedRangeStart = code.newBoundLabel();
     }
+    if (instruction instanceof BranchInstruction && loopEnds.get(jumps++)) {
+      insertHookBefore(code, instruction, Hook.LOOP);
+    }
     if (probes.include(instruction)) {
       code.with(instruction);
       return;
@@ -311,6 +336,7 @@ public final class Preemptible implements CodeTransform {
     switch (hook) {
       case null -> {}
       case POINT -> point(code, hook);
+      case LOOP -> hook.call(code);
       case THROW -> hook.call(code.dup());
       case LATE ->
           point(LatePoints.arguments(code, instruction, type.majorVersion(), points), hook);

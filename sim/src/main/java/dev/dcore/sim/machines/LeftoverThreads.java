@@ -12,7 +12,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Deals with the threads that `main` has not joined. They continue until all have ended or
-/// blocked, and a warning names those that are then still inside the program's code.
+/// blocked, and a warning names those that are then still inside the program's code, and the
+/// scheduled tasks that have not run.
 ///
 /// A correct program may leave a pool, a watchdog or an endless loop behind. So no timer fires
 /// after `main` has returned, the work is bounded, and only an assertion or a deadlock fails the
@@ -21,8 +22,8 @@ public final class LeftoverThreads {
   /// Enough for a hundred short threads, while an endless one costs milliseconds.
   private static final int TURNS_MAX = 1_000;
 
-  /// How many calls of [#onLongComputation] are tolerated.
-  private static final int COMPUTATIONS_MAX = 10;
+  /// Stops a loop even if it has no preemption point.
+  private static final int LOOPS_MAX = 100_000;
 
   private static final int NAMED_MAX = 3;
 
@@ -35,7 +36,9 @@ public final class LeftoverThreads {
 
   private boolean continuing;
   private long lastTurn;
-  private int computations;
+
+  /// Whether only daemons outlive a plain `main`, so that a real JVM would have exited.
+  private boolean wouldHaveExited;
 
   LeftoverThreads(World world, Incarnation main) {
     this.world = world;
@@ -53,6 +56,8 @@ public final class LeftoverThreads {
                 || Thread.currentThread().getContextClassLoader() instanceof ReusableLoader);
     continuing = isPreemptible && !hasMachines && carrier.failure() == null;
     if (continuing) {
+      wouldHaveExited = main.jvm == null && threads().allMatch(SimThread::isDaemon);
+      carrier.loopsLeft = LOOPS_MAX;
       cancelled.removeIf(LeftoverThreads::isIdleWorker);
       cancelled.forEach(SimThread::freeze);
       main.timers.stop();
@@ -74,17 +79,6 @@ public final class LeftoverThreads {
     return continuing && (!main.processor.hasWork() || carrier.steps() >= lastTurn);
   }
 
-  /// Called now and then by a thread that computes. It stops a leftover thread even in a loop that
-  /// has no preemption point.
-  public static void onLongComputation() {
-    Incarnation caller = World.caller();
-    LeftoverThreads leftovers = caller == null ? null : caller.world.leftovers();
-    if (leftovers != null && leftovers.continuing && ++leftovers.computations > COMPUTATIONS_MAX) {
-      leftovers.lastTurn = 0;
-      leftovers.carrier.freezeCaller();
-    }
-  }
-
   /// Reports what the threads have left undone. Call it after the run has ended.
   ///
   /// @param program any class of the program
@@ -99,22 +93,33 @@ public final class LeftoverThreads {
     }
     // Our own scenarios leave their clients running on purpose.
     if (carrier.failure() == null && !program.getName().startsWith("dev.dcore.")) {
-      threads()
-          .filter(each -> !cancelled.contains(each))
-          .flatMap(each -> unfinished(each, program).stream())
-          .distinct()
-          .limit(NAMED_MAX)
-          .forEach(
-              thread ->
-                  world.warn(
-                      thread
-                          + " when the run ended, so the rest of its work was not tested: join or interrupt it"));
+      String root = rootPackage(program.getName());
+      Predicate<String> isOwn = type -> Stacks.isUsers(type) && rootPackage(type).equals(root);
+      warnOf(
+          threads()
+              .filter(each -> !cancelled.contains(each))
+              .flatMap(each -> unfinished(each, isOwn).stream()),
+          "%s when the run ended, so the rest of its work was not tested: join or interrupt it");
+      warnOf(
+          carrier.scheduledTasks.stream()
+              .filter(
+                  task ->
+                      isOwn.test(task.caller().getClassName()) && task.isPending().getAsBoolean())
+              .map(task -> Stacks.lineOf(task.caller().toStackTraceElement())),
+          "the task scheduled at %s had not run when the run ended: wait for it, or cancel it");
     }
+  }
+
+  private void warnOf(Stream<String> names, String format) {
+    names.distinct().limit(NAMED_MAX).forEach(name -> world.warn(format.formatted(name)));
   }
 
   /// Whether the failure is a plain assertion, or one that shows its threads, as a deadlock does.
   /// An exception may only mean that `main` has closed what the thread was using.
-  private static boolean isBug(Carrier.Failure failure) {
+  private boolean isBug(Carrier.Failure failure) {
+    if (wouldHaveExited) {
+      return false;
+    }
     return failure.thrown() instanceof AssertionError assertion
         ? assertion.getCause() == null
         : !failure.stacks().isEmpty();
@@ -130,10 +135,8 @@ public final class LeftoverThreads {
   /// Describes a thread that is inside the program's packages, or that the program has created and
   /// that is ready to run. That omits idle workers and the threads of libraries. The text has no
   /// thread number, so that seeds share it.
-  private static Optional<String> unfinished(SimThread thread, Class<?> program) {
+  private static Optional<String> unfinished(SimThread thread, Predicate<String> isOwn) {
     String name = "the thread \"" + thread.name().replaceAll("\\d+", "N") + '"';
-    String root = rootPackage(program.getName());
-    Predicate<String> isOwn = type -> Stacks.isUsers(type) && rootPackage(type).equals(root);
     return Stream.of(thread.stack())
         .filter(frame -> isOwn.test(frame.getClassName()))
         .reduce((_, outer) -> outer)

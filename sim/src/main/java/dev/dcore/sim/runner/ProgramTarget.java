@@ -1,11 +1,12 @@
 package dev.dcore.sim.runner;
 
 import dev.dcore.sim.loading.Reuse;
-import dev.dcore.sim.machines.LeftoverThreads;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.service.Trial;
+import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.PreemptionHooks;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +23,8 @@ public record ProgramTarget(String name, Factory factory, boolean reusesClasses)
   private static final String NOT_REPRODUCED =
       "Two further runs agreed, so the cause is rare, or affects only a JVM's first run.";
 
-  /// This many method calls and loop iterations count as one long computation.
-  private static final int CHECKS_PER_COMPUTATION = 1 << 14;
+  /// This many checks count as one loop iteration, which also bounds recursion and streams.
+  private static final int CHECKS_PER_LOOP = 64;
 
   /// Creates the `main` of each run. It is called outside the run, on several threads.
   @FunctionalInterface
@@ -130,8 +131,8 @@ public record ProgramTarget(String name, Factory factory, boolean reusesClasses)
       if (!userCodeRan) {
         userCodeRan = true;
       }
-      if (++checks % CHECKS_PER_COMPUTATION == 0) {
-        LeftoverThreads.onLongComputation();
+      if (++checks % CHECKS_PER_LOOP == 0 && Carrier.current() instanceof Carrier carrier) {
+        PreemptionHooks.loopIteration(carrier);
       }
     }
 

@@ -111,6 +111,17 @@ public final class Carrier extends Thread {
   boolean preemptsSharedClasses;
   boolean allowsCaughtAssertions;
 
+  /// How many more loop iterations the program may execute. Only threads that outlive `main` are
+  /// limited.
+  public long loopsLeft = Long.MAX_VALUE;
+
+  /// The threads that a plain `main` has made daemons. Their own flag does not tell, because all
+  /// its threads inherit that from the virtual main thread.
+  final List<Thread> daemons = new ArrayList<>();
+
+  /// The delayed tasks of `main` that may not have run yet.
+  public final List<ScheduledTask> scheduledTasks = new ArrayList<>();
+
   /// Receives the [SimThread#creator] of each new thread that has one.
   public Consumer<StackWalker.StackFrame> onNewThread = _ -> {};
 

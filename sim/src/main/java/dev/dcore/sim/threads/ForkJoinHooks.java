@@ -65,7 +65,7 @@ public final class ForkJoinHooks {
   private static final Method DEREGISTER = Privates.method(TYPE, "deregisterWorker", 2);
   private static final Method EXECUTE = Privates.method(ForkJoinTask.class.getName(), "doExec", 0);
   private static final Field POOL_OF_DELAYED = Privates.field(DELAYED, "pool");
-  private static final Field DEADLINE = Privates.field(DELAYED, "when");
+  static final Field DEADLINE = Privates.field(DELAYED, "when");
 
   /// A field of a delayed task that is true if the task is a `CompletableFuture` timer.
   private static final Field IMMEDIATE = Privates.field(DELAYED, "isImmediate");
@@ -234,6 +234,7 @@ public final class ForkJoinHooks {
     if (clockOffset != 0 && Privates.get(DEADLINE, task) instanceof Long deadline) {
       Privates.set(DEADLINE, task, deadline + clockOffset);
     }
+    ScheduledTask.onForkJoinPool(carrier, task);
     return null;
   }
 

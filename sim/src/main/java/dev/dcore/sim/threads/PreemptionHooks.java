@@ -58,6 +58,9 @@ public final class PreemptionHooks {
     /// Like [#READ], for a call that changes its receiver.
     UPDATE("beforeUpdate", CD_Object),
 
+    /// Called in each iteration of a loop. It never preempts.
+    LOOP("loopIteration"),
+
     /// Called with an exception just before it is thrown. See [AssertionHooks].
     THROW("errorRaised", CD_Object),
 
@@ -100,6 +103,14 @@ public final class PreemptionHooks {
       };
 
   private PreemptionHooks() {}
+
+  /// Stops a thread that exceeds the run's [loop limit][Carrier#loopsLeft].
+  public static void loopIteration(Carrier carrier) {
+    if (--carrier.loopsLeft < 0
+        && (carrier.where() == Where.THREAD || carrier.where() == Where.UNWINDING)) {
+      carrier.freezeCaller();
+    }
+  }
 
   static void keepReferent(Carrier carrier, @Nullable Object referent) {
     if (referent != null) {

@@ -278,6 +278,11 @@ public final class SimThread implements Executor {
     frozen = true;
   }
 
+  /// Whether a real JVM would exit without waiting for this thread of a plain `main`.
+  public boolean isDaemon() {
+    return !isStandIn() || (known.isDaemon() && carrier.daemons.contains(known));
+  }
+
   /// Whether the thread can continue without being woken.
   public boolean isReady() {
     return continuation != null;

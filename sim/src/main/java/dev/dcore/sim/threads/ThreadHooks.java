@@ -7,6 +7,7 @@ import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Timer;
+import java.util.TimerTask;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinTask;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings({"ReferenceEquality", "UnusedVariable", "DoNotCallSuggester"})
 final class ThreadHooks {
   private static final String TREE_BIN = "java/util/concurrent/ConcurrentHashMap$TreeBin";
-  private static final Field THREAD_OF_TIMER = Privates.field("java.util.Timer", "thread");
+  static final Field THREAD_OF_TIMER = Privates.field("java.util.Timer", "thread");
 
   /// The thread pools that have started a worker in any run, identified by their `ThreadContainer`.
   private static final List<WeakReference<Object>> USED_POOLS = new ArrayList<>();
@@ -234,6 +235,13 @@ final class ThreadHooks {
     return startInPool(carrier, null, thread);
   }
 
+  @Patch("java/lang/Thread.daemon(Z)" + Patch.OR + "java/lang/Thread.setDaemon(Z)")
+  static void noteDaemon(Carrier carrier, Thread thread, boolean isDaemon) {
+    if (isDaemon && carrier.where() == Where.THREAD && carrier.home().jvm() == null) {
+      carrier.daemons.add(thread);
+    }
+  }
+
   @Patch("jdk/internal/vm/ThreadContainers.registerContainer(Ljdk/internal/vm/ThreadContainer;)")
   static void newPool(Carrier carrier, Object pool) {
     if (SharedState.isSimulated(carrier)) {
@@ -281,7 +289,10 @@ final class ThreadHooks {
     "java/util/concurrent/ThreadPoolExecutor.execute(Ljava/lang/Runnable;)",
     "java/util/concurrent/ScheduledThreadPoolExecutor.delayedExecute(Ljava/util/concurrent/RunnableScheduledFuture;)"
   })
-  static void execute(Carrier carrier, ThreadPoolExecutor pool) {
+  static void execute(Carrier carrier, ThreadPoolExecutor pool, Object task) {
+    if (pool instanceof ScheduledThreadPoolExecutor) {
+      ScheduledTask.onPool(carrier, task);
+    }
     Object workers = Internals.workers(pool);
     if (carrier.poolsWithWorkers.contains(workers)
         || pool.getQueue() instanceof SynchronousQueue
@@ -302,7 +313,8 @@ final class ThreadHooks {
   /// Fails the run if it uses a timer from another run. That timer's thread has either ended or
   /// uses a different clock.
   @Patch("java/util/Timer.sched(Ljava/util/TimerTask;JJ)")
-  static void scheduleOnTimer(Carrier carrier, Timer timer) {
+  static void scheduleOnTimer(Carrier carrier, Timer timer, TimerTask task, long time) {
+    ScheduledTask.onTimer(carrier, timer, task, time);
     if (!carrier.isOver()
         && SharedState.isSimulated(carrier)
         && carrier.home().jvm() == null

@@ -28,6 +28,7 @@ public final class ThreadParts {
         Where.class,
         Relief.class,
         SimThread.class,
+        ScheduledTask.class,
         Home.class,
         OwnJvm.class,
         OwnLoader.class,

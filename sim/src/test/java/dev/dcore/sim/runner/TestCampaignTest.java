@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.dcore.samples.Cruncher;
 import dev.dcore.samples.Stock;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.program.Simulated;
@@ -96,6 +97,13 @@ class TestCampaignTest {
         run(2, () -> assumeTrue(false, "no database")).orElseThrow().endsWith("no database"));
     properties.setProperty("dcore.seeds.shard", "3/4");
     assertEquals(Optional.of("other shards run all seeds of this test"), run(2, RACE));
+    properties.setProperty("dcore.seeds.times", "0");
+    assertEquals(Optional.of("dcore.seeds.times is 0"), run(2, RACE));
+  }
+
+  @Test
+  void anEndlessLoopThatMainLeavesBehindIsStopped() {
+    assertEquals(Optional.empty(), run(5, () -> Simulated.launch(Cruncher.class.getName())));
   }
 
   @Test
