@@ -28,6 +28,7 @@ public final class SimulatorEngine implements TestEngine {
     } catch (RuntimeException | LinkageError _) {
       return root; // Either the build does not use Jupiter, or Jupiter reports the same problem.
     }
+    SoakTag.warnIfExcluded(request, all);
     TestNode.copy(all, root, SimulatorEngine::claimIfSimulated);
     return root;
   }

@@ -126,7 +126,7 @@ final class TestNode extends AbstractTestDescriptor {
   }
 
   /// Returns the innermost engine. In a `@Suite`, that is not the first segment.
-  private static UniqueId engineOf(UniqueId id) {
+  static UniqueId engineOf(UniqueId id) {
     return id.getLastSegment().getType().equals("engine") ? id : engineOf(id.removeLastSegment());
   }
 
