@@ -45,11 +45,15 @@ final class SimJUnitTest {
     String test =
         """
         @SimulatedTest void opens() {}
+        @SimulatedTest void opens(org.junit.jupiter.api.TestInfo overload) {}
         @SimulatedTest @org.junit.jupiter.api.RepeatedTest(2)
         void sells(org.junit.jupiter.api.RepetitionInfo it) { assert it.getCurrentRepetition() == 1; }
         """;
 
-    assertSays(2, "#NAME: Shop.opens, Shop.sells.1., Shop.sells.2.", run(test, "", JUNIT));
+    assertSays(
+        2,
+        "#NAME: Shop.opens.., Shop.opens.*TestInfo., Shop.sells.1., Shop.sells.2.",
+        run(test, "", JUNIT));
     assertSays(1, "20 of 20 runs fail.*again: .*Shop.java#sells", run(test, "#sells[2]", JUNIT));
     assertSays(1, "needs both .* junit-platform-launcher", run(test, "#opens", API));
   }

@@ -70,17 +70,30 @@ final class TestNode extends AbstractTestDescriptor {
     return (MethodSource) getSource().orElseThrow();
   }
 
-  /// Returns the name of a method or an invocation, such as `WalletTest.withdraws[2]`.
+  /// Returns the name of a method or an invocation, such as `WalletTest.withdraws[2]`. An
+  /// overloaded method also has its parameter types.
   String name() {
-    String className = method().getClassName();
-    StringBuilder name = new StringBuilder(className.substring(className.lastIndexOf('.') + 1));
-    name.append('.').append(method().getMethodName());
+    StringBuilder name = new StringBuilder();
+    StringBuilder indexes = new StringBuilder();
     for (UniqueId.Segment segment : getUniqueId().getSegments()) {
-      if (segment.getValue().startsWith("#")) {
-        name.append('[').append(segment.getValue().substring(1)).append(']');
+      String value = segment.getValue();
+      if (value.startsWith("#")) {
+        indexes.append('[').append(value.substring(1)).append(']');
+      } else if (segment.getType().contains("class")) {
+        name.append(value.substring(value.lastIndexOf('.') + 1)).append('.');
       }
     }
-    return name.toString();
+    String parameters = isOverloaded() ? "(" + method().getMethodParameterTypes() + ")" : "";
+    return name + method().getMethodName() + parameters + indexes;
+  }
+
+  private boolean isOverloaded() {
+    return original.getParent().orElseThrow().getChildren().stream()
+        .anyMatch(
+            each ->
+                each.getSource().orElse(null) instanceof MethodSource other
+                    && other.getMethodName().equals(method().getMethodName())
+                    && !other.equals(method()));
   }
 
   /// Finds an annotation on this node, or else on the classes around it.

@@ -72,9 +72,11 @@ final class SimulatorEngineTest {
     expect(
         run(selectClass(Samples.Mixed.class), TagFilter.includeTags("chosen")),
         "simulated.. SUCCESSFUL");
-    String id = "[engine:dcore-simulator]/[class:%s]/[method:simulated()]";
-    expect(
-        run(selectUniqueId(id.formatted(Samples.Mixed.class.getName()))), "simulated.. SUCCESSFUL");
+    String id =
+        "[engine:dcore-simulator]/[class:"
+            + Samples.Mixed.class.getName()
+            + "]/[method:simulated()]";
+    expect(run(selectUniqueId(id)), "simulated.. SUCCESSFUL");
   }
 
   @Test

@@ -6,9 +6,9 @@ import dev.dcore.sim.jupiter.TestFinder;
 import dev.dcore.sim.runner.ProgramTarget;
 import dev.dcore.sim.runner.Target;
 import dev.dcore.sim.runtime.Preemption;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,16 +48,32 @@ record TestFile(CompiledSource source, Target target, @Nullable ProgramFile seed
     return new TestFile(source, new ProgramTarget(source.name(), test), program);
   }
 
-  /// Whether the class, a superclass or one of their members has a matching annotation.
+  /// Whether the class, a supertype or one of their members has a matching annotation, directly or
+  /// through a composed one.
   private static boolean isAnnotated(Class<?> type, String pattern) {
     try {
-      return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
+      return withSupertypes(type)
           .flatMap(TestFile::withMembers)
           .flatMap(each -> Stream.of(each.getAnnotations()))
+          .flatMap(TestFile::withParts)
           .anyMatch(each -> each.annotationType().getName().matches(pattern));
     } catch (LinkageError _) {
       return false; // A signature names a missing class, so JUnit could not run this one either.
     }
+  }
+
+  private static Stream<Class<?>> withSupertypes(Class<?> type) {
+    Stream<Class<?>> parents =
+        Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()));
+    return Stream.concat(Stream.of(type), parents.flatMap(TestFile::withSupertypes));
+  }
+
+  /// The extension of `@Seeds` is left out, because it is not part of the user's lifecycle.
+  private static Stream<Annotation> withParts(Annotation annotation) {
+    Class<?> type = annotation.annotationType();
+    return type.getName().equals("dev.dcore.sim.junit.Seeds")
+        ? Stream.empty()
+        : Stream.concat(Stream.of(annotation), Stream.of(type.getAnnotations()));
   }
 
   private static Stream<AnnotatedElement> withMembers(Class<?> type) {
