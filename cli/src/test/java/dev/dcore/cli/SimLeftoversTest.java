@@ -84,11 +84,10 @@ class SimLeftoversTest {
   @ValueSource(strings = {"ofPlatform().daemon()", "ofVirtual()"})
   void aDaemonThatTheJvmWouldEndCannotFailTheRun(String builder) throws IOException {
     String body =
-        "var main = Thread.currentThread(); Thread.%s.start(() -> { while (main.isAlive()) Thread.yield(); assert false; });";
+        "var main = Thread.currentThread(); Thread.%s.start(() -> { while (main.isAlive()) Thread.yield(); assert false; });"
+            .formatted(builder);
 
-    assertPassesWith(
-        "after main returned, Left.java:2 throws java.lang.AssertionError",
-        run(body.formatted(builder)));
+    assertPassesWith("after main returned, Left.java:2 throws java.lang.AssertionError", run(body));
   }
 
   @Test

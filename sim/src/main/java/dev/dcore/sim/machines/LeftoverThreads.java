@@ -3,6 +3,7 @@ package dev.dcore.sim.machines;
 import dev.dcore.sim.loading.ReusableLoader;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.PreemptionHooks;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
 import java.util.LinkedHashSet;
@@ -77,6 +78,14 @@ public final class LeftoverThreads {
   /// Whether `main` has returned, and the other threads have had their turns.
   boolean areDone() {
     return continuing && (!main.processor.hasWork() || carrier.steps() >= lastTurn);
+  }
+
+  /// Counts other work of the calling thread as one loop iteration.
+  public static void countLoop() {
+    Carrier carrier = Carrier.current();
+    if (carrier != null) {
+      PreemptionHooks.loopIteration(carrier);
+    }
   }
 
   /// Reports what the threads have left undone. Call it after the run has ended.

@@ -1,12 +1,11 @@
 package dev.dcore.sim.runner;
 
 import dev.dcore.sim.loading.Reuse;
+import dev.dcore.sim.machines.LeftoverThreads;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.service.Trial;
-import dev.dcore.sim.threads.Carrier;
-import dev.dcore.sim.threads.PreemptionHooks;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -131,8 +130,8 @@ public record ProgramTarget(String name, Factory factory, boolean reusesClasses)
       if (!userCodeRan) {
         userCodeRan = true;
       }
-      if (++checks % CHECKS_PER_LOOP == 0 && Carrier.current() instanceof Carrier carrier) {
-        PreemptionHooks.loopIteration(carrier);
+      if (++checks % CHECKS_PER_LOOP == 0) {
+        LeftoverThreads.countLoop();
       }
     }
 
