@@ -10,6 +10,7 @@ import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.files.DiskUser;
 import dev.dcore.sim.files.FileHooks;
 import dev.dcore.sim.files.Keys;
+import dev.dcore.sim.files.Overlay;
 import dev.dcore.sim.files.SimFileSystem;
 import dev.dcore.sim.files.SimFiles;
 import dev.dcore.sim.files.StreamHooks;
@@ -34,6 +35,7 @@ import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.time.EventQueue;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,6 +116,7 @@ public final class World {
   private final List<Map.Entry<Object, Object>> shared = new ArrayList<>();
   private final ProgramFaults programFaults;
   private final Incarnation main;
+  private final LeftoverThreads leftovers;
   private Preemption preemption = Preemption.SYNCHRONIZATION;
   private long memoryBytes = 256L << 20;
 
@@ -123,6 +126,9 @@ public final class World {
 
   /// Maximum number of thread turns in the run. The default covers hours of an idle cluster.
   private long turnLimit = 20_000_000;
+
+  /// The main thread of a [TestProcess]. The run's first thread only waits for it.
+  private @Nullable SimThread testThread;
 
   /// Must be called on the carrier thread.
   public World(Simulation simulation, FaultChoice faults, Diary diary) {
@@ -139,6 +145,7 @@ public final class World {
     this.effects = new Effects(simulation, network);
     this.programFaults = new ProgramFaults(simulation, faults, machines, effects, network);
     this.main = new Incarnation(this, null, "main", new SimClock(queue, 0));
+    this.leftovers = new LeftoverThreads(this, main);
     simulation.observe(Observer.both(simulation.observer(), programFaults));
     network.tap(this::onPacket);
   }
@@ -166,6 +173,10 @@ public final class World {
 
   public ProgramFaults programFaults() {
     return programFaults;
+  }
+
+  public LeftoverThreads leftovers() {
+    return leftovers;
   }
 
   public Shares shares() {
@@ -268,16 +279,18 @@ public final class World {
     turnLimit = limit;
   }
 
-  /// Runs the program until its `main` returns or the run fails.
+  /// Runs the program until the run fails, or its `main` returns and the [LeftoverThreads] are
+  /// done.
   public void run(Callable<?> program) {
     SimThread mainThread = main.spawn("main", () -> runMain(program));
-    carrier.runEvents(() -> carrier.failure() == null && runNextEvent(mainThread));
+    carrier.runEvents(
+        () -> carrier.failure() == null && !leftovers.areDone() && runNextEvent(mainThread));
   }
 
   private boolean runNextEvent(SimThread mainThread) {
     String description = whyStuck();
     if (!description.isEmpty()) {
-      failAsStuck(mainThread, description);
+      failAsStuck(testThread != null ? testThread : mainThread, description);
       return false;
     }
     try {
@@ -315,7 +328,7 @@ public final class World {
   private void runMain(Callable<?> program) {
     try {
       var _ = program.call();
-      carrier.end();
+      leftovers.onMainReturned(!machines.isEmpty());
     } catch (Exception e) {
       carrier.fail(e);
     }
@@ -355,6 +368,18 @@ public final class World {
     T value = factory.get();
     shared.add(Map.entry(key, value));
     return value;
+  }
+
+  /// Writes the files that the operating system provides to a process.
+  void loadSystemFiles(Overlay tree, Incarnation process) {
+    tree.load("/etc/hosts", network.hostsFile().getBytes(StandardCharsets.UTF_8));
+    tree.load("/etc/hostname", (process.name() + "\n").getBytes(StandardCharsets.UTF_8));
+    tree.load("/etc/resolv.conf", "nameserver 127.0.0.1\n".getBytes(StandardCharsets.UTF_8));
+    tree.seedDevices(process.nextRandom());
+  }
+
+  void onTestStarted(SimThread thread) {
+    testThread = thread;
   }
 
   /// Creates a disk that belongs to no machine.

@@ -32,14 +32,12 @@ import java.util.function.Supplier;
 /// and suffer random faults that the seed determines. The same seed always produces the same run.
 ///
 /// ```java
-/// @Seeds(100)
-/// void noOrderIsLost(long seed) {
-///   Simulated.run(seed, () -> {
-///     Simulated.machine("shop").start(Shop.class, "--port=8080").awaitPort(8080);
-///     // Call http://shop:8080/ while faults strike, then:
-///     Simulated.heal();
-///     // Check the orders.
-///   });
+/// @SimulatedTest
+/// void noOrderIsLost() throws Exception {
+///   Simulated.machine("shop").start(Shop.class, "--port=8080").awaitPort(8080);
+///   // Call http://shop:8080/ while faults strike, then:
+///   Simulated.heal();
+///   // Check the orders.
 /// }
 /// ```
 ///
@@ -146,7 +144,7 @@ public final class Simulated {
       return;
     }
     ProgramRun run = new ProgramRun(new Trial(seed, 0, FaultChoice.DRAWN, _ -> {}), main);
-    Reuse.onlyIfGuarded(run::run).requirePassed();
+    Reuse.onlyIfGuarded(run::runForTest).requirePassed();
   }
 
   private static void runInside(Program main) {
@@ -160,7 +158,11 @@ public final class Simulated {
   /// Like [#run(long, Program)], but uses the trial's seed and faults, and returns a failure
   /// instead of throwing it. An interrupt abandons the run.
   public static Outcome attempt(Trial trial, Program main) {
-    return new ProgramRun(trial, main).run().outcome();
+    Outcome outcome = new ProgramRun(trial, main).run().outcome();
+    if (outcome.why().isEmpty()) {
+      trial.choices().warnIfStale();
+    }
+    return outcome;
   }
 
   /// Checks determinism by running a trial twice, on freshly loaded classes.

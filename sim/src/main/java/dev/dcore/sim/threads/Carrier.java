@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -109,6 +110,20 @@ public final class Carrier extends Thread {
   public int clockReads;
   boolean preemptsSharedClasses;
   boolean allowsCaughtAssertions;
+
+  /// How many more loop iterations the program may execute. Only threads that outlive `main` are
+  /// limited.
+  public long loopsLeft = Long.MAX_VALUE;
+
+  /// The threads that a plain `main` has made daemons. Their own flag does not tell, because all
+  /// its threads inherit that from the virtual main thread.
+  final List<Thread> daemons = new ArrayList<>();
+
+  /// The delayed tasks of `main` that may not have run yet.
+  public final List<ScheduledTask> scheduledTasks = new ArrayList<>();
+
+  /// Receives the [SimThread#creator] of each new thread that has one.
+  public Consumer<StackWalker.StackFrame> onNewThread = _ -> {};
 
   /// An assertion error that has been thrown but has not terminated its thread, so the program may
   /// have caught it.
@@ -457,6 +472,11 @@ public final class Carrier extends Thread {
 
   public @Nullable Failure failure() {
     return failure.get();
+  }
+
+  /// Lets a run that has ended with a failure pass.
+  public void dismissFailure() {
+    failure.set(null);
   }
 
   /// Ends the run. Later failures are ignored.

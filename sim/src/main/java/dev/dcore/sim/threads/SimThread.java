@@ -35,6 +35,10 @@ public final class SimThread implements Executor {
 
   final Home home;
 
+  /// The call that created this thread of `main`, directly or through a pool; null for other
+  /// threads.
+  public final StackWalker.@Nullable StackFrame creator;
+
   /// The name that the program sees. The real name field of [#virtual] holds the
   /// [#nameForDebugger].
   volatile @Nullable String plainName;
@@ -117,7 +121,7 @@ public final class SimThread implements Executor {
     this.ofProduct =
         !(platform instanceof ForkJoinWorkerThread)
             && (carrier.where() == Where.VISIT
-                || (carrier.home().jvm() == null && !Stacks.isCalledByUser()));
+                || (carrier.home().machineJvm() == null && !Stacks.isCalledByUser()));
     this.home = ofProduct ? carrier.home() : carrier.owner(pool);
     this.plainName = name;
     this.virtual = Internals.newThread(this, nameForDebugger(), characteristics, () -> run(task));
@@ -125,6 +129,11 @@ public final class SimThread implements Executor {
     if (platform != null) {
       Internals.inherit(platform, virtual);
       MEMORY.putReference(platform, STAND_IN, new WeakReference<>(virtual));
+    }
+    this.creator =
+        ofProduct || !home.equals(carrier.mainHome()) ? null : carrier.really(Stacks::callerOfJdk);
+    if (creator != null) {
+      carrier.onNewThread.accept(creator);
     }
   }
 
@@ -267,6 +276,16 @@ public final class SimThread implements Executor {
   /// Stops the thread for the rest of the run.
   public void freeze() {
     frozen = true;
+  }
+
+  /// Whether a real JVM would exit without waiting for this thread of a plain `main`.
+  public boolean isDaemon() {
+    return !isStandIn() || (known.isDaemon() && carrier.daemons.contains(known));
+  }
+
+  /// Whether the thread can continue without being woken.
+  public boolean isReady() {
+    return continuation != null;
   }
 
   public boolean isInitializing() {
