@@ -10,6 +10,7 @@ import dev.dcore.samples.Samples;
 import dev.dcore.sim.junit.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.platform.engine.TestDescriptor;
@@ -20,6 +21,7 @@ import org.junit.platform.launcher.TagFilter;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
+@Tag("soak")
 @Isolated // It replaces System.err.
 final class SelectionTest {
   static final class Seeded {
