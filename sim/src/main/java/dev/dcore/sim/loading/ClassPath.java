@@ -2,6 +2,7 @@ package dev.dcore.sim.loading;
 
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.Stacks;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,6 +61,11 @@ public final class ClassPath {
   private final PathFiles files;
   private final String text;
   final ModuleAccess access;
+  private final String ownPrefix;
+
+  /// The URLs of the jars that hold the user's own classes.
+  private final List<String> ownJars;
+
   private final Map<String, Optional<ClassFile>> classes =
       Collections.synchronizedMap(new LinkedHashMap<>());
 
@@ -73,7 +79,10 @@ public final class ClassPath {
   private final Map<String, Resettable.Code> preemptible =
       Collections.synchronizedMap(new LinkedHashMap<>());
 
-  private ClassPath(ClassLoader finder, PathFiles files, String text, ModuleAccess access) {
+  private ClassPath(
+      ClassLoader finder, PathFiles files, String text, ModuleAccess access, OwnCode own) {
+    this.ownPrefix = own.prefix();
+    this.ownJars = own.jars().stream().map(jar -> url(jar).toString()).toList();
     this.files = files;
     this.finder = finder;
     this.text = text;
@@ -94,24 +103,25 @@ public final class ClassPath {
                 finder,
                 PathFiles.NONE,
                 System.getProperty("java.class.path", ""),
-                ModuleAccess.NONE));
+                ModuleAccess.NONE,
+                OwnCode.NONE));
   }
 
   /// Returns the class path that consists of the given directories and jars.
   public static ClassPath of(List<Path> entries) {
-    return of(entries, ModuleAccess.NONE);
+    return of(entries, ModuleAccess.NONE, OwnCode.NONE);
   }
 
-  static ClassPath of(List<Path> entries, ModuleAccess access) {
-    return cached(List.of(access, List.copyOf(entries)), _ -> open(entries, access));
+  static ClassPath of(List<Path> entries, ModuleAccess access, OwnCode own) {
+    return cached(List.of(access, own, List.copyOf(entries)), _ -> open(entries, access, own));
   }
 
-  private static ClassPath open(List<Path> entries, ModuleAccess access) {
+  private static ClassPath open(List<Path> entries, ModuleAccess access, OwnCode own) {
     URL[] urls = entries.stream().map(ClassPath::url).toArray(URL[]::new);
     URLClassLoader finder = new URLClassLoader(urls, ClassLoader.getPlatformClassLoader());
     String text =
         entries.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
-    return new ClassPath(finder, PathFiles.open(finder), text, access);
+    return new ClassPath(finder, PathFiles.open(finder), text, access, own);
   }
 
   private static ClassPath cached(Object key, Function<Object, ClassPath> factory) {
@@ -255,6 +265,18 @@ public final class ClassPath {
     return find(type) != null;
   }
 
+  /// Whether the class is the user's own: it lies in a directory, or belongs to the application of
+  /// an executable jar. dcore's modules never are, although its own build has them in directories.
+  boolean isOwn(String type) {
+    String name = type.replace('/', '.');
+    ClassFile file = find(name);
+    return file != null
+        && Stacks.isUsers(name)
+        && (!file.inJar
+            || (name.startsWith(ownPrefix)
+                && ownJars.contains(String.valueOf(file.source.getLocation()))));
+  }
+
   @Nullable URL resource(String name) {
     return finder.getResource(name);
   }
@@ -291,7 +313,9 @@ public final class ClassPath {
     String key = preemption.name().concat(type);
     Resettable.Code code = preemptible.get(key);
     if (code == null) {
-      code = Preemptible.of(type, file.bytes, preemption, outlines);
+      code =
+          Preemptible.of(
+              type.replace('.', '/'), file.bytes, new Points(preemption, outlines, isOwn(type)));
       preemptible.put(key, code);
     }
     return code;

@@ -52,7 +52,9 @@ public record ExecutableJar(ClassPath classPath, String mainClass) {
               + "; build an executable jar, or use classPath and start");
     }
     List<Path> entries = isBoot ? BootJar.extract(jar) : List.of(Path.of(jar.getName()));
-    ClassPath path = ClassPath.of(entries, ModuleAccess.of(manifest));
+    OwnCode own =
+        isBoot ? OwnCode.in(entries.subList(0, 1)) : OwnCode.around(main, entries.getFirst());
+    ClassPath path = ClassPath.of(entries, ModuleAccess.of(manifest), own);
     if (!path.has(main)) {
       throw new IllegalArgumentException(
           "its " + attribute + " " + main + " is neither in the jar nor in its libraries");

@@ -56,6 +56,10 @@ public final class Outlines {
     return new Outlines(type -> ClassFiles.read(loader, type));
   }
 
+  boolean has(String type) {
+    return find(type) != null;
+  }
+
   /// Whether the member's modifiers are unknown, because it may be declared in an unreadable class.
   boolean isUnknown(String owner, String member) {
     if (!isPartial || owner.startsWith("[") || base(owner).startsWith("java/")) {

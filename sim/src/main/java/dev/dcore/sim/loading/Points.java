@@ -2,6 +2,7 @@ package dev.dcore.sim.loading;
 
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.threads.PreemptionHooks.Hook;
+import dev.dcore.sim.threads.patching.Exemption;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.Opcode;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param preemption which kinds of instructions get preemption points
 /// @param outlines the members and supertypes of the program's classes
-record Points(Preemption preemption, Outlines outlines) {
+/// @param isOwnCode whether the class is the user's own, so that contended fields are points too
+record Points(Preemption preemption, Outlines outlines, boolean isOwnCode) {
   private static final String CONCURRENT = "java/util/concurrent/";
 
   /// Classes of `java.util.concurrent` that threads do not communicate through.
@@ -54,20 +56,20 @@ record Points(Preemption preemption, Outlines outlines) {
   private static final Pattern UPDATES =
       Pattern.compile("(add|put|set|remove|retain|replace|compute|merge|clear|load).*");
 
-  /// Classes that get no preemption points:
-  ///
-  /// - loggers, which only print;
-  /// - Spring Boot's launcher, whose control flow depends on the path of its jar;
-  /// - hash tables that frameworks key by class, whose control flow differs between JVMs.
-  private static final Pattern EXEMPT_CLASSES =
-      Pattern.compile(
-          "(org/slf4j/|ch/qos/logback/|org/springframework/boot/loader/).*"
-              + "|.*/(ConcurrentReferenceHashMap|cache/LocalCache|MapMakerInternalMap)(\\$.*)?");
+  Points(Preemption preemption, Outlines outlines) {
+    this(preemption, outlines, false);
+  }
+
+  /// Returns the name under which the class is exempt from preemption, or null if it is not.
+  @Nullable String exemptionOf(String type) {
+    return Exemption.NO_POINTS.find(
+        type.replace('/', '.'), each -> outlines.has(each.replace('.', '/')));
+  }
 
   /// Returns the rules that apply inside the named class. An exempt class gets no preemption
   /// points.
   Points within(String type) {
-    return EXEMPT_CLASSES.matcher(type).matches() ? new Points(Preemption.NONE, outlines) : this;
+    return exemptionOf(type) != null ? new Points(Preemption.NONE, outlines) : this;
   }
 
   /// Returns whether preemption is disabled, so that no instruction is a preemption point.
@@ -92,6 +94,24 @@ record Points(Preemption preemption, Outlines outlines) {
           beforeField(field.owner().asInternalName(), field.name().stringValue());
       case ArrayLoadInstruction _, ArrayStoreInstruction _ -> pointIf(fields);
       case InvokeInstruction call -> beforeCall(call);
+      default -> null;
+    };
+  }
+
+  /// If the instruction is a point only while threads contend for what it accesses, returns a name
+  /// for that, and otherwise null. All arrays or collections of one type count as one field.
+  @Nullable String plainField(CodeElement element) {
+    if (!isOwnCode
+        || preemption != Preemption.SYNCHRONIZATION
+        || before(element) == Hook.POINT
+        || new Points(Preemption.FIELDS, outlines).before(element) != Hook.POINT) {
+      return null;
+    }
+    return switch (element) {
+      case FieldInstruction field -> field.owner().asInternalName() + "." + field.name();
+      case ArrayLoadInstruction load -> load.typeKind().name();
+      case ArrayStoreInstruction store -> store.typeKind().name();
+      case InvokeInstruction call -> call.owner().asInternalName();
       default -> null;
     };
   }

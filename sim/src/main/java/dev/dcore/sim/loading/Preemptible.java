@@ -57,6 +57,10 @@ public final class Preemptible implements CodeTransform {
   /// A method of this size fits the class file limits even with a point before every instruction.
   private static final int SAFE_CODE_BYTES = 2_000;
 
+  /// Limits a method's points at contended fields. If it outgrew the class file limits, it would
+  /// lose all its points.
+  private static final int FIELD_POINTS_MAX = 200;
+
   private final ClassModel type;
   private final MethodModel method;
   private final CodeAttribute original;
@@ -65,6 +69,9 @@ public final class Preemptible implements CodeTransform {
   private final boolean locksExplicitly;
   private final Coverage.Probes probes = new Coverage.Probes();
 
+  /// Null if the method's loops are not watched.
+  private final @Nullable SpinLoops spinLoops;
+
   /// The first unused local variable. In a rewritten synchronized method, it holds the locked
   /// object.
   private final int spareSlot;
@@ -72,6 +79,11 @@ public final class Preemptible implements CodeTransform {
   /// The ID of the next point. IDs do not depend on line numbers, so a saved run can still be
   /// replayed after edits elsewhere in the source file.
   private int site;
+
+  private int fieldPoints;
+
+  /// The index of the next instruction, as [SpinLoops] counts them.
+  private int index;
 
   /// The start of the current range in which the explicit monitor is held; null after a return.
   private @Nullable Label lockedRangeStart;
@@ -83,6 +95,9 @@ public final class Preemptible implements CodeTransform {
   /// next instruction. Directly after the release, it would still be covered by the exception
   /// handler that unlocks, so an exception in the hook would release the lock twice.
   private boolean released;
+
+  /// What a run reports as not explored if it calls the method; null unless it is exempt.
+  private @Nullable String gap;
 
   private Opcode previous = Opcode.NOP;
 
@@ -96,6 +111,7 @@ public final class Preemptible implements CodeTransform {
     this.locksExplicitly = isSynchronized() && !shared;
     this.spareSlot = original.maxLocals();
     this.site = firstSite(type, method);
+    this.spinLoops = shared || points.isEmpty() ? null : new SpinLoops(original);
   }
 
   static int firstSite(ClassModel type, MethodModel method) {
@@ -105,10 +121,11 @@ public final class Preemptible implements CodeTransform {
         * 1_021;
   }
 
-  /// Inserts preemption points into a class file, and prepares it for a [ReusableLoader].
+  /// Inserts preemption points into a class of the user's own, and prepares it for a
+  /// [ReusableLoader].
   public static Resettable.Code of(
       String name, byte[] file, Preemption preemption, Outlines outlines) {
-    return of(name.replace('.', '/'), file, new Points(preemption, outlines));
+    return of(name.replace('.', '/'), file, new Points(preemption, outlines, true));
   }
 
   static Resettable.Code of(String internalName, byte[] file, Points points) {
@@ -148,12 +165,16 @@ public final class Preemptible implements CodeTransform {
     ClassModel type =
         shared ? parsedClass : MonitorsAndWaits.change(parsedClass, classPoints, codeBytesMax);
     boolean hasMonitors = type.methods().stream().anyMatch(Preemptible::hasMonitor);
+    String exemption = points.exemptionOf(name(type));
     ClassTransform methods =
         (out, element) -> {
           if (element instanceof MethodModel method
               && method.code().orElse(null) instanceof CodeAttribute code
               && code.codeLength() <= codeBytesMax) {
             Preemptible change = new Preemptible(type, method, code, classPoints, shared);
+            if (exemption != null && !points.isEmpty() && change.hasHooksUnder(points)) {
+              change.gap = "races inside " + exemption;
+            }
             if ((points.isEmpty() ? change.entersMonitor() : change.isNeeded())
                 || change.rethrows()) {
               out.transformMethod(method, change.ofMethod());
@@ -214,10 +235,20 @@ public final class Preemptible implements CodeTransform {
 
   private boolean isNeeded() {
     return (shared && isInitializer())
-        || isSynchronized()
+        || gap != null
+        || (spinLoops != null && !spinLoops.isEmpty())
+        || hasHooksUnder(points);
+  }
+
+  private boolean hasHooksUnder(Points rules) {
+    return isSynchronized()
         || original
             .elementStream()
-            .anyMatch(each -> points.before(each) != null || points.releases(each));
+            .anyMatch(
+                each ->
+                    rules.before(each) != null
+                        || rules.releases(each)
+                        || rules.plainField(each) != null);
   }
 
   private MethodTransform ofMethod() {
@@ -240,6 +271,9 @@ public final class Preemptible implements CodeTransform {
         .forEach(code);
     if (shared && isInitializer()) {
       Hook.INITIALIZING.call(code);
+    }
+    if (gap != null) {
+      Hook.EXEMPT.call(code.ldc(gap));
     }
     if (!locksExplicitly) {
       // Emit a dummy store, so that the recomputed `max_locals` does not shrink. The original stack
@@ -290,6 +324,8 @@ public final class Preemptible implements CodeTransform {
     if (released && instruction.opcode() != Opcode.NEW) {
       Hook.RELEASED.call(code);
     }
+    watchSpinLoop(code);
+    insertFieldPoint(code, instruction);
     Hook hook = points.before(instruction);
     insertHookBefore(code, instruction, hook);
     insertHookBefore(code, instruction, points.beforeJdkMonitor(instruction));
@@ -307,6 +343,27 @@ public final class Preemptible implements CodeTransform {
     }
   }
 
+  private void watchSpinLoop(CodeBuilder code) {
+    if (spinLoops != null && spinLoops.isExit(index)) {
+      Hook.SPIN_END.call(code);
+    }
+    if (spinLoops != null && spinLoops.isTop(index)) {
+      Hook.SPIN.call(code);
+    }
+    index++;
+  }
+
+  /// The IDs of these points count down, so that those of the other points do not depend on whether
+  /// the class is the user's own.
+  private void insertFieldPoint(CodeBuilder code, Instruction instruction) {
+    String field = points.plainField(instruction);
+    if (field != null && !isInitializer() && fieldPoints < FIELD_POINTS_MAX) {
+      fieldPoints++;
+      Hook.FIELD.call(
+          code.loadConstant(field.hashCode()).loadConstant(firstSite(type, method) - fieldPoints));
+    }
+  }
+
   private void insertHookBefore(CodeBuilder code, Instruction instruction, @Nullable Hook hook) {
     switch (hook) {
       case null -> {}
@@ -319,7 +376,8 @@ public final class Preemptible implements CodeTransform {
       case COLLECTION -> withOperand(code, instruction, 0, () -> point(code, hook));
       case REFERENCE -> withOperand(code, instruction, 1, () -> hook.call(code));
       case READ, UPDATE -> withOperand(code, instruction, 0, () -> hook.call(code));
-      case RELEASED, INITIALIZING -> hook.call(code);
+      case RELEASED, INITIALIZING, FIELD, SPIN, SPIN_END, EXEMPT ->
+          throw new IllegalStateException(hook + " is not chosen for an instruction");
     }
   }
 

@@ -35,7 +35,8 @@ final class QuarkusJar {
     // Reverse the order, so that the jar of transformed classes comes before the jar of generated
     // classes.
     List<Path> path = new ArrayList<>(ClassPath.jarsIn(jar.resolveSibling("quarkus")).reversed());
-    path.addAll(ClassPath.jarsIn(jar.resolveSibling("app")));
+    List<Path> application = ClassPath.jarsIn(jar.resolveSibling("app"));
+    path.addAll(application);
     path.addAll(ClassPath.jarsIn(jar.resolveSibling("lib/main")));
     try (DataInputStream in = new DataInputStream(Files.newInputStream(index))) {
       if (in.readInt() != MAGIC || in.readInt() != VERSION) {
@@ -46,7 +47,8 @@ final class QuarkusJar {
         return null;
       }
       path.add(jar); // Its Class-Path has the remaining libraries.
-      return new ExecutableJar(ClassPath.of(path, ModuleAccess.of(manifest)), main);
+      return new ExecutableJar(
+          ClassPath.of(path, ModuleAccess.of(manifest), OwnCode.in(application)), main);
     }
   }
 }

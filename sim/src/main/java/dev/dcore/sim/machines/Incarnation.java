@@ -103,7 +103,8 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
     Choices worldChoices = world.simulation().choices("world").of(name);
     this.processor =
         new Processor(world, worldChoices.choice("turn"), this::isPaused, this::extraTurnNanos);
-    this.preemptions = new Preemptions(world, machine == null ? null : machine.process, name);
+    this.preemptions =
+        new Preemptions(world, processor, machine == null ? null : machine.process, name);
     this.wakeUps = new SpuriousWakeUps(this, name);
     this.platform = new SimPlatform(this);
   }
@@ -185,6 +186,16 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   @Override
   public long preemptionNanos(int site, Supplier<String> line) {
     return preemptions.nanosAt(site, line, alive);
+  }
+
+  @Override
+  public boolean preemptsAtField(int field) {
+    return preemptions.preemptsAtField(field);
+  }
+
+  @Override
+  public int extraPoolWorkers() {
+    return preemptions.extraPoolWorkers(jvm != null);
   }
 
   @Override

@@ -7,46 +7,33 @@ import dev.dcore.sim.campaign.Decimals;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.jvm.Collector;
-import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses where the threads of one simulated process are preempted, and for how long. A *site* is
-/// a place in the code at which a thread can be preempted. A *turn* lasts from when a thread is
-/// scheduled until it blocks or is preempted.
+/// Preempts the threads of one simulated process, with the [Strategy] that the seed draws. A *turn*
+/// lasts from when a thread is scheduled until it blocks or is preempted.
 ///
-/// The approach is based on PCT (Burckhardt et al., ASPLOS 2010), which delays threads at a few
-/// random steps of a run. PCT picks those steps uniformly, so in a server nearly all of them would
-/// fall in hot loops. This class favours rarely executed code instead: the *n*th visit to a site is
-/// preempted with probability *r*/*n*, where the seed determines the rate *r*.
-///
-/// Suppose that a bug needs *d* preemptions, at visits *n₁* to *n_d* of their sites. They all
-/// happen with probability *r^d*/(*n₁*⋯*n_d*), however long the rest of the run is.
+/// Any strategy but [RareCode] is a *surprise*, which a saved run must list in order to get it. A
+/// saved run therefore keeps its schedule when strategies are added.
 final class Preemptions {
+  /// The share of runs that use [RareCode], the only strategy that lets timers overtake a thread.
+  private static final double RARE_CODE_SHARE = 0.5;
 
-  /// Candidates for a run's rate *r*.
-  private static final List<Double> RATES = List.of(1 / 2.0, 1 / 4.0, 1 / 16.0, 1 / 64.0);
+  /// The share of the other runs that also preempt at contended fields.
+  private static final double FIELDS_SHARE = 0.5;
 
-  /// Each run picks one of these as its maximum delay. A delay of 1 ms lets other threads run, 30
-  /// ms also lets messages arrive, and 1 s also lets timers fire. Once fault injection has ended,
-  /// the maximum is always 1 ms, so that a test can expect progress.
-  private static final List<Duration> MAX_DELAYS =
-      List.of(Duration.ofMillis(1), Duration.ofMillis(30), Duration.ofSeconds(1));
+  /// The share of processes whose common pool has extra workers.
+  private static final double LARGE_POOL_SHARE = 0.5;
 
-  /// Delays are log-uniform between `maximum / 2^HALVINGS` and the maximum.
-  private static final int HALVINGS = 6;
+  /// The largest pool is that of a machine with eight processors.
+  private static final int EXTRA_WORKERS_MAX = 6;
 
-  /// The number of distinct values from which a delay is drawn.
-  private static final int STEPS = 1_000;
-
-  /// Defines the *delay budget*: a process's delays add up to at most [#BURST_NANOS] plus `1 /
-  /// BUDGET_DIVISOR` of the elapsed time.
-  private static final int BUDGET_DIVISOR = 4;
-
-  private static final long BURST_NANOS = Duration.ofSeconds(2).toNanos();
+  /// A field is *contended* until one thread has accessed it this many times in a row, and again
+  /// once another thread accesses it.
+  private static final int CONTENDED_ACCESSES = 16;
 
   /// A thread that visits one site this many times in one turn is considered to be spinning. It has
   /// used up a *time slice*, and briefly yields.
@@ -54,7 +41,8 @@ final class Preemptions {
 
   private static final long SPIN_NANOS = 20_000;
 
-  /// A loop that outlasts this many time slices stops yielding, and is reported as endless.
+  /// A loop that outlasts this many time slices stops yielding, so that the watchdog can report it
+  /// if it never ends.
   private static final int SLICES_MAX = 10_000;
 
   /// After this many time slices, the [Collector] checks whether a loop is filling the heap.
@@ -69,70 +57,42 @@ final class Preemptions {
   /// this long must be waiting for another thread.
   private static final int INITIALIZER_SPINS_MAX = 50 * SPINS_MAX;
 
-  private static final class Site {
-    final int number;
-    final Choice preempts;
-    long visits;
-
-    /// The number of consecutive turns in which a thread has spun at this site.
-    int slices;
-
-    private long turn;
-    private int visitsInTurn;
-
-    Site(int number, Choice preempts) {
-      this.number = number;
-      this.preempts = preempts;
-    }
-
-    // Counts a visit in the given turn, and returns whether the count has just reached `SPINS_MAX`
-    // or `INITIALIZER_SPINS_MAX`.
-    boolean spinsIn(long current) {
-      slices = turn != current && visitsInTurn < SPINS_MAX ? 0 : slices;
-      visitsInTurn = turn == current ? visitsInTurn + 1 : 1;
-      turn = current;
-      return visitsInTurn == SPINS_MAX || visitsInTurn == INITIALIZER_SPINS_MAX;
-    }
+  /// The recent accesses to one field, in all objects that have it.
+  private static final class Field {
+    int lastThread;
+    long accessesInRow;
   }
 
   private final World world;
   private final Simulation simulation;
+  private final Processor processor;
   private final @Nullable SimProcess process;
+  private final String name;
+  private final IntTable<Site> sites;
+  private final IntTable<Field> fields = new IntTable<>(_ -> new Field());
 
-  /// The random choices that decide whether to preempt. When the simulator minimizes (shrinks) a
-  /// failing run, it can turn off each preemption individually.
-  private final Choices decisions;
+  /// Null until a thread of the process reaches a site.
+  private @Nullable Strategy strategy;
 
-  /// Random streams for the delays. They are separate, so that a delay keeps its length when
-  /// shrinking removes other preemptions.
-  private final Choices delays;
-
+  private boolean preemptsFields;
   private @Nullable Boolean preemptsInitializers;
-  private double rate;
-  private Duration runMaxDelay = Duration.ZERO;
-
-  /// When the delay budget will be full again.
-  private long budgetFullNanos;
 
   /// When the last of the preempted threads resumes.
   private long lastResumeNanos;
-
-  /// The sites by number. This is a hand-written open-addressing hash table, because the lookup is
-  /// the hottest path of a run.
-  private @Nullable Site[] sites = new Site[16];
-
-  private int siteCount;
 
   /// Creates the preemption state for one lifetime of a process.
   ///
   /// @param process the process, or null for the test's own `main` code
   /// @param name the name of this lifetime ([Incarnation]), which selects its random streams
-  Preemptions(World world, @Nullable SimProcess process, String name) {
-    this.process = process;
+  Preemptions(World world, Processor processor, @Nullable SimProcess process, String name) {
     this.world = world;
     this.simulation = world.simulation();
-    this.decisions = simulation.choices("world").of(name).of("preemption");
-    this.delays = simulation.choices("preemption").of(name);
+    this.processor = processor;
+    this.process = process;
+    this.name = name;
+    Choices decisions = simulation.choices("world").of(name).of("preemption");
+    this.sites =
+        new IntTable<>(site -> new Site(site, decisions.choice(Integer.toUnsignedString(site))));
   }
 
   /// Returns how long to suspend the current thread at the site with this number, or 0 to let it
@@ -145,18 +105,61 @@ final class Preemptions {
     if (world.preemption() == Preemption.NONE) {
       return 0;
     }
-    Site site = sites[slotOf(number)];
-    site = site != null ? site : add(number);
-    long now = simulation.queue().nowNanos();
-    boolean withinBudget = alive && budgetFullNanos - now < BUDGET_DIVISOR * BURST_NANOS;
+    Site site = sites.get(number);
     site.visits++;
-    if (site.preempts.chance(withinBudget ? rate / (double) site.visits : 0)) {
-      return isInExemptInitializer() ? 0 : preempt(site, line.get(), now);
+    if (site.preempts.chance(alive ? strategy().probability(site, running()) : 0)) {
+      return isInExemptInitializer() ? 0 : preempt(site, line.get());
     }
-    boolean spins =
-        site.spinsIn(world.carrier().steps())
-            && site.visitsInTurn == (isInExemptInitializer() ? INITIALIZER_SPINS_MAX : SPINS_MAX);
-    return spins ? interruptLoop(site, line.get(), now) : 0;
+    return endsTimeSlice(site) ? interruptLoop(site, line.get()) : 0;
+  }
+
+  /// Records an access to a plain field, and returns whether it is a preemption point.
+  boolean preemptsAtField(int number) {
+    var _ = strategy();
+    if (!preemptsFields) {
+      return false;
+    }
+    Field field = fields.get(number);
+    int thread = running().number();
+    field.accessesInRow = field.lastThread == thread ? field.accessesInRow + 1 : 1;
+    field.lastThread = thread;
+    return field.accessesInRow <= CONTENDED_ACCESSES;
+  }
+
+  /// Draws how many workers the process's common pool has beyond the usual one. Without a second
+  /// worker, its tasks could not race. Without the runs that have only one, it would rarely starve.
+  ///
+  /// @param hasOwnClasses whether the process is known to run code with preemption points
+  int extraPoolWorkers(boolean hasOwnClasses) {
+    if (world.preemption() == Preemption.NONE
+        || world.preemptsNodes()
+        || (strategy == null && !hasOwnClasses)) {
+      return 0;
+    }
+    return simulation.choices("world").of(name).choice("common-pool").chance(LARGE_POOL_SHARE)
+        ? (int) simulation.choices("preemption").choice("workers").between(1, EXTRA_WORKERS_MAX)
+        : 0;
+  }
+
+  private Strategy strategy() {
+    if (strategy == null) {
+      strategy = drawStrategy();
+    }
+    return strategy;
+  }
+
+  /// Draws the run's strategy, which is the same for all processes. The product's own scenarios
+  /// look for timeouts between nodes, and always use [RareCode].
+  private Strategy drawStrategy() {
+    Choices run = simulation.choices("preemption");
+    Choice surprise = simulation.choices("world").of("preemption").choice("strategy");
+    if (world.preemptsNodes() || !surprise.chance(1 - RARE_CODE_SHARE)) {
+      return new RareCode(world, run, run.of(name));
+    }
+    preemptsFields = run.choice("fields").chance(FIELDS_SHARE);
+    return run.choice("strategy").below(2) == 0
+        ? new Priorities(world, processor, run.of(name))
+        : new Gates(world, processor, run);
   }
 
   /// Returns whether this run preempts static initializers. The first call decides that at random.
@@ -169,14 +172,26 @@ final class Preemptions {
   }
 
   private boolean isInExemptInitializer() {
-    return Objects.requireNonNull(world.carrier().running()).isInitializing()
-        && !preemptsInitializers();
+    return running().isInitializing() && !preemptsInitializers();
+  }
+
+  /// Counts a visit in the current turn, and returns whether it uses up the thread's time slice.
+  private boolean endsTimeSlice(Site site) {
+    long turn = world.carrier().steps();
+    if (site.turn != turn) {
+      site.slices = site.visitsInTurn < SPINS_MAX ? 0 : site.slices;
+      site.visitsInTurn = 0;
+      site.turn = turn;
+    }
+    return ++site.visitsInTurn >= SPINS_MAX
+        && site.visitsInTurn == (isInExemptInitializer() ? INITIALIZER_SPINS_MAX : SPINS_MAX);
   }
 
   /// Returns how long to suspend a spinning thread. The delay lasts until all preempted threads
   /// have resumed, because the loop may be waiting for one of them. For example, the consumer of a
   /// lock-free queue may be waiting for a preempted producer.
-  private long interruptLoop(Site site, String line, long now) {
+  private long interruptLoop(Site site, String line) {
+    long now = simulation.queue().nowNanos();
     if (line.isEmpty() || (++site.slices > SLICES_MAX && lastResumeNanos <= now)) {
       return 0;
     }
@@ -185,54 +200,37 @@ final class Preemptions {
     }
     long nanos = Math.max(SPIN_NANOS, lastResumeNanos - now);
     if (site.slices == 1) {
-      simulation.observer().interruptedLoop(process, describe(line + ", in a long loop,", nanos));
+      simulation
+          .observer()
+          .interruptedLoop(process, describe(line + ", in a long loop, for ", nanos));
     }
     return nanos;
   }
 
-  private long preempt(Site site, String line, long now) {
+  private long preempt(Site site, String line) {
+    // Finding the line is most of the cost, even if the thread cannot be preempted there.
+    world.switches().spend(1);
     if (line.isEmpty()) {
       return 0;
     }
-    Duration maxDelay = world.programFaults().haveEnded() ? MAX_DELAYS.getFirst() : runMaxDelay;
-    int step = delays.choice(site.number + "#" + site.visits).below(STEPS);
-    long nanos = (long) (maxDelay.toNanos() / StrictMath.pow(2, HALVINGS * step / (double) STEPS));
-    budgetFullNanos = Math.max(budgetFullNanos, now) + BUDGET_DIVISOR * nanos;
-    lastResumeNanos = Math.max(lastResumeNanos, now + nanos);
-    simulation.observer().preempted(process, describe(line, nanos));
-    return nanos;
+    Strategy.Pause pause = strategy().pause(site);
+    long resumeNanos = simulation.queue().nowNanos() + pause.nanos();
+    if (pause.endsWhenIdle()) {
+      processor.resumeWhenIdle(running(), resumeNanos);
+    } else {
+      lastResumeNanos = Math.max(lastResumeNanos, resumeNanos);
+    }
+    String place = line + (pause.endsWhenIdle() ? " for up to " : " for ");
+    simulation.observer().preempted(process, describe(place, pause.nanos()));
+    return pause.nanos();
   }
 
-  private String describe(String line, long nanos) {
-    String thread = Objects.requireNonNull(world.carrier().running()).name();
+  private String describe(String place, long nanos) {
     String millis = Decimals.of(nanos, 1_000_000, 2);
-    return ShownText.of("preempts \"" + thread + "\" at " + line + " for " + millis + " ms");
+    return ShownText.of("preempts \"" + running().name() + "\" at " + place + millis + " ms");
   }
 
-  private int slotOf(int number) {
-    int slot = (number * 0x9e3779b9) >>> Integer.numberOfLeadingZeros(sites.length - 1);
-    for (Site each = sites[slot]; each != null && each.number != number; each = sites[slot]) {
-      slot = (slot + 1) & (sites.length - 1);
-    }
-    return slot;
-  }
-
-  private Site add(int number) {
-    if (siteCount++ == 0) {
-      Choices runChoices = simulation.choices("preemption");
-      rate = RATES.get(runChoices.choice("rate").below(RATES.size()));
-      runMaxDelay = MAX_DELAYS.get(runChoices.choice("longest").below(MAX_DELAYS.size()));
-    } else if (2 * siteCount > sites.length) {
-      @Nullable Site[] oldSites = sites;
-      sites = new Site[2 * oldSites.length];
-      for (Site each : oldSites) {
-        if (each != null) {
-          sites[slotOf(each.number)] = each;
-        }
-      }
-    }
-    Site site = new Site(number, decisions.choice(Integer.toUnsignedString(number)));
-    sites[slotOf(number)] = site;
-    return site;
+  private SimThread running() {
+    return Objects.requireNonNull(world.carrier().running());
   }
 }

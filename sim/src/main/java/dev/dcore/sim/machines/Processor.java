@@ -6,6 +6,7 @@ import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.time.Event;
 import dev.dcore.sim.time.EventQueue;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Every turn costs a little virtual time. Otherwise threads that keep waking each other would stop
 /// the clock.
 final class Processor extends Event {
-  private static final long TURN_NANOS = 5_000;
+  static final long TURN_NANOS = 5_000;
 
   /// The delay after a yield, which usually means that the thread is polling.
   private static final long YIELD_NANOS = 100_000;
@@ -38,6 +39,10 @@ final class Processor extends Event {
   /// The threads that are waiting out a delay after a yield, by thread number. Each value is a
   /// token that identifies the scheduled wake-up. Removing the entry cancels that wake-up.
   private final Map<Integer, Object> delayed = new TreeMap<>();
+
+  /// The preempted threads that resume early if no thread is ready, with their deadlines.
+  private final Map<SimThread, Long> overtaken =
+      new TreeMap<>(Comparator.comparingInt(SimThread::number));
 
   /// The thread that must run next, because it is in a system call that stops the whole process.
   private @Nullable SimThread exclusiveThread;
@@ -60,6 +65,9 @@ final class Processor extends Event {
   void ready(SimThread thread, boolean yielded) {
     if (yielded) {
       SimThread.Delay delay = thread.takeDelay();
+      if (delay != null && delay.nanos() == SimThread.Delay.UNTIL_READY) {
+        return;
+      }
       exclusiveThread = delay != null && delay.exclusive() ? thread : exclusiveThread;
       Object token = new Object();
       delayed.put(thread.number(), token);
@@ -71,6 +79,7 @@ final class Processor extends Event {
             }
           });
     } else {
+      overtaken.remove(thread);
       ready.add(thread);
       if (thread.thread().isInterrupted()) {
         onInterrupt();
@@ -82,7 +91,35 @@ final class Processor extends Event {
   /// Cancels the next turn of a thread that has yielded.
   void withdraw(SimThread thread) {
     delayed.remove(thread.number());
+    overtaken.remove(thread);
     ready.remove(thread);
+  }
+
+  /// Lets the running thread, which is about to be preempted, resume before its deadline if no
+  /// other thread is ready.
+  void resumeWhenIdle(SimThread thread, long deadlineNanos) {
+    overtaken.put(thread, deadlineNanos);
+    world.grantTurn();
+  }
+
+  /// Whether a thread other than the running one could run now.
+  boolean hasRunnableThread() {
+    return !ready.isEmpty() || !overtaken.isEmpty();
+  }
+
+  /// Whether a fault makes each turn take longer. Extra turns would then intensify that fault.
+  boolean isSlow() {
+    return extraTurnNanos.getAsLong() > 0;
+  }
+
+  /// Resumes the overtaken threads that have the earliest deadline.
+  private void resumeOvertaken() {
+    Long earliest = Collections.min(overtaken.values());
+    for (SimThread thread : List.copyOf(overtaken.keySet())) {
+      if (overtaken.remove(thread, earliest) && delayed.remove(thread.number()) != null) {
+        ready.add(thread);
+      }
+    }
   }
 
   /// Sorts the ready threads if several were interrupted in one turn. A thread pool interrupts its
@@ -123,6 +160,9 @@ final class Processor extends Event {
     world.onTurn(next);
     carrier.step(next);
     world.programFaults().afterTurn(next);
+    if (ready.isEmpty() && !overtaken.isEmpty()) {
+      resumeOvertaken();
+    }
     wake();
   }
 }

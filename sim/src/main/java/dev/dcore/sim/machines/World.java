@@ -75,6 +75,12 @@ public final class World {
 
   private static final int FIRST_PORT = 7946;
 
+  /// Each preemption costs a stack walk. [Priorities] and [Gates] make about this many in a run,
+  /// plus one in [#TURNS_PER_SWITCH] turns, so that a large server stays fast.
+  private static final int SWITCHES_BURST = 2_000;
+
+  private static final int TURNS_PER_SWITCH = 16;
+
   /// Matches the parts of printed text that differ between otherwise equal runs: identity hashes,
   /// and the numbers of threads, timers and pools.
   private static final Pattern IDENTITY =
@@ -111,6 +117,7 @@ public final class World {
 
   private final Map<Integer, SimSockets> ports = new TreeMap<>();
   private final IpNetwork network;
+  private final Budget switches;
   private final List<Map.Entry<Object, Object>> shared = new ArrayList<>();
   private final ProgramFaults programFaults;
   private final Incarnation main;
@@ -124,6 +131,9 @@ public final class World {
   /// Maximum number of thread turns in the run. The default covers hours of an idle cluster.
   private long turnLimit = 20_000_000;
 
+  /// The number of turns that do not count towards the limit.
+  private long grantedTurns;
+
   /// Must be called on the carrier thread.
   public World(Simulation simulation, FaultChoice faults, Diary diary) {
     this.simulation = simulation;
@@ -131,6 +141,7 @@ public final class World {
     this.carrier =
         Invariant.present(Carrier.current(), "a World must be created on a carrier thread");
     this.shares = new Shares();
+    this.switches = new Budget(carrier::steps, SWITCHES_BURST, TURNS_PER_SWITCH);
     this.diary = diary;
     this.files =
         new SimFileSystem(spareDisk(), simulation.choices("world").of("files"), World::caller);
@@ -238,6 +249,20 @@ public final class World {
     carrier.preemptSharedClasses();
   }
 
+  boolean preemptsNodes() {
+    return carrier.preemptsSharedClasses();
+  }
+
+  /// The run's budget of preemptions, counted in turns.
+  Budget switches() {
+    return switches;
+  }
+
+  /// Allows for a turn that a strategy has added, so that a turn limit holds under any strategy.
+  void grantTurn() {
+    grantedTurns++;
+  }
+
   public Preemption preemption() {
     return preemption;
   }
@@ -303,7 +328,7 @@ public final class World {
           + " of virtual time without a timeout: if it is not deadlocked,"
           + " raise Simulated.waitLimit";
     }
-    if (carrier.steps() >= turnLimit) {
+    if (carrier.steps() - grantedTurns >= turnLimit) {
       return " has not ended after "
           + turnLimit
           + " thread turns: if it is not in an infinite loop, raise"
@@ -324,7 +349,14 @@ public final class World {
   private void failAsStuck(SimThread mainThread, String description) {
     List<SimThread> waiting =
         carrier.threads().stream().filter(each -> !each.isFrozen() && each.isUsers()).toList();
-    carrier.fail(Stacks.line(mainThread.stack()) + description, Stacks.withHolders(waiting));
+    String why =
+        carrier
+            .spinners
+            .firstLine()
+            .filter(_ -> queue.isEmpty())
+            .map(line -> line + " spins forever: no thread is left that could end its loop")
+            .orElse(Stacks.line(mainThread.stack()) + description);
+    carrier.fail(why, Stacks.withHolders(waiting));
   }
 
   Carrier carrier() {

@@ -19,6 +19,7 @@ final class Surprise {
   private static final Pattern NETWORK = Pattern.compile("network/([^:]+).*/([^/]+)");
   private static final Pattern DISK = Pattern.compile("world/(\\w+)/disk/(.*)");
   private static final Pattern THREAD_ORDER = Pattern.compile("world/([^/]+)(?:/life-\\d+)?/turn");
+  private static final Pattern POOL = Pattern.compile("world/([^/]+)(?:/life-\\d+)?/common-pool");
   private static final Pattern WALL_CLOCK = Pattern.compile("world/([^/]+)/wall-clock");
   private static final String PACE = "chaos/swarm/pace";
   private static final List<String> FAULT_PREFIXES =
@@ -62,6 +63,10 @@ final class Surprise {
     Matcher turn = THREAD_ORDER.matcher(label);
     if (turn.matches()) {
       return "a thread of " + turn.group(1) + " overtakes one that was ready before it";
+    }
+    Matcher pool = POOL.matcher(label);
+    if (pool.matches()) {
+      return "the common pool of " + pool.group(1) + " has several workers";
     }
     Matcher clock = WALL_CLOCK.matcher(label);
     if (clock.matches()) {

@@ -1,7 +1,7 @@
 package dev.dcore.sim.threads;
 
+import dev.dcore.sim.threads.patching.Exemption;
 import dev.dcore.sim.threads.patching.Patch;
-import dev.dcore.sim.threads.patching.Prefixes;
 import java.lang.StackWalker.StackFrame;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,15 +15,6 @@ import org.jspecify.annotations.Nullable;
 // therefore declare unused parameters if they precede one that it needs.
 @SuppressWarnings("UnusedVariable")
 final class AssertionHooks {
-  /// Libraries that catch assertion errors on purpose, to retry or to skip a test. An error is
-  /// ignored if one of these classes is on the stack.
-  private static final List<String> CATCHING_LIBRARIES =
-      List.of(
-          "org.assertj.core.api.Assumptions$",
-          "org.awaitility.core.",
-          "org.testcontainers.shaded.org.awaitility.core.",
-          "org.mockito.internal.verification.VerificationOverTimeImpl");
-
   private AssertionHooks() {}
 
   @Patch("java/lang/Throwable.fillInStackTrace()")
@@ -62,18 +53,23 @@ final class AssertionHooks {
         && !carrier.allowsCaughtAssertions
         && !carrier.isOver()
         && carrier.failure() == null
-        && carrier.really(() -> isFailure(error, raised))) {
+        && carrier.really(() -> isFailure(carrier, error, raised))) {
       carrier.home().failed(error);
       carrier.mayBeCaught = error;
     }
   }
 
-  private static boolean isFailure(Throwable error, boolean raised) {
+  private static boolean isFailure(Carrier carrier, Throwable error, boolean raised) {
     List<StackFrame> stack =
         StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
             .walk(frames -> frames.toList());
-    return stack.stream()
-            .noneMatch(frame -> Prefixes.match(CATCHING_LIBRARIES, frame.getClassName()))
-        && (raised || ErrorFlow.isRaised(error.getClass(), stack));
+    for (StackFrame frame : stack) {
+      String library = Exemption.CATCHES_ASSERTIONS.find(frame.getClassName());
+      if (library != null) {
+        carrier.unexplored.add("assertions caught by " + library);
+        return false;
+      }
+    }
+    return raised || ErrorFlow.isRaised(error.getClass(), stack);
   }
 }

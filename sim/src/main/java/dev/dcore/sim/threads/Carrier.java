@@ -73,8 +73,12 @@ public final class Carrier extends Thread {
   public final int[] hashCounters = new int[HASH_COUNTERS];
 
   final PreemptedThreads preempted = new PreemptedThreads(this);
+  public final Spinners spinners = new Spinners(this);
   public final Loads loads = new Loads(this);
   final List<RealThread> realThreads = new CopyOnWriteArrayList<>();
+
+  /// What exemptions have kept this run from exploring, such as `races inside org.slf4j`.
+  final Set<String> unexplored = new LinkedHashSet<>();
 
   private final List<Object> retainedObjects = new ArrayList<>();
   private final List<Class<?>> classesInUse = new ArrayList<>();
@@ -107,7 +111,7 @@ public final class Carrier extends Thread {
   private int unwindAttempts;
   private boolean unwindingObjectWait;
   public int clockReads;
-  boolean preemptsSharedClasses;
+  private boolean preemptsSharedClasses;
   boolean allowsCaughtAssertions;
 
   /// An assertion error that has been thrown but has not terminated its thread, so the program may
@@ -240,6 +244,7 @@ public final class Carrier extends Thread {
   /// Runs non-blocking work on behalf of the given process, which is called *visiting* it. The work
   /// sees that process's clock, and any threads that it creates belong to that process.
   public <T extends @Nullable Object> T visit(Home home, Supplier<T> work) {
+    spinners.onProgress();
     Home previous = visited;
     visited = home;
     try {
@@ -281,6 +286,14 @@ public final class Carrier extends Thread {
   /// Allows threads to be preempted also in classes that are shared between runs.
   public void preemptSharedClasses() {
     preemptsSharedClasses = true;
+  }
+
+  public boolean preemptsSharedClasses() {
+    return preemptsSharedClasses;
+  }
+
+  public List<String> unexplored() {
+    return List.copyOf(unexplored);
   }
 
   /// From now on, an `AssertionError` fails the run only if it ends a thread.
@@ -339,6 +352,7 @@ public final class Carrier extends Thread {
   }
 
   private void beginStep(SimThread thread) {
+    spinners.onStep(thread);
     running = thread;
     thread.locking = null;
     thread.clockReads = 0;

@@ -74,14 +74,17 @@ public final class ForkJoinHooks {
 
   // ------------------------------------------------------------------------------- the common pool
 
-  /// Creates a process's common pool, configured by that process's system properties. The test's
-  /// own pool gets unlimited parallelism, because its tasks represent independent clients.
+  /// Creates a process's common pool, configured by that process's system properties or else by the
+  /// seed. The test's own pool gets unlimited parallelism, because its tasks represent independent
+  /// clients.
   public static Object newCommonPool(Home home) {
     Object pool = Privates.create(COMMON, (byte) 0);
     Carrier carrier = Objects.requireNonNull(Carrier.current());
     carrier.pools.put(containerOf(pool), home);
     if (carrier.home().equals(carrier.mainHome())) {
       Privates.set(PARALLELISM, pool, UNLIMITED);
+    } else if (System.getProperty(TYPE + ".common.parallelism") == null) {
+      Privates.set(PARALLELISM, pool, Home.PROCESSORS - 1 + home.extraPoolWorkers());
     }
     return pool;
   }

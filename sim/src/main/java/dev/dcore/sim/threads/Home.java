@@ -41,6 +41,13 @@ public interface Home {
   /// @return how long to suspend the thread, or 0 to let it continue
   long preemptionNanos(int site, Supplier<String> line);
 
+  /// Called before the current thread accesses the plain field with this id. Returns whether the
+  /// access is a preemption point.
+  boolean preemptsAtField(int field);
+
+  /// Draws how many more workers the process's common pool has than [#PROCESSORS] would give it.
+  int extraPoolWorkers();
+
   /// Called before the current thread begins a wait that may end spuriously, so that the process
   /// can inject a spurious wake-up.
   ///

@@ -2,6 +2,7 @@ package dev.dcore.sim.threads;
 
 import dev.dcore.sim.threads.agent.Locking;
 import dev.dcore.sim.threads.patching.Bridge;
+import dev.dcore.sim.threads.patching.Exemption;
 import dev.dcore.sim.threads.patching.Prefixes;
 import java.util.EnumSet;
 import java.util.List;
@@ -25,25 +26,7 @@ final class Preemptibility {
   private static final StackWalker STACK =
       StackWalker.getInstance(EnumSet.of(StackWalker.Option.RETAIN_CLASS_REFERENCE), USUAL_DEPTH);
 
-  /// Program code must not be preempted while one of these classes is calling it. Some of them hold
-  /// a JVM-wide lock or a class loading lock during the call. Others make the call only during the
-  /// first run in a JVM, so a preemption there could not be reproduced.
-  private static final List<String> JVM_WIDE =
-      List.of(
-          "java.lang.ClassLoader",
-          "java.net.URLClassLoader",
-          "jdk.internal.loader.",
-          "java.lang.ClassValue",
-          "java.io.PrintStream",
-          "java.util.ResourceBundle",
-          "java.util.logging.");
-
   private static final String CONCURRENT_MAP = ConcurrentHashMap.class.getName();
-
-  /// The class of a `ConcurrentHashMap` bucket that has become a tree. It calls the program's
-  /// `equals` under a read lock. Writers wait for that lock in real time, so the call must not be
-  /// preempted.
-  private static final String TREE_BIN = CONCURRENT_MAP + "$TreeBin";
 
   /// Common classes that are known to hold no JVM-wide monitor when they call the program.
   private static final List<String> SAFE_CALLERS =
@@ -70,12 +53,12 @@ final class Preemptibility {
 
   /// The classification of a stack frame's class.
   ///
-  /// @param forbidsPreemption whether the frame forbids preemption
+  /// @param exemption the name under which the class forbids preemption, or null if it allows it
   /// @param isConcurrentMap whether the class is part of `ConcurrentHashMap`
   /// @param isUserCode whether the class belongs to the user's program
   /// @param hidesMonitors whether the class may enter a shared monitor without calling a hook
   private record Caller(
-      boolean forbidsPreemption,
+      @Nullable String exemption,
       boolean isConcurrentMap,
       boolean isUserCode,
       boolean hidesMonitors) {}
@@ -91,7 +74,7 @@ final class Preemptibility {
                   || (type.getClassLoader() != null
                       && Lineage.creatorOf(type.getClassLoader()) != null);
           return new Caller(
-              Prefixes.match(JVM_WIDE, name) || name.equals(TREE_BIN),
+              Exemption.ATOMIC_CALLBACKS.find(name),
               isConcurrentMap,
               Stacks.isUsers(name),
               isConcurrentMap || !(hasHooks || Prefixes.match(SAFE_CALLERS, name)));
@@ -129,6 +112,9 @@ final class Preemptibility {
     }
     Walk walk = new Walk(shared, carrier.home().jvm());
     STACK.forEach(walk);
+    if (walk.exemption != null) {
+      carrier.unexplored.add("races in calls from " + walk.exemption);
+    }
     return walk.forbidsPreemption || holdsLastingMonitor(thread, walk.hidesMonitors)
         ? ""
         : format.apply(walk);
@@ -148,6 +134,7 @@ final class Preemptibility {
     /// inside a queue or a lock is rarely informative.
     private StackWalker.@Nullable StackFrame outer;
 
+    @Nullable String exemption;
     boolean forbidsPreemption;
     boolean hidesMonitors;
 
@@ -183,8 +170,9 @@ final class Preemptibility {
           outer = frame;
         }
         hidesMonitors |= caller.hidesMonitors;
+        exemption = caller.exemption;
         forbidsPreemption =
-            caller.forbidsPreemption
+            exemption != null
                 || (shared && caller.isConcurrentMap)
                 || (jvm != null && caller.isUserCode && isTestClass(type, jvm));
       }

@@ -32,6 +32,20 @@ public final class PreemptionHooks {
     /// A plain preemption point.
     POINT("point", CD_int, CD_boolean),
 
+    /// A preemption point that applies only in some runs, while a plain field is contended. The
+    /// hook receives the IDs of the field and of the site.
+    FIELD("fieldPoint", CD_int, CD_int),
+
+    /// Called at the top of a spin loop. See [Spinners].
+    SPIN("spinRepeats"),
+
+    /// Called when a thread leaves a spin loop.
+    SPIN_END("spinEnds"),
+
+    /// Called at the start of a method that lacks its preemption points. The hook receives the text
+    /// that reports this.
+    EXEMPT("exemptCode", CD_String),
+
     /// A preemption point at a field access or call that could not be classified when the class was
     /// rewritten. The hook receives the class and the member, and preempts only if threads can
     /// communicate through that member.
@@ -122,6 +136,22 @@ public final class PreemptionHooks {
     }
   }
 
+  static void exemptCode(Carrier carrier, String gap) {
+    carrier.unexplored.add(gap);
+  }
+
+  /// Counts an access only where a point would count, because other code, such as a class loader,
+  /// does not run again when classes are reused.
+  static void fieldPoint(Carrier carrier, int field, int site) {
+    SimThread thread = carrier.running();
+    if (thread != null
+        && carrier.where() == Where.THREAD
+        && !carrier.loads.includes(thread)
+        && thread.home.preemptsAtField(field)) {
+      point(carrier, site, false);
+    }
+  }
+
   static void collectionPoint(
       Carrier carrier, @Nullable Object collection, int site, boolean shared) {
     if (collection != null && isThreadSafe(collection.getClass())) {
@@ -174,7 +204,7 @@ public final class PreemptionHooks {
     SimThread thread = carrier.running();
     if (thread == null
         || thread.boosted
-        || (shared && !carrier.preemptsSharedClasses)
+        || (shared && !carrier.preemptsSharedClasses())
         || carrier.where() != Where.THREAD
         || carrier.loads.handlePreemptionPoint(thread)
         || (thread.mayBeInitializing && SharedState.initializesSharedClass())) {

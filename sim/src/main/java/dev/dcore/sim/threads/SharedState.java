@@ -1,7 +1,6 @@
 package dev.dcore.sim.threads;
 
-import dev.dcore.sim.threads.patching.Prefixes;
-import java.util.List;
+import dev.dcore.sim.threads.patching.Exemption;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 public final class SharedState {
   private static final StackWalker STACK =
       StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
-
-  private static final List<String> JVM_WIDE_OUTPUT =
-      List.of("java.lang.Module", "sun.misc.Unsafe", "ch.qos.logback.", "org.slf4j.");
 
   static {
     // Walk the stack once now, to preload the classes that a walk needs. Later walks happen inside
@@ -48,7 +44,8 @@ public final class SharedState {
                 frames
                     .map(StackWalker.StackFrame::getDeclaringClass)
                     .anyMatch(
-                        type -> Prefixes.match(JVM_WIDE_OUTPUT, type.getName()) && isShared(type)));
+                        type ->
+                            Exemption.JVM_WIDE_OUTPUT.covers(type.getName()) && isShared(type)));
   }
 
   public static boolean initializesSharedClass() {

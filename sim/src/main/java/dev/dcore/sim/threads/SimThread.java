@@ -85,9 +85,18 @@ public final class SimThread implements Executor {
   /// How long the thread's next yield lasts. It simulates device latency or a preemption.
   ///
   /// @param exclusive whether the other threads of its process wait too
-  public record Delay(long nanos, boolean exclusive) {}
+  public record Delay(long nanos, boolean exclusive) {
+    /// The length of a delay that only a call of [Home#ready] ends.
+    public static final long UNTIL_READY = Long.MAX_VALUE;
+  }
 
   @Nullable Delay delay;
+
+  /// The iterations of the spin loop that the thread is in, or 0. See [Spinners].
+  long spins;
+
+  /// The run's progress when this thread last spun.
+  long progressSeen;
 
   /// Number of clock reads since the thread last blocked. A [Delay] does not reset the count.
   public long clockReads;

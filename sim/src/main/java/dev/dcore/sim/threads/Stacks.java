@@ -1,6 +1,7 @@
 package dev.dcore.sim.threads;
 
 import dev.dcore.sim.threads.patching.Bridge;
+import dev.dcore.sim.threads.patching.Exemption;
 import dev.dcore.sim.threads.patching.Prefixes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,27 +15,6 @@ import java.util.stream.Stream;
 /// Classifies stack frames as the user's program, a library or dcore itself, and formats stack
 /// traces for failure reports.
 public final class Stacks {
-  private static final List<String> LIBRARIES =
-      List.of(
-          "java.",
-          "javax.",
-          "jdk.",
-          "sun.",
-          "com.sun.",
-          "ch.qos.logback.",
-          "org.slf4j.",
-          "com.fasterxml.",
-          "io.micrometer.",
-          "io.netty.",
-          "org.bouncycastle.",
-          "org.junit.",
-          "org.opentest4j.",
-          "org.assertj.",
-          "org.awaitility.",
-          "org.hamcrest.",
-          "org.mockito.",
-          "org.apache.maven.");
-
   private static final List<String> DCORE =
       List.of(
           "dev.dcore.kernel.",
@@ -52,8 +32,6 @@ public final class Stacks {
           "dev.dcore.sim.program.Simulated",
           "dev.dcore.sim.program.ProgramRun",
           "dev.dcore.sim.program.Replay");
-
-  private static final List<String> LOGGERS = List.of("ch.qos.logback.", "org.slf4j.");
 
   private static final String THREADS_PACKAGE = Stacks.class.getPackageName();
   private static final List<String> SIMULATOR =
@@ -73,7 +51,7 @@ public final class Stacks {
   private Stacks() {}
 
   private static boolean isLibrary(StackTraceElement frame) {
-    return Prefixes.match(LIBRARIES, frame.getClassName());
+    return Exemption.NOT_USER_CODE.covers(frame.getClassName());
   }
 
   /// Whether the current call into the JDK comes from the user's program, rather than from dcore.
@@ -94,7 +72,8 @@ public final class Stacks {
                 frames
                     .map(StackWalker.StackFrame::getClassName)
                     .filter(
-                        type -> !Prefixes.match(LIBRARIES, type) && !Prefixes.match(skipped, type))
+                        type ->
+                            !Exemption.NOT_USER_CODE.covers(type) && !Prefixes.match(skipped, type))
                     .findFirst()
                     .map(type -> !Prefixes.match(DCORE, type))
                     .orElse(true));
@@ -111,7 +90,7 @@ public final class Stacks {
   }
 
   static boolean isLogging(StackTraceElement... stack) {
-    return Stream.of(stack).anyMatch(frame -> Prefixes.match(LOGGERS, frame.getClassName()));
+    return Stream.of(stack).anyMatch(frame -> Exemption.NODE_LOGGER.covers(frame.getClassName()));
   }
 
   /// If dcore's own code is calling a logger on this thread, returns the name of the calling class.
@@ -120,7 +99,7 @@ public final class Stacks {
     boolean insideLogger = false;
     for (StackTraceElement frame : Thread.currentThread().getStackTrace()) {
       String type = frame.getClassName();
-      if (Prefixes.match(LOGGERS, type)) {
+      if (Exemption.NODE_LOGGER.covers(type)) {
         insideLogger = true;
       } else if (isUsers(frame)) {
         break;
@@ -137,7 +116,7 @@ public final class Stacks {
   }
 
   public static boolean isUsers(String type) {
-    return !Prefixes.match(LIBRARIES, type) && !Prefixes.match(DCORE, type);
+    return !Exemption.NOT_USER_CODE.covers(type) && !Prefixes.match(DCORE, type);
   }
 
   /// Whether the innermost frame that is not library code belongs to the user's program.

@@ -14,6 +14,7 @@ public final class ThreadParts {
         ForkJoinHooks.class,
         AssertionHooks.class,
         PreemptionHooks.class,
+        Spinners.class,
         JdkMonitors.class,
         ProcessMonitors.class,
         WakeUpHooks.class,

@@ -20,6 +20,7 @@ import dev.dcore.sim.threads.jvm.JdkStatics;
 import dev.dcore.sim.threads.jvm.JvmParts;
 import dev.dcore.sim.threads.patching.Bridge;
 import dev.dcore.sim.threads.patching.CopiedClasses;
+import dev.dcore.sim.threads.patching.Exemption;
 import dev.dcore.sim.threads.patching.JdkAccesses;
 import dev.dcore.sim.threads.patching.JdkPatches;
 import dev.dcore.sim.threads.patching.Patch;
@@ -163,7 +164,7 @@ public final class Installation implements ClassFileTransformer {
     needed.addAll(ClassParts.preloaded());
     needed.addAll(JvmParts.preloaded());
     needed.addAll(List.of(Patch.class, Prefixes.class, CopiedClasses.class, Descriptors.class));
-    needed.addAll(List.of(Locking.class, Privates.class, ClassFiles.class));
+    needed.addAll(List.of(Locking.class, Privates.class, ClassFiles.class, Exemption.class));
     for (Class<?> type : needed) {
       Class.forName(type.getName(), true, type.getClassLoader());
     }

@@ -2,13 +2,12 @@ package dev.dcore.sim.threads.jvm;
 
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.SharedState;
+import dev.dcore.sim.threads.patching.Exemption;
 import dev.dcore.sim.threads.patching.Patch;
-import dev.dcore.sim.threads.patching.Prefixes;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Gives each simulated process its own `System.in`, `out` and `err`.
@@ -23,16 +22,14 @@ public final class StandardStreams {
   private static final String OUT = "System.out";
   private static final String ERR = "System.err";
 
-  private static final List<String> LOGGERS =
-      List.of("ch.qos.logback.", "org.slf4j.", "org.apache.logging.", "java.util.logging.");
-
   private StandardStreams() {}
 
   /// Returns whether the calling thread is inside a logging library. If so, its output depends on
   /// the configured log levels.
   public static boolean isLogging() {
     return StackWalker.getInstance(StackWalker.Option.DROP_METHOD_INFO)
-        .walk(frames -> frames.anyMatch(frame -> Prefixes.match(LOGGERS, frame.getClassName())));
+        .walk(
+            frames -> frames.anyMatch(frame -> Exemption.LOG_OUTPUT.covers(frame.getClassName())));
   }
 
   /// Returns the caller's `System.in`. For a simulated process it is empty by default, as for a

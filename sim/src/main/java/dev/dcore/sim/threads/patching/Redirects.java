@@ -142,16 +142,8 @@ public final class Redirects {
   private static final List<String> JDK_WITH_HASHES =
       List.of("java/util/", "java/lang/", "jdk/internal/util/");
 
-  /// Libraries whose calls are never redirected. They outlive a simulation run, so they must keep
-  /// using the real clock.
-  private static final List<String> UNTOUCHED =
-      List.of(
-          "dev/dcore/sim/threads/",
-          "ch/qos/logback/",
-          "org/junit/",
-          "org/apache/maven/",
-          "org/gradle/",
-          "org/jacoco/");
+  /// The hooks themselves, which make the real calls.
+  private static final String HOOKS = "dev/dcore/sim/threads/";
 
   private Redirects() {}
 
@@ -166,7 +158,7 @@ public final class Redirects {
   @SuppressWarnings("ReferenceEquality")
   public static List<Call> of(String name, @Nullable ClassLoader loader) {
     if (loader != null && loader != ClassLoader.getPlatformClassLoader()) {
-      if (Prefixes.match(UNTOUCHED, name)) {
+      if (name.startsWith(HOOKS) || Exemption.REAL_CLOCK.covers(name.replace('/', '.'))) {
         return List.of();
       }
       return name.contains("io/netty/") ? FOR_SHARED_NETTY : THREADS;
