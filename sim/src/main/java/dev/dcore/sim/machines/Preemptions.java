@@ -16,18 +16,13 @@ import org.jspecify.annotations.Nullable;
 /// Preempts the threads of one simulated process, with the [Strategy] that the seed draws. A *turn*
 /// lasts from when a thread is scheduled until it blocks or is preempted.
 ///
+/// Strategies take turns from seed to seed, so that even a short campaign uses all of them. Odd
+/// seeds use [RareCode]. Even seeds use [Priorities] or [Gates], whose pauses are short enough to
+/// apply at contended fields too, and enlarge the common pool.
+///
 /// Any strategy but [RareCode] is a *surprise*, which a saved run must list in order to get it. A
 /// saved run therefore keeps its schedule when strategies are added.
 final class Preemptions {
-  /// The share of runs that use [RareCode], the only strategy that lets timers overtake a thread.
-  private static final double RARE_CODE_SHARE = 0.5;
-
-  /// The share of the other runs that also preempt at contended fields.
-  private static final double FIELDS_SHARE = 0.5;
-
-  /// The share of processes whose common pool has extra workers.
-  private static final double LARGE_POOL_SHARE = 0.5;
-
   /// The largest pool is that of a machine with eight processors.
   private static final int EXTRA_WORKERS_MAX = 6;
 
@@ -74,7 +69,6 @@ final class Preemptions {
   /// Null until a thread of the process reaches a site.
   private @Nullable Strategy strategy;
 
-  private boolean preemptsFields;
   private @Nullable Boolean preemptsInitializers;
 
   /// When the last of the preempted threads resumes.
@@ -115,8 +109,7 @@ final class Preemptions {
 
   /// Records an access to a plain field, and returns whether it is a preemption point.
   boolean preemptsAtField(int number) {
-    var _ = strategy();
-    if (!preemptsFields) {
+    if (strategy() instanceof RareCode) {
       return false;
     }
     Field field = fields.get(number);
@@ -131,12 +124,9 @@ final class Preemptions {
   ///
   /// @param hasOwnClasses whether the process is known to run code with preemption points
   int extraPoolWorkers(boolean hasOwnClasses) {
-    if (world.preemption() == Preemption.NONE
-        || world.preemptsNodes()
-        || (strategy == null && !hasOwnClasses)) {
-      return 0;
-    }
-    return simulation.choices("world").of(name).choice("common-pool").chance(LARGE_POOL_SHARE)
+    return world.preemption() != Preemption.NONE
+            && (hasOwnClasses || strategy != null)
+            && inEvenSeeds(simulation.choices("world").of(name).choice("common-pool"))
         ? (int) simulation.choices("preemption").choice("workers").between(1, EXTRA_WORKERS_MAX)
         : 0;
   }
@@ -148,18 +138,20 @@ final class Preemptions {
     return strategy;
   }
 
-  /// Draws the run's strategy, which is the same for all processes. The product's own scenarios
-  /// look for timeouts between nodes, and always use [RareCode].
   private Strategy drawStrategy() {
     Choices run = simulation.choices("preemption");
-    Choice surprise = simulation.choices("world").of("preemption").choice("strategy");
-    if (world.preemptsNodes() || !surprise.chance(1 - RARE_CODE_SHARE)) {
+    if (!inEvenSeeds(simulation.choices("world").of("preemption").choice("strategy"))) {
       return new RareCode(world, run, run.of(name));
     }
-    preemptsFields = run.choice("fields").chance(FIELDS_SHARE);
-    return run.choice("strategy").below(2) == 0
+    return simulation.seed() % 4 != 0
         ? new Priorities(world, processor, run.of(name))
         : new Gates(world, processor, run);
+  }
+
+  /// Draws a surprise that every even seed has, unless shrinking has removed it. The product's own
+  /// scenarios never have it, because they need long delays between nodes.
+  private boolean inEvenSeeds(Choice surprise) {
+    return simulation.seed() % 2 == 0 && !world.preemptsNodes() && surprise.chance(1);
   }
 
   /// Returns whether this run preempts static initializers. The first call decides that at random.

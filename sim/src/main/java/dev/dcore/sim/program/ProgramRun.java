@@ -11,6 +11,7 @@ import dev.dcore.sim.machines.World;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.service.Trial;
 import dev.dcore.sim.story.Story;
+import dev.dcore.sim.story.Unexplored;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.install.Installation;
@@ -64,6 +65,7 @@ final class ProgramRun {
     World world = new World(simulation, trial.faults(), recorderFactory.apply(simulation));
     startedWorld = world;
     world.run(this::runMain);
+    carrier.unexplored().forEach(gap -> simulation.observer().noted(new Unexplored(gap)));
     warn(world);
     warnings = world.warnings();
     String details = collectFailureDetails(world);

@@ -105,6 +105,7 @@ public final class Findings {
   private final Map<String, Boolean> reached = new LinkedHashMap<>();
 
   private final SortedSet<String> runWarnings = new TreeSet<>();
+  private final SortedSet<String> exemptions = new TreeSet<>();
   private final Map<String, Failure> failures = new TreeMap<>();
   private final Map<String, Restarts> restarts = new LinkedHashMap<>();
 
@@ -123,6 +124,7 @@ public final class Findings {
     hasMachines |= run.hasMachines();
     addEvents(run.faults(), run.reached());
     runWarnings.addAll(run.warnings());
+    exemptions.addAll(run.exemptions());
     run.applicationFailures()
         .forEach(why -> add(new Restarts(why, 1, new TreeSet<>(List.of(run.seed())))));
   }
@@ -145,6 +147,7 @@ public final class Findings {
     hasMachines |= other.hasMachines;
     addEvents(other.faults, other.reached);
     runWarnings.addAll(other.runWarnings);
+    exemptions.addAll(other.exemptions);
     other.failures.values().forEach(this::add);
     other.restarts.values().forEach(this::add);
     nondeterminism = nondeterminism == null ? other.nondeterminism : nondeterminism;
@@ -158,6 +161,10 @@ public final class Findings {
 
   public void addWarning(String text) {
     runWarnings.add(text);
+  }
+
+  public void addExemption(String gap) {
+    exemptions.add(gap);
   }
 
   /// Records how two runs of one seed differed. Only the first such description is kept.
@@ -189,6 +196,11 @@ public final class Findings {
   /// Returns the warnings of individual runs, each once.
   public List<String> runWarnings() {
     return List.copyOf(runWarnings);
+  }
+
+  /// Returns what the runs did not explore because they met exempt classes.
+  public List<String> exemptions() {
+    return List.copyOf(exemptions);
   }
 
   public @Nullable String nondeterminism() {

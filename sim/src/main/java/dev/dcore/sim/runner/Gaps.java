@@ -89,6 +89,7 @@ public final class Gaps {
       case FIELDS -> {}
     }
     gaps.add("weak memory");
+    gaps.addAll(findings.exemptions());
     if (totals.skipped() > 0) {
       gaps.add(Plural.of(totals.skipped(), "skipped run"));
     }

@@ -7,6 +7,7 @@ import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.story.ApplicationFailure;
 import dev.dcore.sim.story.Caveat;
+import dev.dcore.sim.story.Unexplored;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class RunNotes implements Observer {
   private final Queue<String> applicationFailures = new ConcurrentLinkedQueue<>();
   private final Queue<String> warnings = new ConcurrentLinkedQueue<>();
+  private final Queue<String> exemptions = new ConcurrentLinkedQueue<>();
   private volatile @Nullable Simulation simulation;
 
   /// Begins to observe a simulation that has not started yet.
@@ -36,6 +38,8 @@ public final class RunNotes implements Observer {
   public void noted(TraceEvent event) {
     if (event instanceof Caveat(String message)) {
       warnings.add(message);
+    } else if (event instanceof Unexplored(String gap)) {
+      exemptions.add(gap);
     } else if (event instanceof ApplicationFailure(String message)) {
       applicationFailures.add(message);
     }
@@ -61,6 +65,7 @@ public final class RunNotes implements Observer {
         outcome.faults(),
         List.copyOf(applicationFailures),
         List.copyOf(warnings),
+        List.copyOf(exemptions),
         outcome.lately(),
         Collections.emptyMap());
   }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param faults how many faults of each kind had an effect; empty if fault injection never started
 /// @param applicationFailures describes each exception that ended an application, process or thread
 /// @param warnings conditions that may have hidden a bug
+/// @param exemptions what the run did not explore because it met exempt classes
 /// @param recentEvents the last events, one per line
 /// @param reached for each `sometimes` property, whether it ever held in this run
 public record RunResult(
@@ -31,6 +32,7 @@ public record RunResult(
     Map<FaultKind, Integer> faults,
     List<String> applicationFailures,
     List<String> warnings,
+    List<String> exemptions,
     List<String> recentEvents,
     Map<String, Boolean> reached) {
   /// Creates a result that has only a verdict, with no trace or statistics.
@@ -44,6 +46,7 @@ public record RunResult(
         0,
         false,
         Collections.emptyMap(),
+        List.of(),
         List.of(),
         List.of(),
         List.of(),
@@ -88,6 +91,7 @@ public record RunResult(
         faults,
         applicationFailures,
         warnings,
+        exemptions,
         recentEvents,
         reached);
   }

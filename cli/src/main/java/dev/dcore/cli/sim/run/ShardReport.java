@@ -86,6 +86,7 @@ record ShardReport(
         .with("preemption", findings.subject().preemption().name())
         .with("reached", findings.reached())
         .with("warnings", findings.runWarnings())
+        .with("exemptions", findings.exemptions())
         .with("shortest", shortest(findings));
   }
 
@@ -163,6 +164,7 @@ record ShardReport(
       findings.markIncomplete();
     }
     shard.texts("warnings").forEach(findings::addWarning);
+    shard.textsOrNone("exemptions").forEach(findings::addExemption);
     findings.addEvents(readFaults(json.object("faults")), readReached(shard.object("reached")));
     for (JsonObject each : json.list("restarts")) {
       findings.add(new Restarts(each.exact("why"), each.number("times"), readSeeds(each)));
@@ -214,6 +216,7 @@ record ShardReport(
             nanos,
             false,
             Map.of(),
+            List.of(),
             List.of(),
             List.of(),
             json.textsOrNone("events"),

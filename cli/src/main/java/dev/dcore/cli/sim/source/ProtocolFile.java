@@ -235,6 +235,7 @@ public record ProtocolFile(CompiledSource source, Method simulate) implements So
         cluster.faults(),
         List.of(),
         List.of(),
+        List.of(),
         cluster.lately(),
         cluster.reached());
   }
