@@ -344,11 +344,10 @@ public final class Preemptible implements CodeTransform {
   }
 
   private void watchSpinLoop(CodeBuilder code) {
-    if (spinLoops != null && spinLoops.isExit(index)) {
-      Hook.SPIN_END.call(code);
-    }
     if (spinLoops != null && spinLoops.isTop(index)) {
-      Hook.SPIN.call(code);
+      Hook.SPIN.call(code.loadConstant(index));
+    } else if (spinLoops != null && spinLoops.isExit(index)) {
+      Hook.SPIN_END.call(code);
     }
     index++;
   }

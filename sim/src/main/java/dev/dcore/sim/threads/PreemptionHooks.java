@@ -36,8 +36,8 @@ public final class PreemptionHooks {
     /// hook receives the IDs of the field and of the site.
     FIELD("fieldPoint", CD_int, CD_int),
 
-    /// Called at the top of a spin loop. See [Spinners].
-    SPIN("spinRepeats"),
+    /// Called at the top of a spin loop, with its position in the method. See [Spinners].
+    SPIN("spinRepeats", CD_int),
 
     /// Called when a thread leaves a spin loop.
     SPIN_END("spinEnds"),

@@ -95,6 +95,9 @@ public final class SimThread implements Executor {
   /// The iterations of the spin loop that the thread is in, or 0. See [Spinners].
   long spins;
 
+  /// The position of that loop in its method.
+  int spinLoop;
+
   /// The run's progress when this thread last spun.
   long progressSeen;
 

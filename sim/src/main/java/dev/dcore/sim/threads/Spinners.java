@@ -27,10 +27,13 @@ public final class Spinners {
     this.carrier = carrier;
   }
 
-  /// The hook at the top of a spin loop.
-  static void spinRepeats(Carrier carrier) {
+  /// The hook at the top of a spin loop, which may also be the exit of another.
+  static void spinRepeats(Carrier carrier, int loop) {
     SimThread thread = carrier.running();
-    if (thread != null && ++thread.spins >= SPINNING_ITERATIONS) {
+    if (thread != null && thread.spinLoop != loop) {
+      thread.spinLoop = loop;
+      spinEnds(carrier);
+    } else if (thread != null && ++thread.spins >= SPINNING_ITERATIONS) {
       carrier.spinners.onIteration(thread);
     }
   }

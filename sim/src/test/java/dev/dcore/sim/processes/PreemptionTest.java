@@ -198,7 +198,7 @@ final class PreemptionTest {
     "field, FIELDS, true",
     "array, FIELDS, true",
     "list, FIELDS, true",
-    "list, SYNCHRONIZATION, false",
+    "list, SYNCHRONIZATION, true",
     "lock, NONE, false"
   })
   void theOptionSelectsThePoints(String how, Preemption where, boolean found) {

@@ -1,0 +1,116 @@
+package dev.dcore.sim.processes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.sim.program.Simulated;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Checks that endless spins are told apart from long waits and long computations.
+@Tag("slow")
+final class SpinLoopsTest {
+  /// Two threads spin. With a second argument, `main` releases them after ten minutes.
+  @SuppressWarnings("LoopConditionChecker")
+  static final class Spins {
+    final AtomicBoolean locked = new AtomicBoolean(true);
+    volatile long version = 1;
+    boolean plain;
+
+    void main(String[] arguments) throws InterruptedException {
+      for (int i = 0; i < 2; i++) {
+        new Thread(() -> spin(arguments[0])).start();
+      }
+      Thread.sleep(Duration.ofMinutes(10));
+      if (arguments.length > 1) {
+        plain = true;
+        version = 2;
+        locked.set(false);
+      }
+    }
+
+    void spin(String how) {
+      switch (how) {
+        case "compare" -> {
+          while (!locked.compareAndSet(false, true)) {
+            Thread.onSpinWait();
+          }
+        }
+        case "swap" -> {
+          while (true) {
+            if (!locked.getAndSet(true)) {
+              break;
+            }
+          }
+        }
+        case "reread" -> {
+          long seen = version;
+          while (seen % 2 != 0) {
+            seen = version;
+          }
+        }
+        default -> {
+          while (!plain) {}
+        }
+      }
+      locked.set(false);
+      Trials.say("through");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"compare", "swap", "reread", "plain"})
+  void aSpinThatNothingCanEndFails(String how) {
+    String why =
+        Trials.calmly(_ -> Simulated.machine("one").start(Spins.class, how).awaitExit()).why();
+
+    assertTrue(why.matches("SpinLoopsTest.java:\\d+ spins forever.*"), why);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"compare", "swap", "reread", "plain"})
+  void aSpinEndsWhenItIsReleasedMuchLater(String how) {
+    assertEquals(List.of("through", "through"), Trials.saidBy(Spins.class, how, "release"));
+  }
+
+  /// Each loop keeps its progress in another place.
+  static final class Computes {
+    static final int STEPS = 50_000;
+
+    record Link(Link next) {}
+
+    volatile boolean stopped;
+    int field;
+
+    void main() {
+      AtomicInteger atomic = new AtomicInteger();
+      Link chain = null;
+      for (long i = 0; i < STEPS && !stopped; i++) {}
+      while (field < STEPS) {
+        field++;
+      }
+      while (atomic.getAndIncrement() < STEPS) {}
+      while (atomic.get() > 0 && atomic.compareAndSet(atomic.get(), atomic.get() - 1)) {}
+      for (int i = 0; i < STEPS; i = !stopped ? i + 1 : field) {}
+      for (int i = 0; i < STEPS; i++) {
+        while (!atomic.compareAndSet(i, i + 1)) {}
+        chain = new Link(chain);
+      }
+      while (chain != null) {
+        chain = chain.next;
+      }
+      Trials.say(atomic);
+    }
+  }
+
+  @Test
+  void aLongComputationIsNoSpin() {
+    assertEquals(List.of("50000"), Trials.saidBy(Computes.class));
+  }
+}
