@@ -16,6 +16,7 @@ module dev.dcore.sim {
   requires jdk.management;
   requires static jdk.attach;
   requires static org.junit.jupiter.api;
+  requires static org.junit.platform.launcher;
 
   exports dev.dcore.sim.runtime;
   exports dev.dcore.sim.time;
@@ -46,6 +47,8 @@ module dev.dcore.sim {
   exports dev.dcore.sim.campaign to
       dev.dcore.cli;
   exports dev.dcore.sim.runner to
+      dev.dcore.cli;
+  exports dev.dcore.sim.jupiter to
       dev.dcore.cli;
   exports dev.dcore.sim.guided to
       dev.dcore.cli;

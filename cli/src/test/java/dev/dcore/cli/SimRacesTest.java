@@ -111,6 +111,59 @@ final class SimRacesTest {
     assertEquals(0, ended.exitCode(), ended.out() + ended.err());
   }
 
+  /// Release 0.5 printed these options and this event. The seed alone now has another strategy.
+  @Test
+  void aSavedRunOfAnEarlierReleaseKeepsItsSchedule() {
+    String out =
+        run(
+                SOURCES.resolve("LockOrder.java"),
+                "--seed=14",
+                "--only=world/main/preemption/2763680012")
+            .out();
+
+    assertTrue(out.contains("deadlock: two threads"), out);
+    assertTrue(out.contains("preempts \"first\" at LockOrder.java:15 for 9.17 ms"), out);
+  }
+
+  @Test
+  void onlyTheExemptionsThatRunsMetAreListed() throws IOException {
+    String source =
+        """
+        package shaded.com.google.common.cache;
+
+        class LocalCache {
+          volatile int hits;
+
+          void main() {
+            hits++;
+          }
+        }
+        """;
+    Path file = directory.resolve("LocalCache.java");
+
+    String copy = run(Files.writeString(file, source), "--runs=2").out();
+    String own =
+        run(Files.writeString(file, source.replace("google", "example")), "--runs=2").out();
+
+    assertTrue(copy.contains("; races inside shaded.com.google.common.cache.LocalCache\n"), copy);
+    assertTrue(own.contains("not explored") && !own.contains("races inside"), own);
+  }
+
+  @Test
+  void aSpinLockThatIsNeverReleasedFails() throws IOException {
+    String source =
+        """
+        void main() {
+          var locked = new AtomicBoolean(true);
+          do {} while (!locked.compareAndSet(false, true));
+        }
+        """;
+
+    String out = run(Files.writeString(directory.resolve("Spin.java"), source), "--runs=4").out();
+
+    assertTrue(out.contains("4 of 4 runs fail") && out.contains("Spin.java:3 spins forever"), out);
+  }
+
   @Test
   void withoutPreemptionThreadsSwitchOnlyWhereTheyBlock() {
     Ended ended = run(SOURCES.resolve("LockOrder.java"), "--preempt=none");

@@ -10,6 +10,7 @@ import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.files.DiskUser;
 import dev.dcore.sim.files.FileHooks;
 import dev.dcore.sim.files.Keys;
+import dev.dcore.sim.files.Overlay;
 import dev.dcore.sim.files.SimFileSystem;
 import dev.dcore.sim.files.SimFiles;
 import dev.dcore.sim.files.StreamHooks;
@@ -34,6 +35,7 @@ import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.time.EventQueue;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,6 +123,7 @@ public final class World {
   private final List<Map.Entry<Object, Object>> shared = new ArrayList<>();
   private final ProgramFaults programFaults;
   private final Incarnation main;
+  private final LeftoverThreads leftovers;
   private Preemption preemption = Preemption.SYNCHRONIZATION;
   private long memoryBytes = 256L << 20;
 
@@ -133,6 +136,9 @@ public final class World {
 
   /// The number of turns that do not count towards the limit.
   private long grantedTurns;
+
+  /// The main thread of a [TestProcess]. The run's first thread only waits for it.
+  private @Nullable SimThread testThread;
 
   /// Must be called on the carrier thread.
   public World(Simulation simulation, FaultChoice faults, Diary diary) {
@@ -150,6 +156,7 @@ public final class World {
     this.effects = new Effects(simulation, network);
     this.programFaults = new ProgramFaults(simulation, faults, machines, effects, network);
     this.main = new Incarnation(this, null, "main", new SimClock(queue, 0));
+    this.leftovers = new LeftoverThreads(this, main);
     simulation.observe(Observer.both(simulation.observer(), programFaults));
     network.tap(this::onPacket);
   }
@@ -177,6 +184,10 @@ public final class World {
 
   public ProgramFaults programFaults() {
     return programFaults;
+  }
+
+  public LeftoverThreads leftovers() {
+    return leftovers;
   }
 
   public Shares shares() {
@@ -258,6 +269,11 @@ public final class World {
     return switches;
   }
 
+  /// The number of turns so far that count towards limits.
+  long turns() {
+    return carrier.steps() - grantedTurns;
+  }
+
   /// Allows for a turn that a strategy has added, so that a turn limit holds under any strategy.
   void grantTurn() {
     grantedTurns++;
@@ -293,16 +309,18 @@ public final class World {
     turnLimit = limit;
   }
 
-  /// Runs the program until its `main` returns or the run fails.
+  /// Runs the program until the run fails, or its `main` returns and the [LeftoverThreads] are
+  /// done.
   public void run(Callable<?> program) {
     SimThread mainThread = main.spawn("main", () -> runMain(program));
-    carrier.runEvents(() -> carrier.failure() == null && runNextEvent(mainThread));
+    carrier.runEvents(
+        () -> carrier.failure() == null && !leftovers.areDone() && runNextEvent(mainThread));
   }
 
   private boolean runNextEvent(SimThread mainThread) {
     String description = whyStuck();
     if (!description.isEmpty()) {
-      failAsStuck(mainThread, description);
+      failAsStuck(testThread != null ? testThread : mainThread, description);
       return false;
     }
     try {
@@ -328,7 +346,7 @@ public final class World {
           + " of virtual time without a timeout: if it is not deadlocked,"
           + " raise Simulated.waitLimit";
     }
-    if (carrier.steps() - grantedTurns >= turnLimit) {
+    if (turns() >= turnLimit) {
       return " has not ended after "
           + turnLimit
           + " thread turns: if it is not in an infinite loop, raise"
@@ -340,7 +358,7 @@ public final class World {
   private void runMain(Callable<?> program) {
     try {
       var _ = program.call();
-      carrier.end();
+      leftovers.onMainReturned(!machines.isEmpty());
     } catch (Exception e) {
       carrier.fail(e);
     }
@@ -387,6 +405,18 @@ public final class World {
     T value = factory.get();
     shared.add(Map.entry(key, value));
     return value;
+  }
+
+  /// Writes the files that the operating system provides to a process.
+  void loadSystemFiles(Overlay tree, Incarnation process) {
+    tree.load("/etc/hosts", network.hostsFile().getBytes(StandardCharsets.UTF_8));
+    tree.load("/etc/hostname", (process.name() + "\n").getBytes(StandardCharsets.UTF_8));
+    tree.load("/etc/resolv.conf", "nameserver 127.0.0.1\n".getBytes(StandardCharsets.UTF_8));
+    tree.seedDevices(process.nextRandom());
+  }
+
+  void onTestStarted(SimThread thread) {
+    testThread = thread;
   }
 
   /// Creates a disk that belongs to no machine.

@@ -114,6 +114,9 @@ public final class Carrier extends Thread {
   private boolean preemptsSharedClasses;
   boolean allowsCaughtAssertions;
 
+  /// Called by each thread of the program that creates a thread.
+  public Runnable onNewThread = () -> {};
+
   /// An assertion error that has been thrown but has not terminated its thread, so the program may
   /// have caught it.
   volatile @Nullable Throwable mayBeCaught;
@@ -471,6 +474,11 @@ public final class Carrier extends Thread {
 
   public @Nullable Failure failure() {
     return failure.get();
+  }
+
+  /// Lets a run that has ended with a failure pass.
+  public void dismissFailure() {
+    failure.set(null);
   }
 
   /// Ends the run. Later failures are ignored.

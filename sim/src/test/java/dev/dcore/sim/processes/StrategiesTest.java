@@ -110,6 +110,21 @@ final class StrategiesTest {
     }
   }
 
+  static final class BeforeACallback {
+    volatile boolean called;
+
+    void main() throws InterruptedException {
+      CompletableFuture<String> reply = new CompletableFuture<>();
+      var _ = reply.thenRun(() -> called = true);
+      together(
+          2,
+          () -> {
+            reply.complete("done");
+            assert called : "raced";
+          });
+    }
+  }
+
   static final class OnAPlainField {
     int count;
 
@@ -148,6 +163,7 @@ final class StrategiesTest {
   @ValueSource(
       classes = {
         AfterWarmUp.class,
+        BeforeACallback.class,
         InTheLastRound.class,
         OnAPlainField.class,
         InTheCommonPool.class

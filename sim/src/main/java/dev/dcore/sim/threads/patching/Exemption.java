@@ -95,6 +95,8 @@ public enum Exemption {
           row("sun.", NOT_USER_CODE),
           row("com.sun.", NOT_USER_CODE),
           row("com.fasterxml.", NOT_USER_CODE),
+          row("dev.dcore.sim.junit.OnlySimulated", NOT_USER_CODE),
+          row("dev.dcore.sim.jupiter.", NOT_USER_CODE),
           row("io.micrometer.", NOT_USER_CODE),
           row("io.netty.", NOT_USER_CODE),
           row("org.assertj.", NOT_USER_CODE),
