@@ -247,7 +247,7 @@ public final class Carrier extends Thread {
   /// Runs non-blocking work on behalf of the given process, which is called *visiting* it. The work
   /// sees that process's clock, and any threads that it creates belong to that process.
   public <T extends @Nullable Object> T visit(Home home, Supplier<T> work) {
-    spinners.onProgress();
+    spinners.onProgress(home);
     Home previous = visited;
     visited = home;
     try {

@@ -98,6 +98,9 @@ public final class SimThread implements Executor {
   /// The position of that loop in its method.
   int spinLoop;
 
+  /// When the thread began to count as spinning, by its process's clock.
+  long spinStartNanos;
+
   /// The run's progress when this thread last spun.
   long progressSeen;
 

@@ -1,7 +1,9 @@
 package dev.dcore.sim.threads;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /// Suspends threads that spin in vain. A *spin loop* changes nothing while it repeats, so only
@@ -15,10 +17,23 @@ public final class Spinners {
   /// first few may still act on values that were read earlier.
   private static final int FUTILE_ITERATIONS = 32;
 
+  /// Another machine can end a loop only through an object that the test shares, which is rare. The
+  /// thread notices that within this fraction of the time for which it has been spinning.
+  private static final int LAG_DIVISOR = 16;
+
+  /// The wait of a suspended thread.
+  private static final class Wait {
+    final String line;
+    boolean hasTimer;
+
+    Wait(String line) {
+      this.line = line;
+    }
+  }
+
   private final Carrier carrier;
 
-  /// The suspended threads, with the source locations of their loops.
-  private final Map<SimThread, String> suspended = new LinkedHashMap<>();
+  private final Map<SimThread, Wait> suspended = new LinkedHashMap<>();
 
   /// Counts the occasions on which anything but a spinning thread has run.
   private long progress;
@@ -43,7 +58,7 @@ public final class Spinners {
     SimThread thread = carrier.running();
     if (thread != null) {
       thread.spins = 0;
-      carrier.spinners.onProgress();
+      carrier.spinners.onProgress(thread.home);
     }
   }
 
@@ -51,28 +66,48 @@ public final class Spinners {
   public Optional<String> firstLine() {
     return suspended.entrySet().stream()
         .filter(each -> !each.getKey().frozen)
-        .map(Map.Entry::getValue)
+        .map(each -> each.getValue().line)
         .findFirst();
   }
 
+  static boolean isSpinning(SimThread thread) {
+    return thread.spins >= SPINNING_ITERATIONS;
+  }
+
   void onStep(SimThread thread) {
-    if (thread.spins < SPINNING_ITERATIONS) {
-      onProgress();
+    if (!isSpinning(thread)) {
+      onProgress(thread.home);
     }
   }
 
-  /// Lets the suspended threads check their conditions again.
-  void onProgress() {
+  /// Lets the suspended threads check their conditions again, because code runs in this process.
+  void onProgress(Home home) {
     progress++;
-    if (!suspended.isEmpty() && !carrier.isOver()) {
-      for (SimThread thread : suspended.keySet()) {
-        thread.home.ready(thread, false);
+    if (suspended.isEmpty() || carrier.isOver()) {
+      return;
+    }
+    for (SimThread thread : List.copyOf(suspended.keySet())) {
+      Wait wait = Objects.requireNonNull(suspended.get(thread));
+      if (thread.home.machineJvm() == home.machineJvm()) {
+        resume(thread, wait);
+      } else if (!wait.hasTimer) {
+        wait.hasTimer = true;
+        long lagNanos = (thread.home.nanoTime() - thread.spinStartNanos) / LAG_DIVISOR;
+        var _ = thread.home.schedule(lagNanos, () -> resume(thread, wait));
       }
-      suspended.clear();
+    }
+  }
+
+  private void resume(SimThread thread, Wait wait) {
+    if (suspended.remove(thread, wait)) {
+      thread.home.ready(thread, false);
     }
   }
 
   private void onIteration(SimThread thread) {
+    if (thread.spins == SPINNING_ITERATIONS) {
+      thread.spinStartNanos = thread.home.nanoTime();
+    }
     if (thread.progressSeen != progress) {
       thread.progressSeen = progress;
       thread.spins = SPINNING_ITERATIONS;
@@ -80,7 +115,7 @@ public final class Spinners {
         && carrier.where() == Where.THREAD) {
       String line = Preemptibility.inOwnClass();
       if (!line.isEmpty()) {
-        suspended.put(thread, line);
+        suspended.put(thread, new Wait(line));
         boolean _ = carrier.delay(SimThread.Delay.UNTIL_READY, false);
         suspended.remove(thread);
       }

@@ -153,7 +153,8 @@ public final class Stacks {
   private static String heading(List<SimThread> group, String lock) {
     SimThread first = group.getFirst();
     String others = group.size() == 1 ? "" : ", with " + (group.size() - 1) + " more";
-    return first.home.name() + ": \"" + first.name() + "\" waits" + lock + others;
+    String verb = Spinners.isSpinning(first) ? "spins" : "waits";
+    return first.home.name() + ": \"" + first.name() + "\" " + verb + lock + others;
   }
 
   /// Whether the exception or one of its causes is a timeout. This is decided by class name,

@@ -1,6 +1,7 @@
 package dev.dcore.sim.processes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.sim.program.Simulated;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Checks that endless spins are told apart from long waits and long computations.
 @Tag("slow")
 final class SpinLoopsTest {
-  /// Two threads spin. With a second argument, `main` releases them after ten minutes.
+  /// Two threads spin. With a second argument, `main` releases them after ten seconds.
   @SuppressWarnings("LoopConditionChecker")
   static final class Spins {
     final AtomicBoolean locked = new AtomicBoolean(true);
@@ -27,7 +28,7 @@ final class SpinLoopsTest {
       for (int i = 0; i < 2; i++) {
         new Thread(() -> spin(arguments[0])).start();
       }
-      Thread.sleep(Duration.ofMinutes(10));
+      Thread.sleep(Duration.ofSeconds(10));
       if (arguments.length > 1) {
         plain = true;
         version = 2;
@@ -66,11 +67,39 @@ final class SpinLoopsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"compare", "swap", "reread", "plain"})
-  void aSpinThatNothingCanEndFails(String how) {
-    String why =
-        Trials.calmly(_ -> Simulated.machine("one").start(Spins.class, how).awaitExit()).why();
+  void aProcessThatSpinsInVainCostsNoMoreThanOneThatWaits(String how) {
+    Simulated.Outcome end =
+        Trials.calmly(
+            _ -> {
+              Simulated.turnLimit(100_000);
+              Simulated.waitLimit(Duration.ofMinutes(1));
+              Simulated.machine("one").start(Spins.class, how).awaitExit();
+            });
 
-    assertTrue(why.matches("SpinLoopsTest.java:\\d+ spins forever.*"), why);
+    assertTrue(end.why().contains("one has not exited"), end.why());
+    assertTrue(end.details().contains("\" spins"), end.details());
+  }
+
+  static final class AwaitsTheTest {
+    void main() {
+      AtomicBoolean released = Simulated.shared("released", AtomicBoolean.class);
+      while (!released.get()) {}
+    }
+  }
+
+  @Test
+  void theTestEndsASpinThroughASharedObject() {
+    Trials.passes(
+        _ -> {
+          AtomicBoolean released = new AtomicBoolean();
+          Simulated.share("released", released);
+          var one = Simulated.machine("one").start(AwaitsTheTest.class);
+          Thread.sleep(Duration.ofSeconds(10));
+          released.set(true);
+          Thread.sleep(Duration.ofSeconds(2));
+
+          assertFalse(one.isRunning());
+        });
   }
 
   @ParameterizedTest
