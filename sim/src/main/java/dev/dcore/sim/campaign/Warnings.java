@@ -14,9 +14,14 @@ public final class Warnings {
     System.err.println("dcore: warning: " + ShownText.lines(text));
   }
 
+  /// Returns the first line, which identifies a warning. Further lines give an example.
+  public static String subject(String text) {
+    return text.lines().findFirst().orElse("");
+  }
+
   /// Prints a warning only once per JVM, because every seed or test would otherwise repeat it.
   public static void printOnce(String text) {
-    if (PRINTED.add(text)) {
+    if (PRINTED.add(subject(text))) {
       print(text);
     }
   }

@@ -3,6 +3,7 @@ package dev.dcore.sim.files;
 import dev.dcore.sim.persistence.DirectFiles;
 import dev.dcore.sim.persistence.DiskFault;
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.Order;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.attribute.FileTime;
@@ -93,6 +94,7 @@ final class DiskCalls {
   }
 
   private boolean begin() throws IOException {
+    Order.release(Order.FILES);
     requireAlive();
     DiskUser user = caller();
     if (user != null && user.diskFaultsApply()) {

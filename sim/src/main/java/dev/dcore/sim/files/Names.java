@@ -3,6 +3,7 @@ package dev.dcore.sim.files;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dcore.sim.persistence.DirectFiles;
+import dev.dcore.sim.threads.Order;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -48,6 +49,7 @@ final class Names {
   String key(Path path, boolean followLastLink) throws IOException {
     String text = path.toString();
     checkLength(path, text);
+    Order.acquire(Order.FILES);
     if (!tree.needsWalk(text)) {
       return tree.key(text);
     }

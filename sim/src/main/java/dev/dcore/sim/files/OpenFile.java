@@ -9,6 +9,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import dev.dcore.sim.persistence.DirectFiles;
 import dev.dcore.sim.persistence.DiskFault;
 import dev.dcore.sim.threads.Home;
+import dev.dcore.sim.threads.Order;
 import java.io.IOException;
 import java.nio.file.OpenOption;
 import java.util.Collection;
@@ -78,6 +79,7 @@ final class OpenFile {
   }
 
   long size() throws IOException {
+    Order.acquire(Order.FILES);
     return file().length();
   }
 
@@ -223,6 +225,7 @@ final class OpenFile {
   }
 
   void close() {
+    Order.release(metadata.locks);
     closed = true;
   }
 }

@@ -1,5 +1,6 @@
 package dev.dcore.sim.files;
 
+import dev.dcore.sim.threads.Order;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -238,6 +239,7 @@ final class SimChannel extends FileChannel {
   public @Nullable FileLock tryLock(long offset, long size, boolean shared) throws IOException {
     Map<FileLock, @Nullable DiskUser> locks =
         (shared ? requireReadable() : requireWritable()).metadata.locks;
+    Order.acquire(locks);
     locks.values().removeIf(owner -> owner != null && !owner.isAlive());
     locks.keySet().removeIf(each -> !each.isValid());
     for (Map.Entry<FileLock, @Nullable DiskUser> each : locks.entrySet()) {
@@ -279,6 +281,7 @@ final class SimChannel extends FileChannel {
 
     @Override
     public void release() {
+      Order.release(file.metadata.locks);
       released = true;
     }
   }

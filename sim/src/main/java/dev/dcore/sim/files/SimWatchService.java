@@ -5,6 +5,7 @@ import static java.nio.file.StandardWatchEventKinds.ENTRY_DELETE;
 import static java.nio.file.StandardWatchEventKinds.ENTRY_MODIFY;
 import static java.nio.file.StandardWatchEventKinds.OVERFLOW;
 
+import dev.dcore.sim.threads.Order;
 import java.nio.file.ClosedWatchServiceException;
 import java.nio.file.Path;
 import java.nio.file.WatchEvent;
@@ -176,6 +177,7 @@ final class SimWatchService implements WatchService {
 
     @Override
     public List<WatchEvent<?>> pollEvents() {
+      Order.acquire(Order.FILES);
       List<WatchEvent<?>> pending = new ArrayList<>(events);
       events.clear();
       return pending;

@@ -32,6 +32,7 @@ record TestProgram(ClassPath path, String className, UniqueId id, Map<String, St
 
   @Override
   public void run() throws Exception {
+    Simulated.failOnRaces();
     Results results = new Results();
     execute(() -> Jupiter.execute(id, settings, results));
     results.requireNotSkipped();

@@ -3,6 +3,7 @@ package dev.dcore.sim.loading;
 import dev.dcore.sim.loading.ProcessLoader.Role;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.races.RaceOptions;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -318,6 +319,7 @@ public final class ClassPath {
     Resettable.Code code = preemptible.get(key);
     if (code == null) {
       code = Preemptible.of(type, file.bytes, preemption, outlines);
+      code = RaceProbes.add(code, outlines, !file.inJar || RaceOptions.ofJvm().checks(type));
       preemptible.put(key, code);
     }
     return code;

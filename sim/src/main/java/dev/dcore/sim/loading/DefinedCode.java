@@ -60,7 +60,8 @@ final class DefinedCode {
         hidden
             ? Resettable.ofHidden(Preemptible.change(file, points, false))
             : Preemptible.of(name, file, points);
-    return new Resettable.Code(file, code.bytes(), code.plan(), code.isReusable());
+    byte[] probed = RaceProbes.forOrder(code.bytes(), points.outlines());
+    return new Resettable.Code(file, probed, code.plan(), code.isReusable());
   }
 
   private static synchronized DefinedCode cache() {

@@ -47,7 +47,7 @@ import java.util.TreeSet;
 final class InitializationChecks implements CodeTransform {
   private static final MethodTypeDesc OF_CLASS = MethodTypeDesc.of(CD_void, CD_Class);
   private static final MethodTypeDesc OF_FIELD = MethodTypeDesc.of(CD_void, CD_Class, CD_String);
-  private static final ClassDesc LAMBDAS = ClassDesc.of("java.lang.invoke.LambdaMetafactory");
+  static final ClassDesc LAMBDAS = ClassDesc.of("java.lang.invoke.LambdaMetafactory");
 
   private final Resettable classRewriter;
   private final ClassEntry self;

@@ -30,6 +30,7 @@ public final class Outlines {
 
   private final Function<String, byte @Nullable []> files;
   private final boolean isPartial;
+  private boolean includesJdk;
   private final Map<String, Optional<Outline>> cache =
       Collections.synchronizedMap(new LinkedHashMap<>());
 
@@ -51,6 +52,13 @@ public final class Outlines {
     return new Outlines(type -> type.equals(name) ? file : null, true);
   }
 
+  /// Returns outlines that treat the JDK as the program.
+  static Outlines ofJdk() {
+    Outlines outlines = of(ClassLoader.getPlatformClassLoader());
+    outlines.includesJdk = true;
+    return outlines;
+  }
+
   /// Returns outlines that read class files from this loader's resources.
   public static Outlines of(ClassLoader loader) {
     return new Outlines(type -> ClassFiles.read(loader, type));
@@ -69,25 +77,35 @@ public final class Outlines {
   ///
   /// @param member the name of a field, or the name and descriptor of a method
   int modifiers(String owner, String member) {
+    Outline type = find(ancestor(owner, depthOf(owner, member)));
+    return type == null
+        ? ClassFile.ACC_FINAL
+        : type.members.getOrDefault(member, ClassFile.ACC_FINAL);
+  }
+
+  /// Returns how many superclasses above `owner` the member is declared, or 0 if that is unknown.
+  int depthOf(String owner, String member) {
     Outline type = find(owner);
     for (int depth = 0; type != null && depth < DEPTH_MAX; depth++) {
-      Integer modifiers = type.members.get(member);
-      if (modifiers != null) {
-        return modifiers;
+      if (type.members.containsKey(member)) {
+        return depth;
       }
       type = find(type.parent);
     }
-    return ClassFile.ACC_FINAL;
+    return 0;
   }
 
   /// Walks up from `type`, and returns the first class that is not part of the program, usually a
   /// JDK class.
   String base(String type) {
+    return ancestor(type, DEPTH_MAX);
+  }
+
+  /// Like [#base], but walks up at most this many superclasses.
+  String ancestor(String type, int depth) {
     String name = type;
-    Outline each = find(name);
-    for (int depth = 0; each != null && depth < DEPTH_MAX; depth++) {
-      name = each.parent;
-      each = find(name);
+    for (int i = 0; i < depth && find(name) instanceof Outline outline; i++) {
+      name = outline.parent;
     }
     return name;
   }
@@ -111,7 +129,7 @@ public final class Outlines {
   }
 
   private @Nullable Outline find(String type) {
-    if (type.startsWith("java/") || type.startsWith("[")) {
+    if ((type.startsWith("java/") && !includesJdk) || type.startsWith("[")) {
       return null;
     }
     Optional<Outline> outline = cache.get(type);

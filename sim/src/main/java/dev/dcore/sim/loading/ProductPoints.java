@@ -26,6 +26,7 @@ public final class ProductPoints implements ClassFileTransformer {
   /// @param hooks the same hook classes that each run passes to [Installation#require]
   public static synchronized void install(List<Class<?>> hooks) {
     if (!installed) {
+      SharedProbes.install(hooks);
       Installation.add(
           hooks,
           new ProductPoints(),
@@ -50,6 +51,8 @@ public final class ProductPoints implements ClassFileTransformer {
   }
 
   private byte[] change(byte[] original) {
-    return Carrier.outside(() -> Preemptible.change(original, points, true));
+    // A new point may separate a monitor from the probe that `SharedProbes` has put before it.
+    return Carrier.outside(
+        () -> RaceProbes.forOrder(Preemptible.change(original, points, true), points.outlines()));
   }
 }

@@ -2,6 +2,7 @@ package dev.dcore.sim.machines;
 
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.sockets.Connection;
+import dev.dcore.sim.threads.Order;
 import dev.dcore.sim.threads.RealThread;
 import java.net.SocketAddress;
 import java.util.Arrays;
@@ -42,6 +43,8 @@ public final class RealServer {
   /// the whole run. Crashing only the relay process would hide the failure, because that process is
   /// restarted automatically.
   public <T> T call(Callable<T> work) {
+    Order.acquire(this);
+    Order.release(this);
     try {
       return thread.call(work);
     } catch (ExecutionException e) {

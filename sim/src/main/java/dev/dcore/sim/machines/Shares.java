@@ -1,5 +1,6 @@
 package dev.dcore.sim.machines;
 
+import dev.dcore.sim.threads.Order;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,7 @@ public final class Shares {
   }
 
   public void put(String name, Object object) {
+    Order.release(this);
     shareClassAndSupertypes(object.getClass());
     objects.computeIfAbsent(name, _ -> new ArrayList<>()).add(object);
     allObjects = objects.values().stream().flatMap(List::stream).toList();
@@ -61,6 +63,7 @@ public final class Shares {
 
   /// @throws IllegalArgumentException if no object has this name and type
   public <T> T get(String name, Class<T> type) {
+    Order.acquire(this);
     List<Object> versions = objects.get(name);
     if (versions == null) {
       throw new IllegalArgumentException(

@@ -1,7 +1,9 @@
 package dev.dcore.sim.machines;
 
 import dev.dcore.io.transport.Loop;
+import dev.dcore.sim.threads.Order;
 import dev.dcore.sim.threads.RunOver;
+import dev.dcore.sim.threads.SimThread;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -27,7 +29,10 @@ final class SimLoop implements Loop {
 
   SimLoop(Incarnation incarnation, String name) {
     this.incarnation = incarnation;
-    this.thread = incarnation.spawn(name, this::run).thread();
+    SimThread spawned = incarnation.spawn(name, this::run);
+    this.thread = spawned.thread();
+    // Any task may depend on another node's, through a message.
+    spawned.clock.attach(Order.MACHINES);
   }
 
   @SuppressWarnings("ThreadPriorityCheck")
@@ -75,6 +80,7 @@ final class SimLoop implements Loop {
     if (stopped || incarnation.world.carrier().isOver()) {
       return false;
     }
+    Order.release(Order.MACHINES);
     tasks.add(task);
     wake();
     return true;
@@ -85,6 +91,7 @@ final class SimLoop implements Loop {
     if (stopped) {
       throw new RejectedExecutionException("the loop has ended");
     }
+    Order.release(Order.MACHINES);
     return incarnation.timers.schedule(delayNanos, task, this::later);
   }
 
@@ -100,6 +107,7 @@ final class SimLoop implements Loop {
 
   @Override
   public void stop() {
+    Order.release(Order.MACHINES);
     stopping = true;
     wake();
   }

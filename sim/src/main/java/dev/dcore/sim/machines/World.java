@@ -2,6 +2,7 @@ package dev.dcore.sim.machines;
 
 import dev.dcore.io.transport.Loop;
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.kernel.monitoring.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent.Level;
@@ -106,6 +107,7 @@ public final class World {
   /// The objects that the test shares with its simulated processes.
   private final Shares shares;
 
+  private final RaceReports races = new RaceReports(this);
   private final Set<String> warnings = new LinkedHashSet<>();
 
   /// Tracks which of the injected faults had any effect.
@@ -146,6 +148,7 @@ public final class World {
     this.main = new Incarnation(this, null, "main", new SimClock(queue, 0));
     simulation.observe(Observer.both(simulation.observer(), programFaults));
     network.tap(this::onPacket);
+    carrier.reportRacesTo(races::onRace);
   }
 
   /// Returns the world of the calling thread.
@@ -171,6 +174,10 @@ public final class World {
 
   public ProgramFaults programFaults() {
     return programFaults;
+  }
+
+  public RaceReports races() {
+    return races;
   }
 
   public Shares shares() {
@@ -211,6 +218,10 @@ public final class World {
 
   /// Records a warning about something that could hide a bug from this run.
   public void warn(String warning) {
+    warnInLines(ShownText.of(warning));
+  }
+
+  void warnInLines(String warning) {
     if (warnings.add(warning)) {
       simulation.observer().noted(new Caveat(warning));
     }

@@ -1,12 +1,12 @@
 package dev.dcore.sim.program;
 
-import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.campaign.Assumption;
 import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.loading.Delegating;
 import dev.dcore.sim.loading.LoaderPool;
 import dev.dcore.sim.loading.Reuse;
+import dev.dcore.sim.loading.SharedProbes;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.service.Trial;
@@ -51,6 +51,7 @@ final class ProgramRun {
   }
 
   ProgramRun run() {
+    SharedProbes.install(World.HOOKS);
     LoaderPool.runToEnd(carrier);
     Reuse.onRunEnded(outcome().traceHash());
     return this;
@@ -173,7 +174,7 @@ final class ProgramRun {
   /// Prints the run's warnings, and throws if the run failed or was skipped. A failure report
   /// includes the run's last events.
   void requirePassed() {
-    warnings.stream().map(ShownText::of).forEach(Warnings::printOnce);
+    warnings.forEach(Warnings::printOnce);
     Simulated.Outcome result = outcome();
     if (result.skipped() && thrown() instanceof RuntimeException assumption) {
       throw assumption;

@@ -290,6 +290,24 @@ public final class Simulated {
     World.current().allowCaughtAssertions();
   }
 
+  /// From now on, a data race fails the calling run, as it does in a `@SimulatedTest`. Otherwise it
+  /// is only a warning.
+  ///
+  /// @throws IllegalStateException outside a run
+  public static void failOnRaces() {
+    World.current().races().failFromNowOn();
+  }
+
+  /// From now on, the calling run does not report a data race that is known to be harmless.
+  ///
+  /// @param name the field, such as `Stats.hits`, or a method that makes one of the two accesses. A
+  ///   class or a package stands for all of its members
+  /// @throws IllegalArgumentException if the name is malformed
+  /// @throws IllegalStateException outside a run
+  public static void acceptRace(String name) {
+    World.current().races().accept(name);
+  }
+
   /// From now on, calls that would leave the simulation throw an `IOException` instead of failing
   /// the run. This covers starting a subprocess, using a Unix domain socket, and contacting a host
   /// that is not a [#machine]. A library that only probes for these can then fall back.

@@ -7,6 +7,7 @@ import dev.dcore.sim.loading.ExecutableJar;
 import dev.dcore.sim.machines.ProcessMachine;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.Order;
 import dev.dcore.sim.threads.jvm.Jvm;
 import dev.dcore.sim.threads.jvm.JvmHome;
 import java.io.IOException;
@@ -268,5 +269,7 @@ public final class SimulatedMachine {
     while (!condition.getAsBoolean()) {
       Thread.sleep(POLL_INTERVAL);
     }
+    Order.acquire(Order.MACHINES);
+    Order.acquire(Order.NETWORK);
   }
 }

@@ -104,7 +104,8 @@ public final class Findings {
   /// situation that at least one run is expected to reach.
   private final Map<String, Boolean> reached = new LinkedHashMap<>();
 
-  private final SortedSet<String> runWarnings = new TreeSet<>();
+  private final SortedSet<String> runWarnings =
+      new TreeSet<>(Comparator.comparing(Warnings::subject));
   private final Map<String, Failure> failures = new TreeMap<>();
   private final Map<String, Restarts> restarts = new LinkedHashMap<>();
 

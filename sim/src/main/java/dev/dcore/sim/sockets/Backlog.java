@@ -1,5 +1,6 @@
 package dev.dcore.sim.sockets;
 
+import dev.dcore.sim.threads.Order;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,6 +30,7 @@ final class Backlog {
   ///
   /// @param action a callback that runs for each new connection, and must not block
   void listen(int capacity, Runnable action) {
+    Order.release(Order.NETWORK);
     limit = capacity;
     onConnected = action;
   }
@@ -37,6 +39,7 @@ final class Backlog {
   ///
   /// @return false if the port was already free
   boolean unbind() {
+    Order.release(Order.NETWORK);
     boolean wasBound = bound;
     bound = false;
     owner.onUnbound(this);

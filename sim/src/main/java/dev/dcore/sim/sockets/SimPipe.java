@@ -4,6 +4,7 @@ import static java.nio.channels.SelectionKey.OP_READ;
 import static java.nio.channels.SelectionKey.OP_WRITE;
 
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.Order;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -65,6 +66,7 @@ final class SimPipe extends Pipe {
   }
 
   private void wakeBoth() {
+    Order.release(this);
     source.end.onChange();
     sink.end.onChange();
   }
@@ -151,6 +153,7 @@ final class SimPipe extends Pipe {
         } else if (isBlocking()) {
           awaitBytes();
         }
+        Order.acquire(SimPipe.this);
         return content.position() > 0 ? take(into) : isFullyClosed(sink) ? -1 : 0;
       } finally {
         end.lock.unlock();
@@ -231,6 +234,7 @@ final class SimPipe extends Pipe {
     }
 
     private long put(List<ByteBuffer> from) {
+      Order.release(SimPipe.this);
       long requested = remaining(from);
       if (isFullyClosed(source) || (requested <= ATOMIC_BYTES && requested > content.remaining())) {
         return 0;

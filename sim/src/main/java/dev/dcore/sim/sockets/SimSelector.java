@@ -1,6 +1,7 @@
 package dev.dcore.sim.sockets;
 
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.Order;
 import java.io.IOException;
 import java.nio.channels.CancelledKeyException;
 import java.nio.channels.ClosedSelectorException;
@@ -54,6 +55,7 @@ final class SimSelector extends AbstractSelector {
     requireOpen();
     Key key = new Key(channel, SocketHooks.pollableOf(carrier, channel), operations);
     key.attach(attachment);
+    Order.release(this);
     keys.add(key);
     key.polled.selecting.add(waiters);
     return key;
@@ -123,6 +125,7 @@ final class SimSelector extends AbstractSelector {
       }
       waiters.await(nanos == 0 ? 0 : left, true);
     }
+    Order.acquire(this);
     woken = false;
     removeCancelled();
     int updated = 0;
@@ -157,6 +160,7 @@ final class SimSelector extends AbstractSelector {
 
   @Override
   public Selector wakeup() {
+    Order.release(this);
     woken = true;
     waiters.wake();
     return this;
@@ -223,6 +227,7 @@ final class SimSelector extends AbstractSelector {
       if ((operations & ~channel.validOps()) != 0) {
         throw new IllegalArgumentException();
       }
+      Order.release(SimSelector.this);
       interests = operations;
       return this;
     }

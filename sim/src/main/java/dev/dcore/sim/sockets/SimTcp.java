@@ -4,6 +4,7 @@ import dev.dcore.io.platform.Platform;
 import dev.dcore.io.platform.Tcp;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Home;
+import dev.dcore.sim.threads.Order;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import java.io.IOException;
@@ -115,6 +116,7 @@ public final class SimTcp implements Tcp {
 
   Backlog bind(InetSocketAddress requested, SocketOptions options) throws IOException {
     requireRunning();
+    Order.acquire(Order.NETWORK);
     Backlog port = new Backlog(this, findFreeAddress(requested, options), options);
     host.tcpPorts.add(port);
     ports.add(port);

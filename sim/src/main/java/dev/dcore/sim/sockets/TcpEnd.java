@@ -1,6 +1,7 @@
 package dev.dcore.sim.sockets;
 
 import dev.dcore.sim.threads.Home;
+import dev.dcore.sim.threads.Order;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -212,11 +213,17 @@ final class TcpEnd {
   ///
   /// @throws IOException if the connection attempt has failed, or the socket is closed
   boolean isEstablished() throws IOException {
+    Order.acquire(Order.NETWORK);
     requireOpen();
     if (!established && failure != null) {
       throw new ConnectException(failure.description);
     }
     return established;
+  }
+
+  /// Orders the calling thread after everything that the peer has sent.
+  void followPeer() {
+    Order.acquire(peer);
   }
 
   boolean isConnected() {
@@ -237,6 +244,7 @@ final class TcpEnd {
   }
 
   int available() {
+    followPeer();
     return received.stream().mapToInt(ByteBuffer::remaining).sum();
   }
 
@@ -244,6 +252,7 @@ final class TcpEnd {
   ///
   /// @return the number of bytes read, 0 if none are available yet, or -1 at the end of the stream
   int read(byte[] into, int offset, int length) throws IOException {
+    followPeer();
     requireOpen();
     int count = 0;
     while (count < length && !received.isEmpty()) {
@@ -271,6 +280,7 @@ final class TcpEnd {
   int write(byte[] from, int offset, int length) throws IOException {
     requireOpen();
     if (outputEnded || failure != null) {
+      followPeer();
       throw new SocketException(writeFailure());
     }
     int count = Math.min(length, windowBytes());
@@ -444,6 +454,7 @@ final class TcpEnd {
   }
 
   private void send(Kind kind, byte[] data, @Nullable PacketText text) {
+    Order.release(this);
     long now = network.queue().nowNanos();
     long delay = network.delayNanos(owner.machine(), otherMachine(), data.length);
     inFlight.add(new Segment(kind, data, now, now + delay, text));

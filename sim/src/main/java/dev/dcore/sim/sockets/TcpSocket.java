@@ -60,6 +60,7 @@ final class TcpSocket extends SimSocket {
     }
     TcpSocket accepted = new TcpSocket(owner, next.options, home);
     accepted.adopt(next);
+    next.followPeer();
     return accepted;
   }
 
@@ -135,6 +136,7 @@ final class TcpSocket extends SimSocket {
     if (end == null) {
       return port != null && !port.isEmpty() ? OP_ACCEPT : 0;
     }
+    end.followPeer();
     if (end.isBroken()) {
       return ALL_OPERATIONS;
     }

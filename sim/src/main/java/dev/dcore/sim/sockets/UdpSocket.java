@@ -4,6 +4,7 @@ import static java.nio.channels.SelectionKey.OP_READ;
 import static java.nio.channels.SelectionKey.OP_WRITE;
 
 import dev.dcore.sim.threads.Home;
+import dev.dcore.sim.threads.Order;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -102,6 +103,7 @@ final class UdpSocket extends SimSocket {
     if (bytes.length > DATAGRAM_BYTES_MAX) {
       throw new SocketException("Message too long");
     }
+    Order.release(Order.NETWORK);
     Home.onEmitted("sends", bytes, 0, bytes.length);
     var datagram = new Datagram(sourceFor(to), bytes);
     Host host = network.route(owner.host(), to.getAddress());
@@ -209,6 +211,7 @@ final class UdpSocket extends SimSocket {
   /// Returns the next datagram, or null if none has arrived.
   @Nullable Datagram receive() throws PortUnreachableException {
     reportUnreachable();
+    Order.acquire(Order.NETWORK);
     Datagram next = received.poll();
     receivedBytes -= next == null ? 0 : next.bytes.length + OVERHEAD_BYTES;
     return next;

@@ -2,6 +2,9 @@ package dev.dcore.sim.threads;
 
 import dev.dcore.sim.campaign.Debugger;
 import dev.dcore.sim.threads.agent.Locking;
+import dev.dcore.sim.threads.races.Detector;
+import dev.dcore.sim.threads.races.Race;
+import dev.dcore.sim.threads.races.ThreadClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,6 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +88,7 @@ public final class Carrier extends Thread {
   /// The process of the first thread.
   private @Nullable Home main;
 
+  private @Nullable Detector detector;
   private volatile @Nullable SimThread running;
   private final AtomicLong steps = new AtomicLong();
   private volatile boolean over;
@@ -278,6 +283,11 @@ public final class Carrier extends Thread {
     }
   }
 
+  /// Sets the receiver of data races. Call it before the first thread is created.
+  public void reportRacesTo(Consumer<Race> receiver) {
+    detector = new Detector(receiver);
+  }
+
   /// Allows threads to be preempted also in classes that are shared between runs.
   public void preemptSharedClasses() {
     preemptsSharedClasses = true;
@@ -325,6 +335,7 @@ public final class Carrier extends Thread {
     }
     if (Internals.state(thread.virtual) == Internals.TERMINATED) {
       threads.remove(thread);
+      thread.clock.release(Order.MACHINES);
       if (thread.isListed()) {
         platformThreads(thread.home).live.remove(thread);
       }
@@ -339,6 +350,10 @@ public final class Carrier extends Thread {
   }
 
   private void beginStep(SimThread thread) {
+    detector().switchTo(thread.clock);
+    if (thread.lastJoin instanceof SimThread joined && joined.hasEndedIn(this)) {
+      thread.clock.follow(joined.clock);
+    }
     running = thread;
     thread.locking = null;
     thread.clockReads = 0;
@@ -477,6 +492,16 @@ public final class Carrier extends Thread {
 
   public @Nullable SimThread running() {
     return running;
+  }
+
+  Detector detector() {
+    return Objects.requireNonNull(detector);
+  }
+
+  /// The clock of the running thread, or null if the race detector should ignore the caller.
+  @Nullable ThreadClock runningClock() {
+    SimThread thread = running;
+    return thread == null || real || over ? null : thread.clock;
   }
 
   @Nullable SimThread standIn(Thread platform) {
@@ -651,6 +676,7 @@ public final class Carrier extends Thread {
     }
     if (thread.number == 0) {
       thread.number = ++startedCount;
+      orderStart(thread);
       threads.add(thread);
       if (thread.isListed()) {
         platformThreads(thread.home).onStarted(thread);
@@ -659,6 +685,17 @@ public final class Carrier extends Thread {
     thread.continuation = continuation;
     if (!over && !thread.frozen) {
       thread.home.ready(thread, Internals.state(thread.virtual) == Internals.YIELDED);
+    }
+  }
+
+  /// Orders a new thread after its creator. One that the simulator starts, as for a restart or a
+  /// shutdown, also follows the threads that have ended.
+  private void orderStart(SimThread thread) {
+    if (running instanceof SimThread creator) {
+      thread.clock.follow(creator.clock);
+    }
+    if (where() != Where.THREAD) {
+      thread.clock.acquire(Order.MACHINES);
     }
   }
 

@@ -54,6 +54,7 @@ final class Deadlocks {
     SimThread thread = carrier.running();
     if (thread != null) {
       thread.lastJoin = Internals.simulated(joined);
+      RaceHooks.followIfEnded(carrier, joined);
     }
   }
 

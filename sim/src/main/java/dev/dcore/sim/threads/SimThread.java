@@ -2,6 +2,7 @@ package dev.dcore.sim.threads;
 
 import dev.dcore.sim.threads.agent.Locking;
 import dev.dcore.sim.threads.agent.Memory;
+import dev.dcore.sim.threads.races.ThreadClock;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,9 @@ public final class SimThread implements Executor {
   final boolean ofProduct;
 
   final Home home;
+
+  /// What the race detector knows about the thread.
+  public final ThreadClock clock;
 
   /// The name that the program sees. The real name field of [#virtual] holds the
   /// [#nameForDebugger].
@@ -122,6 +126,8 @@ public final class SimThread implements Executor {
     this.plainName = name;
     this.virtual = Internals.newThread(this, nameForDebugger(), characteristics, () -> run(task));
     this.known = platform == null ? virtual : platform;
+    String machine = home.jvm() == null ? "main" : home.name();
+    this.clock = new ThreadClock(carrier.detector(), virtual, machine, this::name);
     if (platform != null) {
       Internals.inherit(platform, virtual);
       MEMORY.putReference(platform, STAND_IN, new WeakReference<>(virtual));
@@ -267,6 +273,11 @@ public final class SimThread implements Executor {
   /// Stops the thread for the rest of the run.
   public void freeze() {
     frozen = true;
+    clock.release(Order.MACHINES);
+  }
+
+  boolean hasEndedIn(Carrier run) {
+    return carrier.equals(run) && Internals.state(virtual) == Internals.TERMINATED;
   }
 
   public boolean isInitializing() {

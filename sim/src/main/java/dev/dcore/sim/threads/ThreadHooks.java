@@ -2,6 +2,7 @@ package dev.dcore.sim.threads;
 
 import dev.dcore.sim.threads.agent.Privates;
 import dev.dcore.sim.threads.patching.Patch;
+import dev.dcore.sim.threads.races.ThreadClock;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -75,6 +76,9 @@ final class ThreadHooks {
       },
       alsoAtEnd = true)
   static void block(Carrier carrier) {
+    if (carrier.runningClock() instanceof ThreadClock clock) {
+      clock.releaseLeftMonitors();
+    }
     // If the run is over, end the calling thread.
     carrier.unwindIfOver();
   }

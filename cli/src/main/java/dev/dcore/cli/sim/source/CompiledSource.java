@@ -7,6 +7,7 @@ import dev.dcore.kernel.base.TypedText;
 import dev.dcore.sim.loading.LoaderPool;
 import dev.dcore.sim.loading.Outlines;
 import dev.dcore.sim.loading.Preemptible;
+import dev.dcore.sim.loading.RaceProbes;
 import dev.dcore.sim.loading.Resettable;
 import dev.dcore.sim.runtime.Preemption;
 import java.io.IOException;
@@ -144,7 +145,9 @@ public final class CompiledSource {
     Outlines outlines = Outlines.of(loader(() -> {}));
     Map<String, Resettable.Code> instrumentedClasses = new TreeMap<>(guardedClasses);
     instrumentedClasses.replaceAll(
-        (type, code) -> Preemptible.of(type, code.bytes(), preemption, outlines));
+        (type, code) ->
+            RaceProbes.add(
+                Preemptible.of(type, code.bytes(), preemption, outlines), outlines, true));
     return instrumentedClasses;
   }
 

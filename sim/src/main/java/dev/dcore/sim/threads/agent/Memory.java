@@ -56,7 +56,7 @@ public abstract class Memory {
   /// Whether the static initializer has yet to run.
   public abstract boolean shouldBeInitialized(Class<?> type);
 
-  abstract long arrayBaseOffset(Class<?> type);
+  public abstract long arrayBaseOffset(Class<?> type);
 
   abstract void copyMemory(
       @Nullable Object from, long fromOffset, @Nullable Object to, long toOffset, long bytes);

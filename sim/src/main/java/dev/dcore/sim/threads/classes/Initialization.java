@@ -243,6 +243,7 @@ public final class Initialization extends InitializationLock {
     } finally {
       if (thread != null) {
         thread.initializing = outer;
+        thread.clock.onInitialized(type);
       }
       setExclusiveOwnerThread(null);
       while (!waiters.isEmpty()) {

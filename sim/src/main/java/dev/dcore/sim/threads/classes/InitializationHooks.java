@@ -39,6 +39,9 @@ public final class InitializationHooks {
   /// The name of the hooks through which an initializer writes a final field.
   public static final String ASSIGN = "assignStatic";
 
+  /// Reflection hides synthetic methods with this prefix, as it hides the initializer.
+  public static final String HIDDEN_PREFIX = Initialization.METHOD + "$";
+
   private static final String LOOKUP = "java/lang/invoke/MethodHandles$Lookup.";
   private static final String UNSAFE = "jdk/internal/misc/Unsafe.";
   private static final String LABELS = "java/lang/runtime/SwitchBootstraps$ResolvedEnumLabels";
@@ -142,7 +145,7 @@ public final class InitializationHooks {
   public static Method @Nullable [] withoutInitializer(Method[] methods) {
     List<Method> visible = new ArrayList<>(methods.length);
     for (Method each : methods) {
-      if (!each.isSynthetic() || !each.getName().equals(Initialization.METHOD)) {
+      if (!each.isSynthetic() || !each.getName().startsWith(Initialization.METHOD)) {
         visible.add(each);
       }
     }

@@ -56,6 +56,8 @@ public final class Installation implements ClassFileTransformer {
   private static final List<String> INITIALIZED =
       List.of("java.util.concurrent.DelayScheduler", "java.util.concurrent.ThreadLocalRandom");
 
+  private static final Set<String> STEPS = new TreeSet<>();
+
   private static boolean attempted;
   private static @Nullable IllegalStateException failure;
 
@@ -94,6 +96,15 @@ public final class Installation implements ClassFileTransformer {
       return BridgeTargets.externalTarget(extraHooks);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("cannot link the hooks of " + extraHooks, e);
+    }
+  }
+
+  /// Runs a further step of the installation, unless one with this name has run. The caller cannot
+  /// tell by itself, because several class loaders may have a copy of its class.
+  public static synchronized void once(String name, Runnable step) {
+    if (!STEPS.contains(name)) {
+      step.run();
+      STEPS.add(name);
     }
   }
 

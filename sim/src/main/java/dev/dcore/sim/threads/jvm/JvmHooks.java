@@ -1,6 +1,7 @@
 package dev.dcore.sim.threads.jvm;
 
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.Order;
 import dev.dcore.sim.threads.OwnLoader;
 import dev.dcore.sim.threads.RunOver;
 import dev.dcore.sim.threads.SharedState;
@@ -94,6 +95,7 @@ final class JvmHooks {
         throw new IllegalArgumentException("Hook previously registered");
       }
       jvm.shutdownHooks.add(hook);
+      Order.release(Order.MACHINES);
     }
     return SharedState.isSimulated(carrier) ? Patch.DONE : null;
   }

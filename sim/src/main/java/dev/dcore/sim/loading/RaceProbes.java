@@ -1,0 +1,104 @@
+package dev.dcore.sim.loading;
+
+import dev.dcore.sim.threads.races.RaceOptions;
+import java.lang.classfile.ClassBuilder;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.MethodTransform;
+import java.lang.classfile.attribute.CodeAttribute;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/// Inserts the race detector's *probes*, which are calls of `RaceHooks`. Every class gets
+/// [OrderProbes], and the user's own also get [AccessProbes]. This is the last rewriting of a
+/// class, so it moves no preemption point, and no point separates a probe from its instruction.
+public final class RaceProbes {
+  /// A method of this size fits the class file limits even with a probe at every instruction.
+  private static final int SAFE_CODE_BYTES = 2_000;
+
+  private interface Pass {
+    /// Returns the transform for a method, or null to leave it unchanged.
+    @Nullable Probes of(ClassBuilder out, MethodModel method, CodeAttribute code);
+  }
+
+  private RaceProbes() {}
+
+  /// Adds the probes to a class that belongs to a run.
+  ///
+  /// @param isOwn whether the class is the user's own code
+  public static Resettable.Code add(Resettable.Code code, Outlines outlines, boolean isOwn) {
+    byte[] file = forOrder(code.bytes(), outlines);
+    if (isOwn && RaceOptions.ofJvm().isOn()) {
+      file = forAccesses(withoutReferences(file), outlines);
+    }
+    return new Resettable.Code(code.original(), file, code.plan(), code.isReusable());
+  }
+
+  static byte[] forOrder(byte[] file, Outlines outlines) {
+    if (!RaceOptions.ofJvm().isOn() || !(parse(file) instanceof ClassModel type)) {
+      return file;
+    }
+    BitSet members = OrderProbes.membersOf(type, outlines);
+    return !OrderProbes.mayBeNeeded(type, members)
+        ? file
+        : apply(
+            file,
+            type,
+            (_, method, code) ->
+                OrderProbes.mayBeNeeded(method, members)
+                    ? new OrderProbes(method, code, outlines, members)
+                    : null);
+  }
+
+  /// Whether [#forOrder] may change the class.
+  static boolean synchronizes(byte[] file, Outlines outlines) {
+    return parse(file) instanceof ClassModel type
+        && OrderProbes.mayBeNeeded(type, OrderProbes.membersOf(type, outlines));
+  }
+
+  static byte[] forAccesses(byte[] file, Outlines outlines) {
+    return parse(file) instanceof ClassModel type && !OrderProbes.usesFences(type)
+        ? apply(file, type, (_, method, code) -> new AccessProbes(method, code, outlines))
+        : file;
+  }
+
+  private static byte[] withoutReferences(byte[] file) {
+    return parse(file) instanceof ClassModel type
+            && StreamSupport.stream(type.constantPool().spliterator(), false)
+                .anyMatch(MethodReferences::isAccess)
+        ? apply(file, type, MethodReferences::new)
+        : file;
+  }
+
+  private static @Nullable ClassModel parse(byte[] file) {
+    try {
+      return Preemptible.FILES.parse(file);
+    } catch (IllegalArgumentException _) {
+      return null; // The JVM reports the malformed class.
+    }
+  }
+
+  private static byte[] apply(byte[] file, ClassModel type, Pass pass) {
+    for (int codeBytesMax : List.of(Integer.MAX_VALUE, SAFE_CODE_BYTES)) {
+      try {
+        return Preemptible.FILES.transformClass(
+            type,
+            (out, element) -> {
+              if (element instanceof MethodModel method
+                  && method.code().orElse(null) instanceof CodeAttribute code
+                  && code.codeLength() <= codeBytesMax
+                  && pass.of(out, method, code) instanceof Probes probes) {
+                out.transformMethod(method, MethodTransform.transformingCode(probes));
+              } else {
+                out.with(element);
+              }
+            });
+      } catch (IllegalArgumentException _) {
+        // A method has become too long, so retry without the large methods.
+      }
+    }
+    return file;
+  }
+}

@@ -1,0 +1,141 @@
+package dev.dcore.sim.loading;
+
+import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.agent.ClassFiles;
+import dev.dcore.sim.threads.classes.Mirrors;
+import dev.dcore.sim.threads.classes.RewritingLoader;
+import dev.dcore.sim.threads.install.Installation;
+import dev.dcore.sim.threads.patching.Prefixes;
+import dev.dcore.sim.threads.patching.StoredThrows;
+import dev.dcore.sim.threads.races.Detector;
+import dev.dcore.sim.threads.races.RaceOptions;
+import java.lang.instrument.ClassFileTransformer;
+import java.security.ProtectionDomain;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Adds [RaceProbes] to the classes that all runs share, and through which a program's threads can
+/// synchronize: parts of the JDK, the nodes of a `LocalCluster`, and a test's own classes. Outside
+/// a run, a probe returns at once.
+public final class SharedProbes implements ClassFileTransformer {
+  private static final List<String> JDK =
+      List.of(
+          "java/beans/ChangeListenerMap",
+          "java/io/Buffered",
+          "java/io/ByteArrayOutputStream",
+          "java/io/Piped",
+          "java/io/Print",
+          "java/lang/StringBuffer",
+          "java/nio/channels/SelectionKey",
+          "java/nio/channels/spi/Abstract",
+          "java/util/Collections$Synchronized",
+          "java/util/Hashtable",
+          "java/util/Observable",
+          "java/util/Stack",
+          "java/util/Timer",
+          "java/util/Vector",
+          "java/util/concurrent/",
+          "java/util/logging/Handler",
+          "java/util/logging/MemoryHandler",
+          "java/util/logging/StreamHandler",
+          "jdk/internal/lang/stable/",
+          "jdk/internal/misc/ThreadFlock",
+          "jdk/internal/net/http/",
+          "sun/net/httpserver/",
+          "sun/nio/cs/Stream");
+
+  /// These use `Unsafe` only for the calling thread's own fields.
+  private static final List<String> THREAD_LOCAL =
+      List.of("java/util/concurrent/ThreadLocalRandom", "java/util/concurrent/locks/LockSupport");
+
+  private static final List<String> PRODUCT =
+      List.of("dev/dcore/node/", "dev/dcore/io/", "io/netty/util/concurrent/");
+
+  private final Outlines jdk = Outlines.ofJdk();
+
+  private SharedProbes() {}
+
+  /// Installs the transformer, once per JVM. Must be called outside a run.
+  ///
+  /// @param hooks the same hook classes that each run passes to [Installation#require]
+  public static void install(List<Class<?>> hooks) {
+    Object _ = Installation.require(hooks);
+    Installation.once(
+        SharedProbes.class.getName(),
+        () -> {
+          RaceOptions.checkCollector();
+          Detector.link();
+          if (RaceOptions.ofJvm().isOn()) {
+            SharedProbes probes = new SharedProbes();
+            probes.prepare();
+            Installation.add(hooks, probes, probes::changes);
+          }
+        });
+  }
+
+  /// Loads what rewriting needs, because it later runs during class loading.
+  private void prepare() {
+    for (Class<?> each : ConcurrentHashMap.class.getNestMembers()) {
+      if (each.getName().endsWith("TreeBin") && ClassFiles.read(each) instanceof byte[] file) {
+        byte[] _ = transform(null, each.getName().replace('.', '/'), null, null, file);
+      }
+    }
+  }
+
+  /// Checking a loaded class's file is much faster than retransforming it needlessly.
+  private boolean changes(Class<?> type) {
+    ClassLoader loader = type.getClassLoader();
+    String name = type.getName().replace('.', '/');
+    return concerns(name, loader, type.getProtectionDomain())
+        && ClassFiles.read(type) instanceof byte[] file
+        && (RaceOptions.ofJvm().checks(name) || RaceProbes.synchronizes(file, outlinesOf(loader)));
+  }
+
+  private static boolean concerns(
+      String name, @Nullable ClassLoader loader, @Nullable ProtectionDomain domain) {
+    if (isJdk(loader)) {
+      // Only the handle of a static field knows the field's class.
+      return (Prefixes.match(JDK, name) && !Prefixes.match(THREAD_LOCAL, name))
+          || (name.startsWith("java/lang/invoke/VarHandle") && name.contains("$FieldStatic"));
+    }
+    return (Prefixes.match(PRODUCT, name)
+            || RaceOptions.ofJvm().checks(name)
+            || StoredThrows.concerns(name, domain))
+        && RewritingLoader.behind(loader) == null;
+  }
+
+  @Override
+  public byte @Nullable [] transform(
+      @Nullable ClassLoader loader,
+      @Nullable String name,
+      @Nullable Class<?> redefined,
+      @Nullable ProtectionDomain domain,
+      byte[] file) {
+    if (name == null || !concerns(name, loader, domain)) {
+      return null;
+    }
+    return Carrier.outside(
+        () -> {
+          Outlines outlines = outlinesOf(loader);
+          byte[] ordered = RaceProbes.forOrder(file, outlines);
+          return !isJdk(loader) && RaceOptions.ofJvm().checks(name)
+              ? RaceProbes.forAccesses(ordered, outlines)
+              : ordered;
+        });
+  }
+
+  private Outlines outlinesOf(@Nullable ClassLoader loader) {
+    if (loader == null || isJdk(loader)) {
+      return jdk;
+    }
+    Outlines fresh = Outlines.of(loader);
+    return Mirrors.table(loader).putIfAbsent(Outlines.class, fresh) instanceof Outlines cached
+        ? cached
+        : fresh;
+  }
+
+  private static boolean isJdk(@Nullable ClassLoader loader) {
+    return loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
+  }
+}

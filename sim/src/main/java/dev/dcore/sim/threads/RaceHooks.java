@@ -1,0 +1,149 @@
+package dev.dcore.sim.threads;
+
+import dev.dcore.sim.threads.patching.Patch;
+import dev.dcore.sim.threads.races.Access;
+import dev.dcore.sim.threads.races.ThreadClock;
+import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
+
+/// Passes the running thread's synchronization and accesses to the run's race detector. The hooks
+/// without a [Patch] are called by the code that `loading.RaceProbes` inserts.
+@SuppressWarnings("ReferenceEquality")
+final class RaceHooks {
+  private static final String VIRTUAL = "java/lang/VirtualThread.";
+  private static final String STAMPED = "java/util/concurrent/locks/StampedLock.";
+
+  /// Stands for all memory outside the heap, which `Unsafe` addresses without an object.
+  private static final Object OFF_HEAP = new Object();
+
+  private RaceHooks() {}
+
+  static void raceAcquire(Carrier carrier, @Nullable Object object) {
+    if (carrier.runningClock() instanceof ThreadClock thread) {
+      thread.acquire(object == null ? OFF_HEAP : object);
+    }
+  }
+
+  static void raceRelease(Carrier carrier, @Nullable Object object) {
+    if (carrier.runningClock() instanceof ThreadClock thread) {
+      thread.release(object == null ? OFF_HEAP : object);
+    }
+  }
+
+  static void raceUpdate(Carrier carrier, @Nullable Object object) {
+    raceAcquire(carrier, object);
+    raceRelease(carrier, object);
+  }
+
+  /// Printing is not treated as synchronization, or adding a `printf` would hide a race. A program
+  /// that locks a standard stream itself locks a substitute.
+  static void raceEnter(Carrier carrier, @Nullable Object monitor) {
+    if (monitor != null
+        && monitor != System.out
+        && monitor != System.err
+        && carrier.runningClock() instanceof ThreadClock thread) {
+      thread.enter(monitor, ProcessMonitors.objectOf(monitor));
+    }
+  }
+
+  static void raceClassUsed(Carrier carrier, Object type) {
+    if (carrier.runningClock() instanceof ThreadClock thread) {
+      thread.onClassUsed(type);
+    }
+  }
+
+  static void raceLocked(Carrier carrier, boolean succeeded, Object lock) {
+    if (succeeded && lock instanceof Lock && carrier.runningClock() instanceof ThreadClock thread) {
+      thread.onLocked(lock);
+    }
+  }
+
+  static void raceUnlocked(Carrier carrier, Object lock) {
+    if (carrier.runningClock() instanceof ThreadClock thread) {
+      thread.onUnlocked(lock);
+    }
+  }
+
+  @Patch({VIRTUAL + "alive()", VIRTUAL + "isTerminated()", VIRTUAL + "threadState()"})
+  static void followIfEnded(Carrier carrier, Thread other) {
+    if (carrier.runningClock() instanceof ThreadClock thread
+        && Internals.simulated(other) instanceof SimThread ended
+        && ended.hasEndedIn(carrier)) {
+      thread.follow(ended.clock);
+    }
+  }
+
+  @Patch(VIRTUAL + "interrupt()")
+  static void orderInterrupt(Carrier carrier, Thread other) {
+    if (carrier.runningClock() instanceof ThreadClock thread
+        && Internals.simulated(other) instanceof SimThread target
+        && target.carrier == carrier) {
+      target.clock.follow(thread);
+      thread.release(other);
+    }
+  }
+
+  @Patch(VIRTUAL + "isInterrupted()")
+  static void seeInterrupt(Carrier carrier, Thread other) {
+    raceAcquire(carrier, other);
+  }
+
+  @Patch(STAMPED + "tryOptimisticRead()")
+  static void beginOptimisticRead(Carrier carrier) {
+    if (carrier.runningClock() instanceof ThreadClock thread) {
+      thread.readsOptimistically = true;
+    }
+  }
+
+  @Patch({
+    STAMPED + "validate(J)",
+    STAMPED + "readLock()",
+    STAMPED + "writeLock()",
+    STAMPED + "tryConvertToReadLock(J)",
+    STAMPED + "tryConvertToWriteLock(J)"
+  })
+  static void endOptimisticRead(Carrier carrier) {
+    if (carrier.runningClock() instanceof ThreadClock thread) {
+      thread.readsOptimistically = false;
+    }
+  }
+
+  // -------------------------------------------------------------------------------------- accesses
+
+  static void raceField(
+      Carrier carrier, @Nullable Object owner, String name, String site, int flags) {
+    if (owner != null && checked(carrier, flags) instanceof ThreadClock thread) {
+      carrier.detector().onField(thread, owner, name, site, flags);
+    }
+  }
+
+  static void raceElement(
+      Carrier carrier, @Nullable Object array, int index, String site, int flags) {
+    if (array != null && checked(carrier, flags) instanceof ThreadClock thread) {
+      carrier.detector().onElement(thread, array, index, site, flags);
+    }
+  }
+
+  static @Nullable Object raceCall(
+      Carrier carrier, @Nullable Object receiver, @Nullable Object key, String site, int flags) {
+    return receiver != null && checked(carrier, flags) instanceof ThreadClock thread
+        ? carrier.detector().beforeCall(thread, receiver, key, site, flags)
+        : null;
+  }
+
+  static void raceReturn(Carrier carrier, @Nullable Object call) {
+    if (call != null && carrier.runningClock() instanceof ThreadClock thread) {
+      carrier.detector().afterCall(thread, call);
+    }
+  }
+
+  /// Returns the running thread's clock, or null inside a static initializer. An initializer
+  /// happens before every use of its class, and most uses have no hook.
+  private static @Nullable ThreadClock checked(Carrier carrier, int flags) {
+    SimThread thread = carrier.running();
+    boolean writes = (flags & Access.WRITE) != 0;
+    return thread == null || thread.isInitializing() || (writes && SharedState.initializesClass())
+        ? null
+        : carrier.runningClock();
+  }
+}

@@ -1,0 +1,56 @@
+package dev.dcore.sim.threads.races;
+
+import java.util.List;
+
+/// One read or write by the user's code.
+///
+/// @param site the stack frame, such as `shop.Cart.add(Cart.java:12)`
+/// @param flags a combination of this type's constants
+public record Access(Epoch epoch, String site, int flags) {
+  public static final int WRITE = 1;
+
+  /// The access stores a reference in a field.
+  public static final int PUBLISHES = 2;
+
+  /// The access is in the constructor of a class with final fields. Every thread sees the arrays
+  /// and collections of such fields filled, however it gets the object (JLS 17.5).
+  public static final int FREEZES = 4;
+
+  /// A stretch of one thread's execution in which it neither releases nor locks anything.
+  ///
+  /// @param known the thread's clock when the epoch began
+  /// @param machine the machine of the thread's JVM, which for a node of a `LocalCluster` is `main`
+  /// @param locks the classes of the locks that the thread holds
+  @SuppressWarnings("ArrayRecordComponent") // Clocks are immutable, and epochs are not compared.
+  record Epoch(
+      int slot, long time, long[] known, String machine, String thread, List<String> locks) {}
+
+  boolean has(int flag) {
+    return (flags & flag) != 0;
+  }
+
+  /// The qualified name of the method.
+  String method() {
+    return site.substring(0, site.lastIndexOf('('));
+  }
+
+  /// The file and line, or the method if the class has no debug information.
+  String line() {
+    return site.endsWith("()")
+        ? method()
+        : site.substring(site.lastIndexOf('(') + 1, site.length() - 1);
+  }
+
+  @Override
+  public String toString() {
+    return "%s: \"%s\" %s it at %s, holding %s"
+        .formatted(
+            epoch.machine,
+            epoch.thread,
+            has(WRITE) ? "writes" : "reads",
+            site,
+            epoch.locks.isEmpty()
+                ? "no lock"
+                : "a lock on " + String.join(" and on ", epoch.locks));
+  }
+}

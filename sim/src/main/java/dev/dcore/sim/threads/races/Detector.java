@@ -1,0 +1,180 @@
+package dev.dcore.sim.threads.races;
+
+import java.lang.reflect.Array;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the accesses of one run for data races, as FastTrack does (Flanagan and Freund, PLDI
+/// 2009): a [Variable] remembers the epochs of its last accesses, and the next access must follow
+/// them. Only one thread of a run executes at a time, so nothing here is locked.
+public final class Detector {
+  /// The length of a clock at most. Further threads share the slots, and so seem to be ordered.
+  private static final int SLOTS = 128;
+
+  /// The number of values that are checked in one list or map, apart from its structure.
+  private static final int VALUES_MAX = 16;
+
+  /// The JDK compiles the method handles of a stack walk by their 128th call.
+  private static final int WALKS_TO_LINK = 130;
+
+  private static final String STRUCTURE = "structure";
+
+  /// A call in progress on an object that [counts its changes][JdkType#hasVersion].
+  private record Call(Object receiver, Object target, JdkType type, int version, Access access) {}
+
+  final Shadows shadows = new Shadows();
+
+  private final Consumer<Race> onRace;
+  private @Nullable ThreadClock running;
+  private int lastSlot = -1;
+  private long lastTime;
+  private boolean walksStack;
+
+  public Detector(Consumer<Race> onRace) {
+    this.onRace = onRace;
+  }
+
+  /// Loads and links the code that will run inside the JDK's concurrent classes.
+  public static void link() {
+    var thread = new ThreadClock(new Detector(_ -> {}), Thread.currentThread(), "", () -> "");
+    Object table = new ConcurrentLinkedQueue<>();
+    thread.enter(table, table);
+    Access _ = thread.access("", 0);
+    thread.releaseLeftMonitors();
+    for (int i = 0; i < WALKS_TO_LINK; i++) {
+      boolean _ = Housekeeping.isUsing(table);
+    }
+  }
+
+  /// Called whenever a thread starts or continues to run.
+  public void switchTo(ThreadClock thread) {
+    if (running != null) {
+      running.suspend();
+    }
+    running = thread;
+    thread.resume();
+  }
+
+  /// @param owner the object, or the class that declares a static field
+  public void onField(ThreadClock thread, Object owner, String name, String site, int flags) {
+    Shadow shadow = shadows.of(owner);
+    thread.learn(shadow.initializer);
+    thread.releaseLeftMonitors();
+    Access access = thread.access(site, flags);
+    Variable field = shadow.field(name);
+    Access rival = record(thread, field, access, access.has(Access.WRITE));
+    if (rival != null) {
+      onRace.accept(new Race(name, true, rival, access));
+      if (rival.has(Access.PUBLISHES) && !access.has(Access.WRITE)) {
+        // An unsafe publication is one race, not another for each field of the published object.
+        Access.Epoch epoch = rival.epoch();
+        thread.learn(Clocks.advance(epoch.known(), epoch.slot(), epoch.time()));
+      }
+    }
+  }
+
+  public void onElement(ThreadClock thread, Object array, int index, String site, int flags) {
+    int length = array instanceof Object[] objects ? objects.length : Array.getLength(array);
+    if (index >= 0 && index < length) {
+      Variable element = shadows.of(array).element(index, length);
+      if (element != null) {
+        thread.releaseLeftMonitors();
+        Access access = thread.access(site, flags);
+        check(thread, array, element, access, access.has(Access.WRITE));
+      }
+    }
+  }
+
+  /// Treats a call as an access to the receiver, if that is a JDK object that is not thread-safe.
+  ///
+  /// @param key the index or key of the value that the call gets or replaces, if any
+  /// @return the argument for [#afterCall], or null if that is not needed
+  @SuppressWarnings("ReferenceEquality")
+  public @Nullable Object beforeCall(
+      ThreadClock thread, Object receiver, @Nullable Object key, String site, int flags) {
+    Object target = reach(thread, receiver);
+    if (target == null) {
+      return null;
+    }
+    JdkType type = JdkType.of(target);
+    Shadow shadow = shadows.of(target);
+    Access access = thread.access(site, flags);
+    boolean writes = access.has(Access.WRITE);
+    check(thread, target, shadow.field(STRUCTURE), access, writes && !type.hasVersion());
+    if (!type.hasVersion()) {
+      return null;
+    }
+    // Other keys could run the program's `hashCode`, and a view may shift the indexes.
+    Object plainKey = key instanceof Enum<?> constant ? constant.name() : key;
+    if (target == receiver
+        && (plainKey instanceof String || plainKey instanceof Integer || plainKey instanceof Long)
+        && shadow.element(plainKey, VALUES_MAX) instanceof Variable value) {
+      check(thread, target, value, access, writes);
+    }
+    return new Call(receiver, target, type, type.version(target), access);
+  }
+
+  /// Records a write if the call has changed the structure of its target.
+  public void afterCall(ThreadClock thread, Object begun) {
+    Call call = (Call) begun;
+    if (call.type.version(call.target) != call.version) {
+      Object _ = reach(thread, call.receiver);
+      Access write = thread.access(call.access.site(), call.access.flags() | Access.WRITE);
+      check(thread, call.target, shadows.of(call.target).field(STRUCTURE), write, true);
+    }
+  }
+
+  /// Follows views to an object that is not thread-safe, or returns null if there is none. For the
+  /// next access, the thread holds the monitor of the innermost synchronized wrapper on the way.
+  private static @Nullable Object reach(ThreadClock thread, Object receiver) {
+    thread.releaseLeftMonitors();
+    for (Object each = receiver; each != null; ) {
+      JdkType type = JdkType.of(each);
+      if (type.isUnsafe) {
+        return each;
+      } else if (type.mutex(each) instanceof Object mutex) {
+        thread.enter(mutex, mutex);
+      }
+      each = type.backing(each);
+    }
+    return null;
+  }
+
+  private void check(
+      ThreadClock thread, Object owner, Variable variable, Access access, boolean writes) {
+    Access rival = record(thread, variable, access, writes);
+    if (rival != null && (writes || !rival.has(Access.FREEZES))) {
+      onRace.accept(new Race(owner.getClass().getTypeName(), false, rival, access));
+    }
+  }
+
+  private static @Nullable Access record(
+      ThreadClock thread, Variable variable, Access access, boolean writes) {
+    if (writes) {
+      return variable.write(thread, access);
+    }
+    return thread.readsOptimistically ? null : variable.read(thread, access);
+  }
+
+  boolean isHousekeeping(Object object, Shadow shadow) {
+    if (shadow.isHousekeeping == null && !walksStack) {
+      walksStack = true;
+      try {
+        shadow.isHousekeeping = Housekeeping.isUsing(object);
+      } finally {
+        walksStack = false;
+      }
+    }
+    return shadow.isHousekeeping == null || shadow.isHousekeeping;
+  }
+
+  int nextSlot() {
+    lastSlot = (lastSlot + 1) % SLOTS;
+    return lastSlot;
+  }
+
+  long nextTime() {
+    return ++lastTime;
+  }
+}

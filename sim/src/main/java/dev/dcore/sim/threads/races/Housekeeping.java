@@ -1,0 +1,81 @@
+package dev.dcore.sim.threads.races;
+
+import dev.dcore.sim.threads.patching.Bridge;
+import dev.dcore.sim.threads.patching.Prefixes;
+import java.lang.StackWalker.Option;
+import java.lang.StackWalker.StackFrame;
+import java.util.EnumSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// Recognizes the tables in which the JVM keeps its classes, call sites, locales and threads. They
+/// promise a program no order. Most are also filled only in a JVM's first run, so their order would
+/// hide a race exactly when a user replays it.
+final class Housekeeping implements Function<Stream<StackFrame>, Boolean> {
+  /// The classes from which such tables are built. Other objects need no stack walk.
+  private static final List<String> PARTS =
+      List.of(
+          "java.util.concurrent.Concurrent",
+          "[Ljava.util.concurrent.Concurrent",
+          "java.util.concurrent.CopyOnWrite",
+          "java.util.concurrent.atomic.",
+          "java.util.concurrent.locks.Reentrant",
+          "java.util.Collections$",
+          "java.util.Hashtable");
+
+  private static final List<String> KEEPERS =
+      List.of(
+          "dev.dcore.sim.loading.",
+          "dev.dcore.sim.threads.classes.",
+          "java.io.ObjectStreamClass",
+          "java.lang.Class",
+          "java.lang.Module",
+          "java.lang.invoke.MethodHandleNatives",
+          "java.lang.invoke.MethodHandles",
+          "java.lang.reflect.Proxy",
+          "java.net.URL",
+          "java.security.",
+          "java.text.",
+          "java.time.",
+          "java.util.Calendar",
+          "java.util.Currency",
+          "java.util.Locale",
+          "java.util.ResourceBundle",
+          "javax.crypto.",
+          "jdk.internal.loader.",
+          "jdk.internal.util.",
+          "jdk.internal.vm.SharedThreadContainer",
+          "jdk.internal.vm.ThreadContainers",
+          "sun.util.");
+
+  private static final StackWalker STACK =
+      StackWalker.getInstance(
+          EnumSet.of(
+              Option.RETAIN_CLASS_REFERENCE, Option.DROP_METHOD_INFO, Option.SHOW_HIDDEN_FRAMES));
+
+  private Housekeeping() {}
+
+  /// Whether the calling thread is using the object as a part of such a table.
+  static boolean isUsing(Object object) {
+    return Prefixes.match(PARTS, object.getClass().getName()) && STACK.walk(new Housekeeping());
+  }
+
+  /// Looks for a keeper between the hook and the nearest caller outside the JDK.
+  @Override
+  public Boolean apply(Stream<StackFrame> frames) {
+    boolean inHook = true;
+    for (Iterator<StackFrame> each = frames.iterator(); each.hasNext(); ) {
+      Class<?> type = each.next().getDeclaringClass();
+      if (inHook) {
+        inHook = !type.getName().equals(Bridge.TYPE_NAME);
+      } else if (Prefixes.match(KEEPERS, type.getName())) {
+        return true;
+      } else if (type.getClassLoader() != null) {
+        break;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,52 @@
+package dev.dcore.sim.threads.races;
+
+import java.util.stream.Stream;
+
+/// Two accesses that nothing orders.
+///
+/// @param variable the qualified name of a field, or else the type of an array or a JDK object
+public record Race(String variable, boolean isField, Access earlier, Access later) {
+  /// Identifies the race. Races with one title have one remedy, so only the first is reported.
+  public String title() {
+    return "data race on " + variable + (isField ? "" : " in " + name());
+  }
+
+  public String lines() {
+    return String.join(
+        " and ", Stream.of(earlier.line(), later.line()).distinct().sorted().toList());
+  }
+
+  /// Describes both accesses and the remedy, each on a line.
+  public String details(long seed) {
+    return "  %s\n  %s\n  Nothing orders them in seed %s. Synchronize both, or call Simulated.acceptRace(\"%s\")."
+        .formatted(earlier, later, seed, name());
+  }
+
+  /// The field, or else a method that writes.
+  private String name() {
+    return isField
+        ? variable
+        : Stream.of(earlier, later)
+            .filter(each -> each.has(Access.WRITE))
+            .map(each -> enclosing(each.method()))
+            .sorted()
+            .findFirst()
+            .orElseThrow();
+  }
+
+  /// Whether the name is that of the field or of an accessing method, or of its class or package.
+  public boolean isNamed(String name) {
+    return (isField && contains(variable, name))
+        || contains(enclosing(earlier.method()), name)
+        || contains(enclosing(later.method()), name);
+  }
+
+  /// Replaces a lambda with the method that contains it.
+  private static String enclosing(String method) {
+    return method.replaceFirst("lambda\\$(.+)\\$\\d+$", "$1");
+  }
+
+  private static boolean contains(String qualified, String part) {
+    return ("." + qualified + ".").replace('$', '.').contains("." + part.replace('$', '.') + ".");
+  }
+}

@@ -1,0 +1,227 @@
+package dev.dcore.sim.threads.races;
+
+import dev.dcore.sim.threads.agent.Locking;
+import dev.dcore.sim.threads.races.Access.Epoch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Tracks which accesses happen before a thread's next one. To *release* an object adds the
+/// thread's clock to the object's, and to *acquire* it does the reverse.
+///
+/// Leaving a monitor has no hook, because HotSpot does not compile a method with a call there.
+/// Instead, the thread looks for the monitors that it has left before its clock changes. It also
+/// releases its monitors whenever it stops running, and acquires them when it continues. That
+/// covers a blocked `monitorenter`, and `Object.wait`.
+@SuppressWarnings("ReferenceEquality")
+public final class ThreadClock {
+  /// Maximum number of `Lock`s to list in a report, in case other threads unlock them.
+  private static final int LOCKS_MAX = 8;
+
+  /// @param monitor the object that is really locked, which may be a substitute for `object`
+  private record Held(Object monitor, Object object, @Nullable Held outer) {}
+
+  private final Detector detector;
+  private final Shadows shadows;
+  private final Thread thread;
+  private final String machine;
+  private final Supplier<String> name;
+
+  /// The clock. Its own slot may lag behind `time` until the next release.
+  private long[] known = Clocks.ZERO;
+
+  private int slot;
+
+  /// The time of the latest access; 0 if there was none, and the thread has no slot.
+  private long time;
+
+  /// The latest access, or null if the next one begins an epoch.
+  private @Nullable Access latest;
+
+  private @Nullable Held held;
+  private final List<Object> locks = new ArrayList<>();
+  private @Nullable Object medium;
+
+  /// Whether the thread is between `StampedLock.tryOptimisticRead` and `validate`.
+  public boolean readsOptimistically;
+
+  /// @param thread the thread that really runs, and holds the monitors
+  public ThreadClock(Detector detector, Thread thread, String machine, Supplier<String> name) {
+    this.detector = detector;
+    this.shadows = detector.shadows;
+    this.thread = thread;
+    this.machine = machine;
+    this.name = name;
+  }
+
+  public void acquire(Object object) {
+    Shadow shadow = find(object);
+    if (shadow != null) {
+      acquire(object, shadow, shadow.volatiles);
+    }
+  }
+
+  private void acquire(Object object, Shadow shadow, long[] clock) {
+    if (!Clocks.covers(known, clock) && !detector.isHousekeeping(object, shadow)) {
+      learn(clock);
+    }
+  }
+
+  public void release(Object object) {
+    if (publish() != Clocks.ZERO) {
+      Shadow shadow = shadows.of(object);
+      shadow.volatiles = Clocks.join(shadow.volatiles, known);
+    }
+  }
+
+  /// Orders this thread after everything that the other has done so far.
+  public void follow(ThreadClock other) {
+    learn(other.publish());
+  }
+
+  /// From now on, acquires and releases the object whenever the thread continues and stops.
+  public void attach(Object object) {
+    medium = object;
+  }
+
+  public void onInitialized(Class<?> type) {
+    if (publish() != Clocks.ZERO) {
+      shadows.of(type).initializer = known;
+    }
+  }
+
+  public void onClassUsed(Object type) {
+    Shadow shadow = find(type);
+    if (shadow != null) {
+      learn(shadow.initializer);
+    }
+  }
+
+  // ----------------------------------------------------------------------------------------- locks
+
+  /// Called just before the thread enters a monitor, or just after.
+  public void enter(Object monitor, Object object) {
+    releaseLeftMonitors();
+    for (Held each = held; each != null; each = each.outer) {
+      if (each.monitor == monitor) {
+        return;
+      }
+    }
+    Shadow shadow = find(object);
+    if (shadow != null) {
+      acquire(object, shadow, shadow.monitor);
+    }
+    held = new Held(monitor, object, held);
+    latest = null;
+  }
+
+  public void releaseLeftMonitors() {
+    while (held != null
+        && thread == Thread.currentThread()
+        && !(Locking.mayBeHeld(held.monitor) && Thread.holdsLock(held.monitor))) {
+      releaseMonitor(held.object);
+      held = held.outer;
+    }
+  }
+
+  private void releaseMonitor(Object object) {
+    if (publish() != Clocks.ZERO) {
+      Shadow shadow = shadows.of(object);
+      shadow.monitor = Clocks.join(shadow.monitor, known);
+    }
+  }
+
+  /// Notes a `Lock` for reports. Its order comes from its own volatile fields.
+  public void onLocked(Object lock) {
+    if (locks.size() == LOCKS_MAX) {
+      locks.removeFirst();
+    }
+    locks.add(lock);
+    latest = null;
+  }
+
+  public void onUnlocked(Object lock) {
+    for (int i = locks.size() - 1; i >= 0; i--) {
+      if (locks.get(i) == lock) {
+        locks.remove(i);
+        latest = null;
+        return;
+      }
+    }
+  }
+
+  void suspend() {
+    for (Held each = held; each != null; each = each.outer) {
+      releaseMonitor(each.object);
+    }
+    if (medium != null) {
+      release(medium);
+    }
+  }
+
+  void resume() {
+    for (Held each = held; each != null; each = each.outer) {
+      Shadow shadow = find(each.object);
+      known = shadow == null ? known : Clocks.join(known, shadow.monitor);
+    }
+    if (medium != null) {
+      acquire(medium);
+    }
+  }
+
+  // -------------------------------------------------------------------------------------- accesses
+
+  Access access(String site, int flags) {
+    Access access = latest;
+    if (access == null || access.site() != site || access.flags() != flags) {
+      access = new Access(access == null ? beginEpoch() : access.epoch(), site, flags);
+    }
+    latest = access.has(Access.PUBLISHES) ? null : access;
+    return access;
+  }
+
+  private Epoch beginEpoch() {
+    slot = time == 0 ? detector.nextSlot() : slot;
+    time = detector.nextTime();
+    List<String> names = held == null && locks.isEmpty() ? List.of() : new ArrayList<>();
+    for (Held each = held; each != null; each = each.outer) {
+      names.add((each.object instanceof Class<?> type ? type : each.object.getClass()).getName());
+    }
+    for (int i = 0; i < locks.size(); i++) {
+      names.add(locks.get(i).getClass().getName());
+    }
+    return new Epoch(slot, time, known, machine, name.get(), names);
+  }
+
+  /// Whether the access, if any, cannot race with this thread's next one. Accesses on different
+  /// machines never race, because only a test lets them share memory.
+  boolean follows(@Nullable Access access) {
+    if (access == null) {
+      return true;
+    }
+    Epoch epoch = access.epoch();
+    return epoch.slot() == slot
+        || epoch.time() <= Clocks.time(known, epoch.slot())
+        || !epoch.machine().equals(machine);
+  }
+
+  void learn(long[] clock) {
+    if (!Clocks.covers(known, clock)) {
+      releaseLeftMonitors();
+      known = Clocks.join(known, clock);
+      latest = null;
+    }
+  }
+
+  /// Ends the epoch, and returns the clock.
+  private long[] publish() {
+    latest = null;
+    known = Clocks.advance(known, slot, time);
+    return known;
+  }
+
+  private @Nullable Shadow find(Object object) {
+    return shadows.size() == 0 ? null : shadows.find(object);
+  }
+}
