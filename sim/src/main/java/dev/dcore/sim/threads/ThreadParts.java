@@ -15,6 +15,7 @@ public final class ThreadParts {
         AssertionHooks.class,
         PreemptionHooks.class,
         RaceHooks.class,
+        Spinners.class,
         JdkMonitors.class,
         ProcessMonitors.class,
         WakeUpHooks.class,
