@@ -102,6 +102,8 @@ public enum Exemption {
           row("org.bouncycastle.", NOT_USER_CODE),
           row("org.hamcrest.", NOT_USER_CODE),
           row("org.mockito.", NOT_USER_CODE),
+          row("dev.dcore.sim.jupiter.", NOT_USER_CODE),
+          row("dev.dcore.sim.junit.OnlySimulated", NOT_USER_CODE),
           row("org.opentest4j.", NOT_USER_CODE));
 
   static {

@@ -1,6 +1,7 @@
 package dev.dcore.sim.threads.races;
 
 import java.lang.reflect.Array;
+import java.lang.reflect.Modifier;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +102,12 @@ public final class Detector {
     Shadow shadow = shadows.of(target);
     Access access = thread.access(site, flags);
     boolean writes = access.has(Access.WRITE);
-    check(thread, target, shadow.field(STRUCTURE), access, writes && !type.hasVersion());
+    check(
+        thread,
+        shown(receiver, target),
+        shadow.field(STRUCTURE),
+        access,
+        writes && !type.hasVersion());
     if (!type.hasVersion()) {
       return null;
     }
@@ -121,7 +127,12 @@ public final class Detector {
     if (call.type.version(call.target) != call.version) {
       Object _ = reach(thread, call.receiver);
       Access write = thread.access(call.access.site(), call.access.flags() | Access.WRITE);
-      check(thread, call.target, shadows.of(call.target).field(STRUCTURE), write, true);
+      check(
+          thread,
+          shown(call.receiver, call.target),
+          shadows.of(call.target).field(STRUCTURE),
+          write,
+          true);
     }
   }
 
@@ -139,6 +150,11 @@ public final class Detector {
       each = type.backing(each);
     }
     return null;
+  }
+
+  /// Returns the object to name in a report: a `HashSet`, and not the map inside it.
+  private static Object shown(Object receiver, Object target) {
+    return Modifier.isPublic(receiver.getClass().getModifiers()) ? receiver : target;
   }
 
   private void check(
