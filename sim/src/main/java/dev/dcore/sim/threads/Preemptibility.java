@@ -203,6 +203,20 @@ final class Preemptibility {
         .anyMatch(each -> each.home.machineJvm() == null && !each.home.equals(carrier.mainHome()));
   }
 
+  /// Whether the calling thread of a process is using the object on behalf of the test. The test's
+  /// code is never preempted there, so it needs no locks.
+  static boolean actsForTest(SimThread thread, Object object) {
+    OwnJvm jvm = thread.home.jvm();
+    return jvm != null
+        && !thread.home.name().equals(thread.carrier.mainHome().name())
+        && (STACK.walk(
+                frames ->
+                    frames
+                        .map(StackWalker.StackFrame::getDeclaringClass)
+                        .anyMatch(type -> CALLERS.get(type).isUserCode && isTestClass(type, jvm)))
+            || ObjectGraph.search(thread.home.sharedObjects(), object) == ObjectGraph.Result.FOUND);
+  }
+
   /// Returns whether a user's class was loaded by the test rather than by the simulated process. An
   /// example is a checker object that the test shares with the process.
   static boolean isTestClass(Class<?> type, OwnJvm jvm) {

@@ -16,6 +16,11 @@ final class RaceHooks {
   /// Stands for all memory outside the heap, which `Unsafe` addresses without an object.
   private static final Object OFF_HEAP = new Object();
 
+  static {
+    // Load what this call needs now. A class loader enters monitors, so it would recurse in a hook.
+    Object _ = ProcessMonitors.objectOf(OFF_HEAP);
+  }
+
   private RaceHooks() {}
 
   static void raceAcquire(Carrier carrier, @Nullable Object object) {

@@ -285,6 +285,12 @@ public final class SimThread implements Executor {
     clock.release(Order.MACHINES);
   }
 
+  /// Whether this thread, which must be running, uses the object as part of something that the test
+  /// shares with its process.
+  public boolean actsForTest(Object object) {
+    return Preemptibility.actsForTest(this, object);
+  }
+
   boolean hasEndedIn(Carrier run) {
     return carrier.equals(run) && Internals.state(virtual) == Internals.TERMINATED;
   }

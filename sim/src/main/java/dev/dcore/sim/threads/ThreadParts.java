@@ -1,5 +1,6 @@
 package dev.dcore.sim.threads;
 
+import dev.dcore.sim.threads.races.ThreadClock;
 import java.util.List;
 
 /// The classes of this package that the installation needs.
@@ -29,6 +30,7 @@ public final class ThreadParts {
         Carrier.class,
         Where.class,
         Order.class,
+        ThreadClock.class,
         Relief.class,
         SimThread.class,
         Home.class,

@@ -1,5 +1,7 @@
 package dev.dcore.samples.races;
 
+import java.util.ArrayList;
+import java.util.List;
 import com.sun.net.httpserver.HttpServer;
 import dev.dcore.sim.program.Simulated;
 import java.io.FileInputStream;
@@ -36,6 +38,21 @@ public final class OrderedOutside extends Sample {
       }
       own.add();
     }
+  }
+
+  /// Uses the test's objects on two threads.
+  public static final class Reporter {
+    void main() throws Exception {
+      twice(() -> Simulated.shared("checker", Runnable.class).run());
+      twice(() -> Simulated.shared("list", List.class).add(1));
+    }
+  }
+
+  public void objectsThatTheTestShares() throws Exception {
+    Simulated.heal();
+    Simulated.share("checker", (Runnable) tally::add);
+    Simulated.share("list", new ArrayList<>());
+    Simulated.machine("reporter").start(Reporter.class).awaitExit();
   }
 
   public void socket() throws Exception {

@@ -66,7 +66,7 @@ public final class Detector {
     Variable field = shadow.field(name);
     Access rival = record(thread, field, access, access.has(Access.WRITE));
     if (rival != null) {
-      onRace.accept(new Race(name, true, rival, access));
+      onRace.accept(new Race(owner, name, true, rival, access));
       if (rival.has(Access.PUBLISHES) && !access.has(Access.WRITE)) {
         // An unsafe publication is one race, not another for each field of the published object.
         Access.Epoch epoch = rival.epoch();
@@ -161,7 +161,7 @@ public final class Detector {
       ThreadClock thread, Object owner, Variable variable, Access access, boolean writes) {
     Access rival = record(thread, variable, access, writes);
     if (rival != null && (writes || !rival.has(Access.FREEZES))) {
-      onRace.accept(new Race(owner.getClass().getTypeName(), false, rival, access));
+      onRace.accept(new Race(owner, owner.getClass().getTypeName(), false, rival, access));
     }
   }
 

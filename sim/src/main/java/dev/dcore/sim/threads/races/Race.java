@@ -4,8 +4,9 @@ import java.util.stream.Stream;
 
 /// Two accesses that nothing orders.
 ///
+/// @param owner the object that contains the variable
 /// @param variable the qualified name of a field, or else the type of an array or a JDK object
-public record Race(String variable, boolean isField, Access earlier, Access later) {
+public record Race(Object owner, String variable, boolean isField, Access earlier, Access later) {
   /// Identifies the race. Races with one title have one remedy, so only the first is reported.
   public String title() {
     return "data race on " + variable + (isField ? "" : " in " + name());
