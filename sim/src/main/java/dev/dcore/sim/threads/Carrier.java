@@ -94,7 +94,10 @@ public final class Carrier extends Thread {
 
   private @Nullable Detector detector;
   private volatile @Nullable SimThread running;
-  private final AtomicLong steps = new AtomicLong();
+
+  /// An `AtomicLong` has the race detector's probes, and would order each step after the last.
+  private volatile long steps;
+
   private volatile boolean over;
   private volatile boolean abandoned;
 
@@ -373,7 +376,7 @@ public final class Carrier extends Thread {
     thread.clockReads = 0;
     clockReads = 0;
     polls = 0;
-    steps.lazySet(steps.get() + 1);
+    steps = steps() + 1;
   }
 
   /// Delays the calling thread, to simulate device latency or a preemption. Unlike a sleep, this
@@ -432,7 +435,7 @@ public final class Carrier extends Thread {
   }
 
   public long steps() {
-    return steps.get();
+    return steps;
   }
 
   /// The process of the calling thread.

@@ -25,7 +25,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Executors;
 
 /// Correct programs whose threads are ordered only by the operating system or by other machines.
-@SuppressWarnings("all") // Results are ignored.
+@SuppressWarnings({"all", "unchecked"}) // Results are ignored.
 public final class OrderedOutside extends Sample {
   /// Passes one byte from its first connection to its second, as a database passes a row.
   public static final class Relay {

@@ -27,6 +27,9 @@ public final class Racy extends Sample {
   @Retention(RetentionPolicy.RUNTIME)
   public @interface On {
     String value();
+
+    /// Whether no schedule orders the accesses.
+    boolean always() default true;
   }
 
   static class Base {
@@ -54,7 +57,7 @@ public final class Racy extends Sample {
     handOver(() -> stopped = true, until(() -> stopped));
   }
 
-  @On("Racy.lazy")
+  @On(value = "Racy.lazy", always = false)
   public void doubleCheckedLocking() throws Exception {
     twice(
         () -> {
@@ -109,7 +112,7 @@ public final class Racy extends Sample {
     twice(() -> Stream.of(1).forEach(list::add));
   }
 
-  @On("ArrayList")
+  @On(value = "ArrayList", always = false)
   public void iteratedSynchronizedList() throws Exception {
     List<Integer> list = Collections.synchronizedList(new ArrayList<>(List.of(1)));
     together(() -> list.iterator().hasNext(), () -> list.add(2));

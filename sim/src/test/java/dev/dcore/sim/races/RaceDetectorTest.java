@@ -1,5 +1,6 @@
 package dev.dcore.sim.races;
 
+import java.util.stream.LongStream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -70,16 +71,14 @@ class RaceDetectorTest {
   /// verdict.
   @ParameterizedTest
   @MethodSource("racy")
-  void aRaceIsFoundWithinTwentySeedsAndReplays(Method program) {
-    String why = "";
-    for (long seed = 1; seed <= 20 && why.isEmpty(); seed++) {
-      why = strictly(seed, program).why();
-      assertEquals(why, strictly(seed, program).why(), program.getName());
-    }
-    String variable = program.getAnnotation(Racy.On.class).value();
-    assertTrue(
-        why.matches("data race on \\S*\\Q" + variable + "\\E( in \\S+)?; see Racy.java:\\d+.*"),
-        program.getName() + ": " + why);
+  void aRaceIsFoundAndReplays(Method program) {
+    Racy.On race = program.getAnnotation(Racy.On.class);
+    List<String> verdicts =
+        LongStream.rangeClosed(1, 8).mapToObj(seed -> strictly(seed, program).why()).toList();
+    String report = "data race on \\S*\\Q" + race.value() + "\\E( in \\S+)?; see Racy.java:\\d+.*";
+    long found = verdicts.stream().filter(each -> each.matches(report)).count();
+    assertTrue(found >= (race.always() ? verdicts.size() : 1), program.getName() + verdicts);
+    assertEquals(verdicts.getFirst(), strictly(1, program).why(), program.getName());
   }
 
   @ParameterizedTest

@@ -28,6 +28,7 @@ final class Housekeeping implements Function<Stream<StackFrame>, Boolean> {
   private static final List<String> KEEPERS =
       List.of(
           "dev.dcore.sim.loading.",
+          "dev.dcore.sim.runner.",
           "dev.dcore.sim.threads.classes.",
           "java.io.ObjectStreamClass",
           "java.lang.Class",
