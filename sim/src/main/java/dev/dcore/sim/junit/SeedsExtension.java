@@ -6,6 +6,7 @@ import dev.dcore.sim.campaign.SeedProperties;
 import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.runner.ReplayCommand;
 import dev.dcore.sim.runtime.ParallelSeeds;
+import dev.dcore.sim.threads.Carrier;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -46,6 +47,9 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
     boolean validSignature =
         parameters.length == 1 && (parameters[0] == long.class || parameters[0] == Run.class);
     require(validSignature, method, "one parameter, a long or a Run");
+    if (Carrier.current() != null) {
+      return Stream.of(new CurrentSeed());
+    }
     SeedProperties properties = SeedProperties.ofSystem();
     properties.checkNames(Warnings::printOnce);
     properties.checkOrigin();
@@ -105,7 +109,7 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
 
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-      return true;
+      return parameter.getDeclaringExecutable().equals(context.getTestMethod().orElse(null));
     }
 
     /// Returns a placeholder. JUnit's own invocation is skipped, and each real call gets its own
@@ -135,8 +139,14 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
                       + Origin.ofThisJvm()
                   : replay + " " + seed;
       List<Object> instances = context.getRequiredTestInstances().getAllInstances();
-      ParallelSeeds.check(
-          seeds, command, new GuardedProperty(instances, seed -> run(testMethod, test, seed)));
+      GuardedProperty property =
+          new GuardedProperty(instances, seed -> run(testMethod, test, seed));
+      if (SeedProperties.ofSystem().isQuiet()) {
+        ParallelSeeds.check(seeds, command, property);
+      } else {
+        new SeedsReview(test.getClass().getSimpleName() + "." + testMethod.getName(), instances)
+            .check(seeds, command, property);
+      }
     }
 
     private static void run(Method testMethod, Object test, long seed) throws Throwable {
