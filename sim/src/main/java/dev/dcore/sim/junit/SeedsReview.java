@@ -116,6 +116,7 @@ final class SeedsReview implements RunListener {
             List.of(),
             List.of(),
             List.of(),
+            List.of(),
             Collections.emptyMap()));
   }
 

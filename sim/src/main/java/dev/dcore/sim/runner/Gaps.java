@@ -1,6 +1,7 @@
 package dev.dcore.sim.runner;
 
 import dev.dcore.sim.campaign.Plural;
+import dev.dcore.sim.threads.races.RaceOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -82,10 +83,10 @@ public final class Gaps {
       gaps.add(String.join(", ", absent));
     }
     Dialect dialect = findings.subject().dialect();
+    String dataRaces = RaceOptions.ofJvm().isOn() ? "data races in libraries" : "data races";
     switch (findings.subject().preemption()) {
       case NONE -> gaps.add("races between threads" + dialect.either(" (omit --preempt none)", ""));
-      case SYNCHRONIZATION ->
-          gaps.add("data races" + dialect.either(" (add --preempt fields)", ""));
+      case SYNCHRONIZATION -> gaps.add(dataRaces + dialect.either(" (add --preempt fields)", ""));
       case FIELDS -> {}
     }
     gaps.add("weak memory");

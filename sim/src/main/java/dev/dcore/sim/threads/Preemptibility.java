@@ -206,9 +206,8 @@ final class Preemptibility {
   /// Whether the calling thread of a process is using the object on behalf of the test. The test's
   /// code is never preempted there, so it needs no locks.
   static boolean actsForTest(SimThread thread, Object object) {
-    OwnJvm jvm = thread.home.jvm();
+    OwnJvm jvm = thread.home.machineJvm();
     return jvm != null
-        && !thread.home.name().equals(thread.carrier.mainHome().name())
         && (STACK.walk(
                 frames ->
                     frames
