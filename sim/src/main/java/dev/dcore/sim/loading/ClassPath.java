@@ -3,6 +3,7 @@ package dev.dcore.sim.loading;
 import dev.dcore.sim.loading.ProcessLoader.Role;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.races.RaceOptions;
 import dev.dcore.sim.threads.Stacks;
 import java.io.File;
 import java.io.IOException;
@@ -342,6 +343,7 @@ public final class ClassPath {
       code =
           Preemptible.of(
               type.replace('.', '/'), file.bytes, new Points(preemption, outlines, isOwn(type)));
+      code = RaceProbes.add(code, outlines, isOwn(type) || RaceOptions.ofJvm().checks(type));
       preemptible.put(key, code);
     }
     return code;

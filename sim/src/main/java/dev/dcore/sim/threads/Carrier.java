@@ -2,6 +2,9 @@ package dev.dcore.sim.threads;
 
 import dev.dcore.sim.campaign.Debugger;
 import dev.dcore.sim.threads.agent.Locking;
+import dev.dcore.sim.threads.races.Detector;
+import dev.dcore.sim.threads.races.Race;
+import dev.dcore.sim.threads.races.ThreadClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -89,8 +92,12 @@ public final class Carrier extends Thread {
   /// The process of the first thread.
   private @Nullable Home main;
 
+  private @Nullable Detector detector;
   private volatile @Nullable SimThread running;
-  private final AtomicLong steps = new AtomicLong();
+
+  /// An `AtomicLong` has the race detector's probes, and would order each step after the last.
+  private volatile long steps;
+
   private volatile boolean over;
   private volatile boolean abandoned;
 
@@ -287,6 +294,11 @@ public final class Carrier extends Thread {
     }
   }
 
+  /// Sets the receiver of data races. Call it before the first thread is created.
+  public void reportRacesTo(Consumer<Race> receiver) {
+    detector = new Detector(receiver);
+  }
+
   /// Allows threads to be preempted also in classes that are shared between runs.
   public void preemptSharedClasses() {
     preemptsSharedClasses = true;
@@ -342,6 +354,7 @@ public final class Carrier extends Thread {
     }
     if (Internals.state(thread.virtual) == Internals.TERMINATED) {
       threads.remove(thread);
+      thread.clock.release(Order.MACHINES);
       if (thread.isListed()) {
         platformThreads(thread.home).live.remove(thread);
       }
@@ -356,13 +369,17 @@ public final class Carrier extends Thread {
   }
 
   private void beginStep(SimThread thread) {
+    detector().switchTo(thread.clock);
+    if (thread.lastJoin instanceof SimThread joined && joined.hasEndedIn(this)) {
+      thread.clock.follow(joined.clock);
+    }
     spinners.onStep(thread);
     running = thread;
     thread.locking = null;
     thread.clockReads = 0;
     clockReads = 0;
     polls = 0;
-    steps.lazySet(steps.get() + 1);
+    steps = steps() + 1;
   }
 
   /// Delays the calling thread, to simulate device latency or a preemption. Unlike a sleep, this
@@ -421,7 +438,7 @@ public final class Carrier extends Thread {
   }
 
   public long steps() {
-    return steps.get();
+    return steps;
   }
 
   /// The process of the calling thread.
@@ -500,6 +517,16 @@ public final class Carrier extends Thread {
 
   public @Nullable SimThread running() {
     return running;
+  }
+
+  Detector detector() {
+    return Objects.requireNonNull(detector);
+  }
+
+  /// The clock of the running thread, or null if the race detector should ignore the caller.
+  @Nullable ThreadClock runningClock() {
+    SimThread thread = running;
+    return thread == null || real || over ? null : thread.clock;
   }
 
   @Nullable SimThread standIn(Thread platform) {
@@ -674,6 +701,7 @@ public final class Carrier extends Thread {
     }
     if (thread.number == 0) {
       thread.number = ++startedCount;
+      orderStart(thread);
       threads.add(thread);
       if (thread.isListed()) {
         platformThreads(thread.home).onStarted(thread);
@@ -682,6 +710,17 @@ public final class Carrier extends Thread {
     thread.continuation = continuation;
     if (!over && !thread.frozen) {
       thread.home.ready(thread, Internals.state(thread.virtual) == Internals.YIELDED);
+    }
+  }
+
+  /// Orders a new thread after its creator. One that the simulator starts, as for a restart or a
+  /// shutdown, also follows the threads that have ended.
+  private void orderStart(SimThread thread) {
+    if (running instanceof SimThread creator) {
+      thread.clock.follow(creator.clock);
+    }
+    if (where() != Where.THREAD) {
+      thread.clock.acquire(Order.MACHINES);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.dcore.sim.threads;
 
 import dev.dcore.sim.threads.agent.Locking;
 import dev.dcore.sim.threads.agent.Memory;
+import dev.dcore.sim.threads.races.ThreadClock;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,9 @@ public final class SimThread implements Executor {
   /// The call that created this thread of `main`, directly or through a pool; null for other
   /// threads.
   public final StackWalker.@Nullable StackFrame creator;
+
+  /// What the race detector knows about the thread.
+  public final ThreadClock clock;
 
   /// The name that the program sees. The real name field of [#virtual] holds the
   /// [#nameForDebugger].
@@ -141,6 +145,8 @@ public final class SimThread implements Executor {
     this.plainName = name;
     this.virtual = Internals.newThread(this, nameForDebugger(), characteristics, () -> run(task));
     this.known = platform == null ? virtual : platform;
+    String machine = home.jvm() == null ? "main" : home.name();
+    this.clock = new ThreadClock(carrier.detector(), virtual, machine, this::name);
     if (platform != null) {
       Internals.inherit(platform, virtual);
       MEMORY.putReference(platform, STAND_IN, new WeakReference<>(virtual));
@@ -291,6 +297,17 @@ public final class SimThread implements Executor {
   /// Stops the thread for the rest of the run.
   public void freeze() {
     frozen = true;
+    clock.release(Order.MACHINES);
+  }
+
+  /// Whether this thread, which must be running, uses the object as part of something that the test
+  /// shares with its process.
+  public boolean actsForTest(Object object) {
+    return Preemptibility.actsForTest(this, object);
+  }
+
+  boolean hasEndedIn(Carrier run) {
+    return carrier.equals(run) && Internals.state(virtual) == Internals.TERMINATED;
   }
 
   /// Whether the thread can continue without being woken.

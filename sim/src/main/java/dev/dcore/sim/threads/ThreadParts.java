@@ -1,5 +1,6 @@
 package dev.dcore.sim.threads;
 
+import dev.dcore.sim.threads.races.ThreadClock;
 import java.util.List;
 
 /// The classes of this package that the installation needs.
@@ -14,6 +15,7 @@ public final class ThreadParts {
         ForkJoinHooks.class,
         AssertionHooks.class,
         PreemptionHooks.class,
+        RaceHooks.class,
         Spinners.class,
         JdkMonitors.class,
         ProcessMonitors.class,
@@ -27,6 +29,8 @@ public final class ThreadParts {
         Internals.class,
         Carrier.class,
         Where.class,
+        Order.class,
+        ThreadClock.class,
         Relief.class,
         SimThread.class,
         Home.class,
