@@ -166,7 +166,9 @@ final class SpinLoops {
 
     private boolean callChangesNothing(InvokeInstruction call, int index) {
       String name = nameOf(call);
-      if (name.equals(TEST_AND_SET)) {
+      if (call.isInterface()) {
+        return false; // An unknown future or lock may poll a clock or a server.
+      } else if (name.equals(TEST_AND_SET)) {
         return code.get(index - 1).opcode() == Opcode.ICONST_1 && leavesIf(false, index);
       }
       return isHint(call)

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.sim.program.Simulated;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -134,12 +136,27 @@ final class SpinLoopsTest {
       while (chain != null) {
         chain = chain.next;
       }
+      Future<?> polled =
+          new CompletableFuture<>() {
+            @Override
+            public boolean isDone() {
+              return --field == 0;
+            }
+          };
+      while (!polled.isDone()) {}
       Trials.say(atomic);
     }
   }
 
   @Test
   void aLongComputationIsNoSpin() {
-    assertEquals(List.of("50000"), Trials.saidBy(Computes.class));
+    Trials.passes(
+        said -> {
+          Simulated.machine("one").start(Computes.class);
+          Thread.sleep(
+              Duration.ofMinutes(1)); // Polling would wake a thread that is wrongly suspended.
+
+          assertEquals(List.of("50000"), said);
+        });
   }
 }
