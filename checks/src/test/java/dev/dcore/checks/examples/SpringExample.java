@@ -27,7 +27,8 @@ record SpringExample(String name, String classPath, OutsideProject project) {
   /// Tuned for loading Spring's classes, which takes most of a run.
   private static final String JVM_FLAGS =
       "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m"
-          + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
+          + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
+          + " -Ddcore.races.packages=dev.dcore.spring";
 
   static SpringExample build(String name, String classPath, Path scratch) throws Exception {
     Path example = OutsideProject.checkout().resolve("examples").resolve(name);

@@ -1,8 +1,7 @@
 package dev.dcore.samples.races;
 
-import java.util.ArrayList;
-import java.util.List;
 import com.sun.net.httpserver.HttpServer;
+import dev.dcore.node.LocalCluster;
 import dev.dcore.sim.program.Simulated;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -22,6 +21,8 @@ import java.nio.channels.Pipe;
 import java.nio.channels.Selector;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executors;
 
 /// Correct programs whose threads are ordered only by the operating system or by other machines.
@@ -102,6 +103,13 @@ public final class OrderedOutside extends Sample {
     try (var in = new FileInputStream(file.toFile())) {
       handOver(() -> Files.writeString(file, "a"), until(() -> in.read() > 0));
     }
+  }
+
+  public void store() throws Exception {
+    Simulated.heal();
+    LocalCluster cluster = LocalCluster.start(1);
+    var keys = cluster.nodes().getFirst().keyValues();
+    handOver(() -> keys.put("signal", ""), until(() -> keys.get("signal").isPresent()));
   }
 
   public void anotherMachine() throws Exception {

@@ -1,6 +1,5 @@
 package dev.dcore.sim.races;
 
-import java.util.stream.LongStream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,6 +19,7 @@ import java.lang.reflect.Modifier;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -114,6 +114,12 @@ class RaceDetectorTest {
                   World.current().warnings().stream().flatMap(it -> it.lines().limit(1)).toList());
             });
     assertEquals("", outcome.why());
+  }
+
+  @Test
+  void aMalformedNameIsRefused() {
+    String why = attempt(1, () -> Simulated.acceptRace("Stats#hits")).why();
+    assertTrue(why.contains("\"Stats#hits\" does not name a race"), why);
   }
 
   @Test

@@ -1,0 +1,27 @@
+package dev.dcore.sim.threads.races;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import dev.dcore.sim.threads.agent.RawFields;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ShadowsTest {
+  @Test
+  void movedObjectsKeepTheirShadowsAndDeadOnesLoseThem() {
+    var _ = RawFields.require();
+    Shadows shadows = new Shadows();
+    List<Object> alive = Stream.generate(Object::new).limit(1_000).toList();
+    List<Shadow> before = alive.stream().map(shadows::of).toList();
+    Stream.generate(Object::new).limit(10_000).forEach(shadows::of);
+    assertNull(shadows.find(this));
+
+    System.gc();
+
+    assertNull(shadows.find(this));
+    assertEquals(before, alive.stream().map(shadows::find).toList());
+    assertEquals(alive.size(), shadows.size());
+  }
+}
