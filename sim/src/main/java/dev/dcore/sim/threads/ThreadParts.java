@@ -33,6 +33,7 @@ public final class ThreadParts {
         ThreadClock.class,
         Relief.class,
         SimThread.class,
+        ScheduledTask.class,
         Home.class,
         OwnJvm.class,
         OwnLoader.class,
