@@ -59,7 +59,7 @@ public final class Detector {
 
   /// @param owner the object, or the class that declares a static field
   public void onField(ThreadClock thread, Object owner, String name, String site, int flags) {
-    Shadow shadow = shadows.of(owner);
+    Shadow shadow = shadows.forAccess(owner);
     thread.learn(shadow.initializer);
     thread.releaseLeftMonitors();
     Access access = thread.access(site, flags);
@@ -78,7 +78,7 @@ public final class Detector {
   public void onElement(ThreadClock thread, Object array, int index, String site, int flags) {
     int length = array instanceof Object[] objects ? objects.length : Array.getLength(array);
     if (index >= 0 && index < length) {
-      Variable element = shadows.of(array).element(index, length);
+      Variable element = shadows.forAccess(array).element(index, length);
       if (element != null) {
         thread.releaseLeftMonitors();
         Access access = thread.access(site, flags);
@@ -99,7 +99,7 @@ public final class Detector {
       return null;
     }
     JdkType type = JdkType.of(target);
-    Shadow shadow = shadows.of(target);
+    Shadow shadow = shadows.forAccess(target);
     Access access = thread.access(site, flags);
     boolean writes = access.has(Access.WRITE);
     check(
@@ -130,7 +130,7 @@ public final class Detector {
       check(
           thread,
           shown(call.receiver, call.target),
-          shadows.of(call.target).field(STRUCTURE),
+          shadows.forAccess(call.target).field(STRUCTURE),
           write,
           true);
     }

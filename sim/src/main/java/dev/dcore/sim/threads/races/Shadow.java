@@ -22,11 +22,18 @@ final class Shadow extends WeakReference<Object> {
   /// Whether the object is part of the JVM's [Housekeeping]; null until that matters.
   @Nullable Boolean isHousekeeping;
 
+  /// When a variable of the object was last accessed; see [Shadows#GENERATION_OBJECTS].
+  int generation;
+
   private @Nullable Variable fields;
   private @Nullable Variable @Nullable [] elements;
 
   Shadow(Object object) {
     super(object);
+  }
+
+  boolean hasClock() {
+    return monitor != Clocks.ZERO || volatiles != Clocks.ZERO || initializer != Clocks.ZERO;
   }
 
   @SuppressWarnings("ReferenceEquality") // The names are constants, and so interned.

@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// also drops the dead objects. This requires a collector that moves objects only in pauses.
 @SuppressWarnings("ReferenceEquality")
 final class Shadows {
+  /// The number of objects that are accessed in one *generation*. Accesses are forgotten after two
+  /// generations, which bounds the memory for a large heap.
+  static final int GENERATION_OBJECTS = 1 << 15;
+
   private static final int CAPACITY_MIN = 64;
   private static final Memory MEMORY = Memory.raw();
   private static final long FIRST_ELEMENT = MEMORY.arrayBaseOffset(Object[].class);
@@ -26,6 +30,8 @@ final class Shadows {
   private int[] hashes = {};
 
   private int size;
+  private int generation = 1;
+  private int accessedInGeneration;
 
   /// Holds a reference while its bits are read. The second element pads a compressed reference.
   private @Nullable Object[] holder = {};
@@ -62,9 +68,23 @@ final class Shadows {
   Shadow of(Object object) {
     Shadow shadow = find(object);
     if (shadow == null) {
+      if (2 * size >= table.length) {
+        rebuild();
+      }
       shadow = new Shadow(object);
       insert(shadow, object);
-      if (2 * size > table.length) {
+    }
+    return shadow;
+  }
+
+  /// Like [#of], for an object whose variables are about to be accessed.
+  Shadow forAccess(Object object) {
+    Shadow shadow = of(object);
+    if (shadow.generation != generation) {
+      shadow.generation = generation;
+      if (++accessedInGeneration == GENERATION_OBJECTS) {
+        accessedInGeneration = 0;
+        generation++;
         rebuild();
       }
     }
@@ -98,7 +118,9 @@ final class Shadows {
     collectedMillis = MEMORY.getLong(SoftReference.class, COLLECTED);
     canaryHash = hash(young);
     for (Shadow shadow : old) {
-      if (shadow != null && shadow.get() instanceof Object alive) {
+      if (shadow != null
+          && (shadow.generation >= generation - 1 || shadow.hasClock())
+          && shadow.get() instanceof Object alive) {
         insert(shadow, alive);
       }
     }

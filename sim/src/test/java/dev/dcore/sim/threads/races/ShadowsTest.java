@@ -10,6 +10,22 @@ import org.junit.jupiter.api.Test;
 
 class ShadowsTest {
   @Test
+  void oldAccessesAreForgottenButClocksAreNot() {
+    var _ = RawFields.require();
+    Shadows shadows = new Shadows();
+    Shadow lock = shadows.of(this);
+    lock.monitor = new long[] {1};
+    List<Object> heap =
+        Stream.generate(Object::new).limit(4L * Shadows.GENERATION_OBJECTS).toList();
+
+    heap.forEach(shadows::forAccess);
+
+    assertEquals(1 + Shadows.GENERATION_OBJECTS, shadows.size());
+    assertNull(shadows.find(heap.getFirst()));
+    assertEquals(lock, shadows.find(this));
+  }
+
+  @Test
   void movedObjectsKeepTheirShadowsAndDeadOnesLoseThem() {
     var _ = RawFields.require();
     Shadows shadows = new Shadows();
