@@ -41,6 +41,11 @@ public final class Bridge {
   /// class is already initialized.
   public static final String CHECK = "requireInitialized";
 
+  /// The name prefix of the race detector's hooks.
+  private static final String RACE = "race";
+
+  private static final ClassDesc LOADER = ClassFiles.describe(ClassLoader.class);
+
   /// Each hook's name and descriptor. Written once, before any class is redirected.
   private static final Set<String> DECLARED = new TreeSet<>();
 
@@ -107,6 +112,14 @@ public final class Bridge {
             // The simulator stores a pending initialization in the `classData` field of the class.
             code.aload(0).invokevirtual(CD_Class, "getClassData", MethodTypeDesc.of(CD_Object));
             code.ifThen(Opcode.IFNULL, CodeBuilder::return_);
+          }
+          if (hook.getName().startsWith(RACE) && hook.getReturnType() == void.class) {
+            // These hooks are all over `java.util.concurrent`, and must not slow other threads
+            // down. A carrier's class is never one of the JDK's.
+            code.invokestatic(THREAD, "currentCarrierThread", MethodTypeDesc.of(THREAD))
+                .invokevirtual(CD_Object, "getClass", MethodTypeDesc.of(CD_Class))
+                .invokevirtual(CD_Class, "getClassLoader", MethodTypeDesc.of(LOADER))
+                .ifThen(Opcode.IFNULL, CodeBuilder::return_);
           }
           code.getstatic(TYPE, FIELD, TYPE);
           code.invokestatic(THREAD, "currentCarrierThread", MethodTypeDesc.of(THREAD));
