@@ -18,6 +18,7 @@ import java.lang.constant.MethodTypeDesc;
 import java.lang.reflect.AccessFlag;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Reports a method's monitors, volatile fields and atomic operations to the race detector. Locks,
@@ -150,8 +151,8 @@ final class OrderProbes extends Probes {
       int depth = outlines.depthOf(field.owner().asInternalName(), field.name().stringValue());
       call(accessAndLoadOwner(code, field, depth), writes(field) ? RELEASE : ACQUIRE);
     } else if (element instanceof InvokeInstruction atomic
-        && members.get(atomic.method().index())
-        && hookOf(atomic.method()) instanceof String hook) {
+        && members.get(atomic.method().index())) {
+      String hook = Objects.requireNonNull(hookOf(atomic.method()));
       List<ClassDesc> arguments = atomic.typeSymbol().parameterList();
       keepOperand(code, arguments.subList(1, arguments.size()));
       call(code.with(atomic).aload(spareSlot), hook);

@@ -108,7 +108,11 @@ public final class Outlines {
   /// Like [#base], but walks up at most this many superclasses.
   String ancestor(String type, int depth) {
     String name = type;
-    for (int i = 0; i < depth && find(name) instanceof Outline outline; i++) {
+    for (int i = 0; i < depth; i++) {
+      Outline outline = find(name);
+      if (outline == null) {
+        break;
+      }
       name = outline.parent;
     }
     return name;

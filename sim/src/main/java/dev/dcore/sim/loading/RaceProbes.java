@@ -37,7 +37,8 @@ public final class RaceProbes {
   }
 
   static byte[] forOrder(byte[] file, Outlines outlines) {
-    if (!RaceOptions.ofJvm().isOn() || !(parse(file) instanceof ClassModel type)) {
+    ClassModel type = RaceOptions.ofJvm().isOn() ? parse(file) : null;
+    if (type == null) {
       return file;
     }
     BitSet members = OrderProbes.membersOf(type, outlines);
@@ -54,18 +55,20 @@ public final class RaceProbes {
 
   /// Whether [#forOrder] may change the class.
   static boolean synchronizes(byte[] file, Outlines outlines) {
-    return parse(file) instanceof ClassModel type
-        && OrderProbes.mayBeNeeded(type, OrderProbes.membersOf(type, outlines));
+    ClassModel type = parse(file);
+    return type != null && OrderProbes.mayBeNeeded(type, OrderProbes.membersOf(type, outlines));
   }
 
   static byte[] forAccesses(byte[] file, Outlines outlines) {
-    return parse(file) instanceof ClassModel type && !OrderProbes.usesFences(type)
+    ClassModel type = parse(file);
+    return type != null && !OrderProbes.usesFences(type)
         ? apply(file, type, (_, method, code) -> new AccessProbes(method, code, outlines))
         : file;
   }
 
   private static byte[] withoutReferences(byte[] file) {
-    return parse(file) instanceof ClassModel type
+    ClassModel type = parse(file);
+    return type != null
             && StreamSupport.stream(type.constantPool().spliterator(), false)
                 .anyMatch(MethodReferences::isAccess)
         ? apply(file, type, MethodReferences::new)
@@ -86,11 +89,14 @@ public final class RaceProbes {
         return Preemptible.FILES.transformClass(
             type,
             (out, element) -> {
-              if (element instanceof MethodModel method
-                  && method.code().orElse(null) instanceof CodeAttribute code
-                  && code.codeLength() <= codeBytesMax
-                  && pass.of(out, method, code) instanceof Probes probes) {
-                out.transformMethod(method, MethodTransform.transformingCode(probes));
+              Probes probes =
+                  element instanceof MethodModel method
+                          && method.code().orElse(null) instanceof CodeAttribute code
+                          && code.codeLength() <= codeBytesMax
+                      ? pass.of(out, method, code)
+                      : null;
+              if (probes != null) {
+                out.transformMethod(probes.method, MethodTransform.transformingCode(probes));
               } else {
                 out.with(element);
               }

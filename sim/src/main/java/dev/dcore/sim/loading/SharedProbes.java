@@ -12,6 +12,7 @@ import dev.dcore.sim.threads.races.RaceOptions;
 import java.lang.instrument.ClassFileTransformer;
 import java.security.ProtectionDomain;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -74,10 +75,12 @@ public final class SharedProbes implements ClassFileTransformer {
         });
   }
 
-  /// Loads what rewriting needs, because it later runs during class loading.
+  /// Loads what rewriting needs, because it later runs during class loading. That includes every
+  /// nested class of the concurrent map.
   private void prepare() {
     for (Class<?> each : ConcurrentHashMap.class.getNestMembers()) {
-      if (each.getName().endsWith("TreeBin") && ClassFiles.read(each) instanceof byte[] file) {
+      if (each.getName().endsWith("TreeBin")) {
+        byte[] file = Objects.requireNonNull(ClassFiles.read(each));
         byte[] _ = transform(null, each.getName().replace('.', '/'), null, null, file);
       }
     }
@@ -87,8 +90,8 @@ public final class SharedProbes implements ClassFileTransformer {
   private boolean changes(Class<?> type) {
     ClassLoader loader = type.getClassLoader();
     String name = type.getName().replace('.', '/');
-    return concerns(name, loader, type.getProtectionDomain())
-        && ClassFiles.read(type) instanceof byte[] file
+    byte[] file = concerns(name, loader, type.getProtectionDomain()) ? ClassFiles.read(type) : null;
+    return file != null
         && (RaceOptions.ofJvm().checks(name) || RaceProbes.synchronizes(file, outlinesOf(loader)));
   }
 

@@ -1,7 +1,7 @@
 package dev.dcore.sim.machines;
 
-import dev.dcore.sim.threads.SimThread;
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.races.Race;
 import dev.dcore.sim.threads.races.RaceOptions;
 import java.util.ArrayList;
@@ -38,14 +38,15 @@ public final class RaceReports {
   }
 
   private boolean isOfTest(Race race) {
-    return world.carrier().running() instanceof SimThread thread
-        && world.carrier().really(() -> thread.actsForTest(race.owner()));
+    SimThread thread = world.carrier().running();
+    return thread != null && world.carrier().really(() -> thread.actsForTest(race.owner()));
   }
 
   void onRace(Race race) {
     if (!RaceOptions.ofJvm().isOn()
         || !seen.add(List.of(race.variable(), race.earlier().site(), race.later().site()))
-        || accepted.stream().anyMatch(race::isNamed) || isOfTest(race)) {
+        || accepted.stream().anyMatch(race::isNamed)
+        || isOfTest(race)) {
       return;
     }
     String details = ShownText.lines(race.details(world.simulation().seed()));

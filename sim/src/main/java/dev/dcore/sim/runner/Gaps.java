@@ -1,6 +1,7 @@
 package dev.dcore.sim.runner;
 
 import dev.dcore.sim.campaign.Plural;
+import dev.dcore.sim.threads.races.Race;
 import dev.dcore.sim.threads.races.RaceOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,8 +95,10 @@ public final class Gaps {
     if (totals.skipped() > 0) {
       gaps.add(Plural.of(totals.skipped(), "skipped run"));
     }
-    if (!findings.runWarnings().isEmpty()) {
-      gaps.add("the gaps named in " + Plural.of(findings.runWarnings().size(), "warning"));
+    long caveats =
+        findings.runWarnings().stream().filter(it -> !it.startsWith(Race.TITLE_PREFIX)).count();
+    if (caveats > 0) {
+      gaps.add("the gaps named in " + Plural.of(caveats, "warning"));
     }
     return gaps;
   }

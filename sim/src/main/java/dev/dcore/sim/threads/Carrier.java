@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -370,7 +369,8 @@ public final class Carrier extends Thread {
 
   private void beginStep(SimThread thread) {
     detector().switchTo(thread.clock);
-    if (thread.lastJoin instanceof SimThread joined && joined.hasEndedIn(this)) {
+    SimThread joined = thread.lastJoin;
+    if (joined != null && joined.hasEndedIn(this)) {
       thread.clock.follow(joined.clock);
     }
     spinners.onStep(thread);
@@ -716,7 +716,8 @@ public final class Carrier extends Thread {
   /// Orders a new thread after its creator. One that the simulator starts, as for a restart or a
   /// shutdown, also follows the threads that have ended.
   private void orderStart(SimThread thread) {
-    if (running instanceof SimThread creator) {
+    SimThread creator = running;
+    if (creator != null) {
       thread.clock.follow(creator.clock);
     }
     if (where() != Where.THREAD) {

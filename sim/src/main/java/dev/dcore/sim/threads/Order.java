@@ -18,13 +18,15 @@ public enum Order {
   FILES;
 
   public static void release(Object object) {
-    if (caller() instanceof ThreadClock thread) {
+    ThreadClock thread = caller();
+    if (thread != null) {
       thread.release(object);
     }
   }
 
   public static void acquire(@Nullable Object object) {
-    if (object != null && caller() instanceof ThreadClock thread) {
+    ThreadClock thread = caller();
+    if (object != null && thread != null) {
       thread.acquire(object);
     }
   }

@@ -24,13 +24,15 @@ final class RaceHooks {
   private RaceHooks() {}
 
   static void raceAcquire(Carrier carrier, @Nullable Object object) {
-    if (carrier.runningClock() instanceof ThreadClock thread) {
+    ThreadClock thread = carrier.runningClock();
+    if (thread != null) {
       thread.acquire(object == null ? OFF_HEAP : object);
     }
   }
 
   static void raceRelease(Carrier carrier, @Nullable Object object) {
-    if (carrier.runningClock() instanceof ThreadClock thread) {
+    ThreadClock thread = carrier.runningClock();
+    if (thread != null) {
       thread.release(object == null ? OFF_HEAP : object);
     }
   }
@@ -43,46 +45,47 @@ final class RaceHooks {
   /// Printing is not treated as synchronization, or adding a `printf` would hide a race. A program
   /// that locks a standard stream itself locks a substitute.
   static void raceEnter(Carrier carrier, @Nullable Object monitor) {
-    if (monitor != null
-        && monitor != System.out
-        && monitor != System.err
-        && carrier.runningClock() instanceof ThreadClock thread) {
+    ThreadClock thread = carrier.runningClock();
+    if (monitor != null && monitor != System.out && monitor != System.err && thread != null) {
       thread.enter(monitor, ProcessMonitors.objectOf(monitor));
     }
   }
 
   static void raceClassUsed(Carrier carrier, Object type) {
-    if (carrier.runningClock() instanceof ThreadClock thread) {
+    ThreadClock thread = carrier.runningClock();
+    if (thread != null) {
       thread.onClassUsed(type);
     }
   }
 
   static void raceLocked(Carrier carrier, boolean succeeded, Object lock) {
-    if (succeeded && lock instanceof Lock && carrier.runningClock() instanceof ThreadClock thread) {
+    ThreadClock thread = carrier.runningClock();
+    if (succeeded && lock instanceof Lock && thread != null) {
       thread.onLocked(lock);
     }
   }
 
   static void raceUnlocked(Carrier carrier, Object lock) {
-    if (carrier.runningClock() instanceof ThreadClock thread) {
+    ThreadClock thread = carrier.runningClock();
+    if (thread != null) {
       thread.onUnlocked(lock);
     }
   }
 
   @Patch({VIRTUAL + "alive()", VIRTUAL + "isTerminated()", VIRTUAL + "threadState()"})
   static void followIfEnded(Carrier carrier, Thread other) {
-    if (carrier.runningClock() instanceof ThreadClock thread
-        && Internals.simulated(other) instanceof SimThread ended
-        && ended.hasEndedIn(carrier)) {
+    ThreadClock thread = carrier.runningClock();
+    SimThread ended = Internals.simulated(other);
+    if (thread != null && ended != null && ended.hasEndedIn(carrier)) {
       thread.follow(ended.clock);
     }
   }
 
   @Patch(VIRTUAL + "interrupt()")
   static void orderInterrupt(Carrier carrier, Thread other) {
-    if (carrier.runningClock() instanceof ThreadClock thread
-        && Internals.simulated(other) instanceof SimThread target
-        && target.carrier == carrier) {
+    ThreadClock thread = carrier.runningClock();
+    SimThread target = Internals.simulated(other);
+    if (thread != null && target != null && target.carrier == carrier) {
       target.clock.follow(thread);
       thread.release(other);
     }
@@ -95,7 +98,8 @@ final class RaceHooks {
 
   @Patch(STAMPED + "tryOptimisticRead()")
   static void beginOptimisticRead(Carrier carrier) {
-    if (carrier.runningClock() instanceof ThreadClock thread) {
+    ThreadClock thread = carrier.runningClock();
+    if (thread != null) {
       thread.readsOptimistically = true;
     }
   }
@@ -108,7 +112,8 @@ final class RaceHooks {
     STAMPED + "tryConvertToWriteLock(J)"
   })
   static void endOptimisticRead(Carrier carrier) {
-    if (carrier.runningClock() instanceof ThreadClock thread) {
+    ThreadClock thread = carrier.runningClock();
+    if (thread != null) {
       thread.readsOptimistically = false;
     }
   }
@@ -117,27 +122,31 @@ final class RaceHooks {
 
   static void raceField(
       Carrier carrier, @Nullable Object owner, String name, String site, int flags) {
-    if (owner != null && checked(carrier, flags) instanceof ThreadClock thread) {
+    ThreadClock thread = checked(carrier, flags);
+    if (owner != null && thread != null) {
       carrier.detector().onField(thread, owner, name, site, flags);
     }
   }
 
   static void raceElement(
       Carrier carrier, @Nullable Object array, int index, String site, int flags) {
-    if (array != null && checked(carrier, flags) instanceof ThreadClock thread) {
+    ThreadClock thread = checked(carrier, flags);
+    if (array != null && thread != null) {
       carrier.detector().onElement(thread, array, index, site, flags);
     }
   }
 
   static @Nullable Object raceCall(
       Carrier carrier, @Nullable Object receiver, @Nullable Object key, String site, int flags) {
-    return receiver != null && checked(carrier, flags) instanceof ThreadClock thread
+    ThreadClock thread = checked(carrier, flags);
+    return receiver != null && thread != null
         ? carrier.detector().beforeCall(thread, receiver, key, site, flags)
         : null;
   }
 
   static void raceReturn(Carrier carrier, @Nullable Object call) {
-    if (call != null && carrier.runningClock() instanceof ThreadClock thread) {
+    ThreadClock thread = carrier.runningClock();
+    if (call != null && thread != null) {
       carrier.detector().afterCall(thread, call);
     }
   }

@@ -76,7 +76,8 @@ final class ThreadHooks {
       },
       alsoAtEnd = true)
   static void block(Carrier carrier) {
-    if (carrier.runningClock() instanceof ThreadClock clock) {
+    ThreadClock clock = carrier.runningClock();
+    if (clock != null) {
       clock.releaseLeftMonitors();
     }
     // If the run is over, end the calling thread.

@@ -14,6 +14,7 @@ final class Clocks {
   }
 
   /// Whether `clock` knows every access that `other` knows.
+  @SuppressWarnings("ReferenceEquality") // Only a shortcut.
   static boolean covers(long[] clock, long[] other) {
     if (clock == other) {
       return true;

@@ -113,9 +113,13 @@ public final class Detector {
     }
     // Other keys could run the program's `hashCode`, and a view may shift the indexes.
     Object plainKey = key instanceof Enum<?> constant ? constant.name() : key;
-    if (target == receiver
-        && (plainKey instanceof String || plainKey instanceof Integer || plainKey instanceof Long)
-        && shadow.element(plainKey, VALUES_MAX) instanceof Variable value) {
+    boolean isPlain =
+        target == receiver
+            && (plainKey instanceof String
+                || plainKey instanceof Integer
+                || plainKey instanceof Long);
+    Variable value = plainKey != null && isPlain ? shadow.element(plainKey, VALUES_MAX) : null;
+    if (value != null) {
       check(thread, target, value, access, writes);
     }
     return new Call(receiver, target, type, type.version(target), access);
@@ -144,7 +148,9 @@ public final class Detector {
       JdkType type = JdkType.of(each);
       if (type.isUnsafe) {
         return each;
-      } else if (type.mutex(each) instanceof Object mutex) {
+      }
+      Object mutex = type.mutex(each);
+      if (mutex != null) {
         thread.enter(mutex, mutex);
       }
       each = type.backing(each);

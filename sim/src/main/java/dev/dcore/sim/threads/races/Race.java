@@ -7,9 +7,11 @@ import java.util.stream.Stream;
 /// @param owner the object that contains the variable
 /// @param variable the qualified name of a field, or else the type of an array or a JDK object
 public record Race(Object owner, String variable, boolean isField, Access earlier, Access later) {
+  public static final String TITLE_PREFIX = "data race on ";
+
   /// Identifies the race. Races with one title have one remedy, so only the first is reported.
   public String title() {
-    return "data race on " + variable + (isField ? "" : " in " + name());
+    return TITLE_PREFIX + variable + (isField ? "" : " in " + name());
   }
 
   public String lines() {

@@ -1,5 +1,7 @@
 package dev.dcore.sim.threads.races;
 
+import dev.dcore.sim.campaign.UnsupportedJvm;
+import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.threads.agent.Privates;
 import dev.dcore.sim.threads.patching.Prefixes;
 import java.util.List;
@@ -25,7 +27,7 @@ public record RaceOptions(String mode, List<String> packages, List<String> accep
 
   public RaceOptions {
     if (!List.of("warn", "fail", "off").contains(mode)) {
-      throw new IllegalArgumentException(MODE + " must be warn, fail or off, not \"" + mode + "\"");
+      throw new UnsupportedJvm(MODE + " must be warn, fail or off, not \"" + mode + "\"", null);
     }
   }
 
@@ -45,8 +47,7 @@ public record RaceOptions(String mode, List<String> packages, List<String> accep
         Privates.call(Privates.method("jdk.internal.misc.VM", "getRuntimeArguments", 0), null);
     for (String each : arguments instanceof String[] all ? all : new String[0]) {
       if (CONCURRENT_COLLECTORS.contains(each) && ofJvm().isOn()) {
-        System.err.println(
-            "dcore: warning: data races are not detected with " + each + ": omit that option");
+        Warnings.print("data races are not detected with " + each + ": omit that option");
         ofJvm = new RaceOptions("off", List.of(), List.of());
       }
     }

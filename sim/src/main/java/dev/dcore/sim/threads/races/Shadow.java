@@ -33,7 +33,7 @@ final class Shadow extends WeakReference<Object> {
   }
 
   boolean hasClock() {
-    return monitor != Clocks.ZERO || volatiles != Clocks.ZERO || initializer != Clocks.ZERO;
+    return monitor.length > 0 || volatiles.length > 0 || initializer.length > 0;
   }
 
   @SuppressWarnings("ReferenceEquality") // The names are constants, and so interned.

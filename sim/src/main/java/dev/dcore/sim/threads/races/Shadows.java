@@ -52,7 +52,8 @@ final class Shadows {
       int hash = hash(object);
       int mask = hashes.length - 1;
       for (int i = hash & mask; hashes[i] != 0; i = (i + 1) & mask) {
-        if (hashes[i] == hash && table[i] instanceof Shadow shadow && shadow.get() == object) {
+        Shadow shadow = hashes[i] == hash ? table[i] : null;
+        if (shadow != null && shadow.get() == object) {
           return shadow;
         }
       }
@@ -118,10 +119,11 @@ final class Shadows {
     collectedMillis = MEMORY.getLong(SoftReference.class, COLLECTED);
     canaryHash = hash(young);
     for (Shadow shadow : old) {
-      if (shadow != null
-          && (shadow.generation >= generation - 1 || shadow.hasClock())
-          && shadow.get() instanceof Object alive) {
-        insert(shadow, alive);
+      if (shadow != null && (shadow.generation >= generation - 1 || shadow.hasClock())) {
+        Object alive = shadow.get();
+        if (alive != null) {
+          insert(shadow, alive);
+        }
       }
     }
   }

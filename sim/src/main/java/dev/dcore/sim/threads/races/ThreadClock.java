@@ -69,7 +69,7 @@ public final class ThreadClock {
   }
 
   public void release(Object object) {
-    if (publish() != Clocks.ZERO) {
+    if (publish().length > 0) {
       Shadow shadow = shadows.of(object);
       shadow.volatiles = Clocks.join(shadow.volatiles, known);
     }
@@ -86,7 +86,7 @@ public final class ThreadClock {
   }
 
   public void onInitialized(Class<?> type) {
-    if (publish() != Clocks.ZERO) {
+    if (publish().length > 0) {
       shadows.of(type).initializer = known;
     }
   }
@@ -126,7 +126,7 @@ public final class ThreadClock {
   }
 
   private void releaseMonitor(Object object) {
-    if (publish() != Clocks.ZERO) {
+    if (publish().length > 0) {
       Shadow shadow = shadows.of(object);
       shadow.monitor = Clocks.join(shadow.monitor, known);
     }
