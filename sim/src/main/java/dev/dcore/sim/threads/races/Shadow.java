@@ -55,7 +55,8 @@ final class Shadow extends WeakReference<Object> {
     if (elements == null) {
       elements = new Variable[Math.min(count, ELEMENTS_MAX)];
     }
-    int index = Math.floorMod(key.hashCode(), elements.length);
+    int hash = key instanceof Number number ? number.intValue() : key.toString().hashCode();
+    int index = Math.floorMod(hash, elements.length);
     Variable element = elements[index];
     if (element == null) {
       element = new Variable(key, null);
