@@ -22,11 +22,18 @@ final class Shadow extends WeakReference<Object> {
   /// Whether the object is part of the JVM's [Housekeeping]; null until that matters.
   @Nullable Boolean isHousekeeping;
 
+  /// When a variable of the object was last accessed; see [Shadows#GENERATION_OBJECTS].
+  int generation;
+
   private @Nullable Variable fields;
   private @Nullable Variable @Nullable [] elements;
 
   Shadow(Object object) {
     super(object);
+  }
+
+  boolean hasClock() {
+    return monitor.length > 0 || volatiles.length > 0 || initializer.length > 0;
   }
 
   @SuppressWarnings("ReferenceEquality") // The names are constants, and so interned.
@@ -48,7 +55,8 @@ final class Shadow extends WeakReference<Object> {
     if (elements == null) {
       elements = new Variable[Math.min(count, ELEMENTS_MAX)];
     }
-    int index = Math.floorMod(key.hashCode(), elements.length);
+    int hash = key instanceof Number number ? number.intValue() : key.toString().hashCode();
+    int index = Math.floorMod(hash, elements.length);
     Variable element = elements[index];
     if (element == null) {
       element = new Variable(key, null);
