@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses which waits of one process wake spuriously, and when. As with [Preemptions], the *n*th
-/// wait at a call site is chosen with a probability proportional to 1/*n*.
+/// Chooses which waits of one process wake spuriously, and when. As with [RareCode], the *n*th wait
+/// at a call site is chosen with a probability proportional to 1/*n*.
 final class SpuriousWakeUps {
   /// Only one run in this many has spurious wake-ups, because they can hide a lost notification.
   private static final int ONE_IN_RUNS = 4;
