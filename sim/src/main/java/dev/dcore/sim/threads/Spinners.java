@@ -88,7 +88,7 @@ public final class Spinners {
     }
     for (SimThread thread : List.copyOf(suspended.keySet())) {
       Wait wait = Objects.requireNonNull(suspended.get(thread));
-      if (thread.home.machineJvm() == home.machineJvm()) {
+      if (Objects.equals(thread.home.machineJvm(), home.machineJvm())) {
         resume(thread, wait);
       } else if (!wait.hasTimer) {
         wait.hasTimer = true;
