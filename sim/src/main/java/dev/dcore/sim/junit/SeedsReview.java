@@ -104,6 +104,7 @@ final class SeedsReview implements RunListener {
             List.of(),
             List.of(),
             List.of(),
+            List.of(),
             Collections.emptyMap()));
   }
 

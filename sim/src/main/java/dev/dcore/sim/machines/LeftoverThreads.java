@@ -62,7 +62,7 @@ public final class LeftoverThreads {
       cancelled.removeIf(LeftoverThreads::isIdleWorker);
       cancelled.forEach(SimThread::freeze);
       main.timers.stop();
-      lastTurn = carrier.steps() + TURNS_MAX;
+      lastTurn = world.turns() + TURNS_MAX;
       world.turnLimit(Long.MAX_VALUE);
     } else {
       carrier.end();
@@ -77,7 +77,7 @@ public final class LeftoverThreads {
 
   /// Whether `main` has returned, and the other threads have had their turns.
   boolean areDone() {
-    return continuing && (!main.processor.hasWork() || carrier.steps() >= lastTurn);
+    return continuing && (!main.processor.hasWork() || world.turns() >= lastTurn);
   }
 
   /// Counts other work of the calling thread as one loop iteration.

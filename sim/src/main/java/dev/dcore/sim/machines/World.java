@@ -2,6 +2,7 @@ package dev.dcore.sim.machines;
 
 import dev.dcore.io.transport.Loop;
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.kernel.monitoring.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent.Level;
@@ -77,6 +78,12 @@ public final class World {
 
   private static final int FIRST_PORT = 7946;
 
+  /// Each preemption costs a stack walk. [Priorities] and [Gates] make about this many in a run,
+  /// plus one in [#TURNS_PER_SWITCH] turns, so that a large server stays fast.
+  private static final int SWITCHES_BURST = 2_000;
+
+  private static final int TURNS_PER_SWITCH = 16;
+
   /// Matches the parts of printed text that differ between otherwise equal runs: identity hashes,
   /// and the numbers of threads, timers and pools.
   private static final Pattern IDENTITY =
@@ -106,6 +113,7 @@ public final class World {
   /// The objects that the test shares with its simulated processes.
   private final Shares shares;
 
+  private final RaceReports races = new RaceReports(this);
   private final Set<String> warnings = new LinkedHashSet<>();
 
   /// Tracks which of the injected faults had any effect.
@@ -113,6 +121,7 @@ public final class World {
 
   private final Map<Integer, SimSockets> ports = new TreeMap<>();
   private final IpNetwork network;
+  private final Budget switches;
   private final List<Map.Entry<Object, Object>> shared = new ArrayList<>();
   private final ProgramFaults programFaults;
   private final Incarnation main;
@@ -127,6 +136,9 @@ public final class World {
   /// Maximum number of thread turns in the run. The default covers hours of an idle cluster.
   private long turnLimit = 20_000_000;
 
+  /// The number of turns that do not count towards the limit.
+  private long grantedTurns;
+
   /// The main thread of a [TestProcess]. The run's first thread only waits for it.
   private @Nullable SimThread testThread;
 
@@ -137,6 +149,7 @@ public final class World {
     this.carrier =
         Invariant.present(Carrier.current(), "a World must be created on a carrier thread");
     this.shares = new Shares();
+    this.switches = new Budget(carrier::steps, SWITCHES_BURST, TURNS_PER_SWITCH);
     this.diary = diary;
     this.files =
         new SimFileSystem(spareDisk(), simulation.choices("world").of("files"), World::caller);
@@ -148,6 +161,7 @@ public final class World {
     this.leftovers = new LeftoverThreads(this, main);
     simulation.observe(Observer.both(simulation.observer(), programFaults));
     network.tap(this::onPacket);
+    carrier.reportRacesTo(races::onRace);
   }
 
   /// Returns the world of the calling thread.
@@ -173,6 +187,10 @@ public final class World {
 
   public ProgramFaults programFaults() {
     return programFaults;
+  }
+
+  public RaceReports races() {
+    return races;
   }
 
   public LeftoverThreads leftovers() {
@@ -217,6 +235,10 @@ public final class World {
 
   /// Records a warning about something that could hide a bug from this run.
   public void warn(String warning) {
+    warnInLines(ShownText.of(warning));
+  }
+
+  void warnInLines(String warning) {
     if (warnings.add(warning)) {
       simulation.observer().noted(new Caveat(warning));
     }
@@ -247,6 +269,25 @@ public final class World {
   /// [dev.dcore.sim.loading.ProductPoints] must already have instrumented that code.
   public void preemptNodes() {
     carrier.preemptSharedClasses();
+  }
+
+  boolean preemptsNodes() {
+    return carrier.preemptsSharedClasses();
+  }
+
+  /// The run's budget of preemptions, counted in turns.
+  Budget switches() {
+    return switches;
+  }
+
+  /// The number of turns so far that count towards limits.
+  long turns() {
+    return carrier.steps() - grantedTurns;
+  }
+
+  /// Allows for a turn that a strategy has added, so that a turn limit holds under any strategy.
+  void grantTurn() {
+    grantedTurns++;
   }
 
   public Preemption preemption() {
@@ -316,7 +357,7 @@ public final class World {
           + " of virtual time without a timeout: if it is not deadlocked,"
           + " raise Simulated.waitLimit";
     }
-    if (carrier.steps() >= turnLimit) {
+    if (turns() >= turnLimit) {
       return " has not ended after "
           + turnLimit
           + " thread turns: if it is not in an infinite loop, raise"
@@ -337,7 +378,14 @@ public final class World {
   private void failAsStuck(SimThread mainThread, String description) {
     List<SimThread> waiting =
         carrier.threads().stream().filter(each -> !each.isFrozen() && each.isUsers()).toList();
-    carrier.fail(Stacks.line(mainThread.stack()) + description, Stacks.withHolders(waiting));
+    String why =
+        carrier
+            .spinners
+            .firstLine()
+            .filter(_ -> queue.isEmpty())
+            .map(line -> line + " spins forever: no thread is left that could end its loop")
+            .orElse(Stacks.line(mainThread.stack()) + description);
+    carrier.fail(why, Stacks.withHolders(waiting));
   }
 
   Carrier carrier() {

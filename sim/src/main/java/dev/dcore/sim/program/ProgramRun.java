@@ -1,17 +1,18 @@
 package dev.dcore.sim.program;
 
-import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.campaign.Assumption;
 import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.loading.Delegating;
 import dev.dcore.sim.loading.LoaderPool;
 import dev.dcore.sim.loading.Reuse;
+import dev.dcore.sim.loading.SharedProbes;
 import dev.dcore.sim.machines.RunListener;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.service.Trial;
 import dev.dcore.sim.story.Story;
+import dev.dcore.sim.story.Unexplored;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.install.Installation;
@@ -67,6 +68,7 @@ final class ProgramRun {
   }
 
   ProgramRun run() {
+    SharedProbes.install(World.HOOKS);
     LoaderPool.runToEnd(carrier);
     Reuse.onRunEnded(outcome().traceHash());
     return this;
@@ -80,6 +82,7 @@ final class ProgramRun {
     World world = new World(simulation, trial.faults(), recorderFactory.apply(simulation));
     startedWorld = world;
     world.run(this::runMain);
+    carrier.unexplored().forEach(gap -> simulation.observer().noted(new Unexplored(gap)));
     world.leftovers().report(Delegating.originOf(main));
     warn(world);
     warnings = world.warnings();
@@ -190,7 +193,7 @@ final class ProgramRun {
   /// Prints the run's warnings, and throws if the run failed or was skipped. A failure report
   /// includes the run's last events.
   void requirePassed() {
-    warnings.stream().map(ShownText::of).forEach(Warnings::printOnce);
+    warnings.forEach(Warnings::printOnce);
     Simulated.Outcome result = outcome();
     if (result.skipped() && thrown() instanceof RuntimeException assumption) {
       throw assumption;

@@ -2,6 +2,9 @@ package dev.dcore.sim.threads;
 
 import dev.dcore.sim.campaign.Debugger;
 import dev.dcore.sim.threads.agent.Locking;
+import dev.dcore.sim.threads.races.Detector;
+import dev.dcore.sim.threads.races.Race;
+import dev.dcore.sim.threads.races.ThreadClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -74,8 +76,12 @@ public final class Carrier extends Thread {
   public final int[] hashCounters = new int[HASH_COUNTERS];
 
   final PreemptedThreads preempted = new PreemptedThreads(this);
+  public final Spinners spinners = new Spinners(this);
   public final Loads loads = new Loads(this);
   final List<RealThread> realThreads = new CopyOnWriteArrayList<>();
+
+  /// What exemptions have kept this run from exploring, such as `races inside org.slf4j`.
+  final Set<String> unexplored = new LinkedHashSet<>();
 
   private final List<Object> retainedObjects = new ArrayList<>();
   private final List<Class<?>> classesInUse = new ArrayList<>();
@@ -85,8 +91,12 @@ public final class Carrier extends Thread {
   /// The process of the first thread.
   private @Nullable Home main;
 
+  private @Nullable Detector detector;
   private volatile @Nullable SimThread running;
-  private final AtomicLong steps = new AtomicLong();
+
+  /// An `AtomicLong` has the race detector's probes, and would order each step after the last.
+  private volatile long steps;
+
   private volatile boolean over;
   private volatile boolean abandoned;
 
@@ -108,7 +118,7 @@ public final class Carrier extends Thread {
   private int unwindAttempts;
   private boolean unwindingObjectWait;
   public int clockReads;
-  boolean preemptsSharedClasses;
+  private boolean preemptsSharedClasses;
   boolean allowsCaughtAssertions;
 
   /// How many more loop iterations the program may execute. Only threads that outlive `main` are
@@ -255,6 +265,7 @@ public final class Carrier extends Thread {
   /// Runs non-blocking work on behalf of the given process, which is called *visiting* it. The work
   /// sees that process's clock, and any threads that it creates belong to that process.
   public <T extends @Nullable Object> T visit(Home home, Supplier<T> work) {
+    spinners.onProgress(home);
     Home previous = visited;
     visited = home;
     try {
@@ -293,9 +304,22 @@ public final class Carrier extends Thread {
     }
   }
 
+  /// Sets the receiver of data races. Call it before the first thread is created.
+  public void reportRacesTo(Consumer<Race> receiver) {
+    detector = new Detector(receiver);
+  }
+
   /// Allows threads to be preempted also in classes that are shared between runs.
   public void preemptSharedClasses() {
     preemptsSharedClasses = true;
+  }
+
+  public boolean preemptsSharedClasses() {
+    return preemptsSharedClasses;
+  }
+
+  public List<String> unexplored() {
+    return List.copyOf(unexplored);
   }
 
   /// From now on, an `AssertionError` fails the run only if it ends a thread.
@@ -340,6 +364,7 @@ public final class Carrier extends Thread {
     }
     if (Internals.state(thread.virtual) == Internals.TERMINATED) {
       threads.remove(thread);
+      thread.clock.release(Order.MACHINES);
       if (thread.isListed()) {
         platformThreads(thread.home).live.remove(thread);
       }
@@ -354,12 +379,18 @@ public final class Carrier extends Thread {
   }
 
   private void beginStep(SimThread thread) {
+    detector().switchTo(thread.clock);
+    SimThread joined = thread.lastJoin;
+    if (joined != null && joined.hasEndedIn(this)) {
+      thread.clock.follow(joined.clock);
+    }
+    spinners.onStep(thread);
     running = thread;
     thread.locking = null;
     thread.clockReads = 0;
     clockReads = 0;
     polls = 0;
-    steps.lazySet(steps.get() + 1);
+    steps = steps() + 1;
   }
 
   /// Delays the calling thread, to simulate device latency or a preemption. Unlike a sleep, this
@@ -418,7 +449,7 @@ public final class Carrier extends Thread {
   }
 
   public long steps() {
-    return steps.get();
+    return steps;
   }
 
   /// The process of the calling thread.
@@ -497,6 +528,16 @@ public final class Carrier extends Thread {
 
   public @Nullable SimThread running() {
     return running;
+  }
+
+  Detector detector() {
+    return Objects.requireNonNull(detector);
+  }
+
+  /// The clock of the running thread, or null if the race detector should ignore the caller.
+  @Nullable ThreadClock runningClock() {
+    SimThread thread = running;
+    return thread == null || real || over ? null : thread.clock;
   }
 
   @Nullable SimThread standIn(Thread platform) {
@@ -671,6 +712,7 @@ public final class Carrier extends Thread {
     }
     if (thread.number == 0) {
       thread.number = ++startedCount;
+      orderStart(thread);
       threads.add(thread);
       if (thread.isListed()) {
         platformThreads(thread.home).onStarted(thread);
@@ -679,6 +721,18 @@ public final class Carrier extends Thread {
     thread.continuation = continuation;
     if (!over && !thread.frozen) {
       thread.home.ready(thread, Internals.state(thread.virtual) == Internals.YIELDED);
+    }
+  }
+
+  /// Orders a new thread after its creator. One that the simulator starts, as for a restart or a
+  /// shutdown, also follows the threads that have ended.
+  private void orderStart(SimThread thread) {
+    SimThread creator = running;
+    if (creator != null) {
+      thread.clock.follow(creator.clock);
+    }
+    if (where() != Where.THREAD) {
+      thread.clock.acquire(Order.MACHINES);
     }
   }
 

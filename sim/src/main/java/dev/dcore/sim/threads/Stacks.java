@@ -1,6 +1,7 @@
 package dev.dcore.sim.threads;
 
 import dev.dcore.sim.threads.patching.Bridge;
+import dev.dcore.sim.threads.patching.Exemption;
 import dev.dcore.sim.threads.patching.Prefixes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,29 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// Classifies stack frames as the user's program, a library or dcore itself, and formats stack
 /// traces for failure reports.
 public final class Stacks {
-  private static final List<String> LIBRARIES =
-      List.of(
-          "java.",
-          "javax.",
-          "jdk.",
-          "sun.",
-          "com.sun.",
-          "ch.qos.logback.",
-          "org.slf4j.",
-          "com.fasterxml.",
-          "io.micrometer.",
-          "io.netty.",
-          "org.bouncycastle.",
-          "org.junit.",
-          "dev.dcore.sim.jupiter.",
-          "dev.dcore.sim.junit.OnlySimulated",
-          "org.opentest4j.",
-          "org.assertj.",
-          "org.awaitility.",
-          "org.hamcrest.",
-          "org.mockito.",
-          "org.apache.maven.");
-
   private static final List<String> DCORE =
       List.of(
           "dev.dcore.kernel.",
@@ -57,8 +35,6 @@ public final class Stacks {
           "dev.dcore.sim.program.ProgramRun",
           "dev.dcore.sim.program.Replay");
 
-  private static final List<String> LOGGERS = List.of("ch.qos.logback.", "org.slf4j.");
-
   private static final String THREADS_PACKAGE = Stacks.class.getPackageName();
   private static final List<String> SIMULATOR =
       List.of(
@@ -77,7 +53,7 @@ public final class Stacks {
   private Stacks() {}
 
   private static boolean isLibrary(StackTraceElement frame) {
-    return Prefixes.match(LIBRARIES, frame.getClassName());
+    return Exemption.NOT_USER_CODE.covers(frame.getClassName());
   }
 
   /// Whether the current call into the JDK comes from the user's program, rather than from dcore.
@@ -98,7 +74,8 @@ public final class Stacks {
                 frames
                     .map(StackWalker.StackFrame::getClassName)
                     .filter(
-                        type -> !Prefixes.match(LIBRARIES, type) && !Prefixes.match(skipped, type))
+                        type ->
+                            !Exemption.NOT_USER_CODE.covers(type) && !Prefixes.match(skipped, type))
                     .findFirst()
                     .map(type -> !Prefixes.match(DCORE, type))
                     .orElse(true));
@@ -130,7 +107,7 @@ public final class Stacks {
   }
 
   static boolean isLogging(StackTraceElement... stack) {
-    return Stream.of(stack).anyMatch(frame -> Prefixes.match(LOGGERS, frame.getClassName()));
+    return Stream.of(stack).anyMatch(frame -> Exemption.NODE_LOGGER.covers(frame.getClassName()));
   }
 
   /// If dcore's own code is calling a logger on this thread, returns the name of the calling class.
@@ -139,7 +116,7 @@ public final class Stacks {
     boolean insideLogger = false;
     for (StackTraceElement frame : Thread.currentThread().getStackTrace()) {
       String type = frame.getClassName();
-      if (Prefixes.match(LOGGERS, type)) {
+      if (Exemption.NODE_LOGGER.covers(type)) {
         insideLogger = true;
       } else if (isUsers(frame)) {
         break;
@@ -156,7 +133,7 @@ public final class Stacks {
   }
 
   public static boolean isUsers(String type) {
-    return !Prefixes.match(LIBRARIES, type) && !Prefixes.match(DCORE, type);
+    return !Exemption.NOT_USER_CODE.covers(type) && !Prefixes.match(DCORE, type);
   }
 
   /// Whether the innermost frame that is not library code belongs to the user's program.
@@ -192,7 +169,8 @@ public final class Stacks {
   private static String heading(List<SimThread> group, String lock) {
     SimThread first = group.getFirst();
     String others = group.size() == 1 ? "" : ", with " + (group.size() - 1) + " more";
-    return first.home.name() + ": \"" + first.name() + "\" waits" + lock + others;
+    String verb = Spinners.isSpinning(first) ? "spins" : "waits";
+    return first.home.name() + ": \"" + first.name() + "\" " + verb + lock + others;
   }
 
   /// Whether the exception or one of its causes is a timeout. This is decided by class name,

@@ -87,6 +87,7 @@ record ShardReport(
         .with("preemption", findings.subject().preemption().name())
         .with("reached", findings.reached())
         .with("warnings", findings.runWarnings())
+        .with("exemptions", findings.exemptions())
         .with("shortest", shortest(findings));
   }
 
@@ -164,6 +165,7 @@ record ShardReport(
       findings.markIncomplete();
     }
     shard.texts("warnings").forEach(findings::addWarning);
+    shard.textsOrNone("exemptions").forEach(findings::addExemption);
     findings.addEvents(readFaults(json.object("faults")), readReached(shard.object("reached")));
     for (JsonObject each : json.list("restarts")) {
       findings.add(new Restarts(each.exact("why"), each.number("times"), readSeeds(each)));
@@ -215,6 +217,7 @@ record ShardReport(
             nanos,
             false,
             Map.of(),
+            List.of(),
             List.of(),
             List.of(),
             json.textsOrNone("events"),

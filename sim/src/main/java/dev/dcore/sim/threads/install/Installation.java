@@ -20,6 +20,7 @@ import dev.dcore.sim.threads.jvm.JdkStatics;
 import dev.dcore.sim.threads.jvm.JvmParts;
 import dev.dcore.sim.threads.patching.Bridge;
 import dev.dcore.sim.threads.patching.CopiedClasses;
+import dev.dcore.sim.threads.patching.Exemption;
 import dev.dcore.sim.threads.patching.JdkAccesses;
 import dev.dcore.sim.threads.patching.JdkPatches;
 import dev.dcore.sim.threads.patching.Patch;
@@ -55,6 +56,8 @@ public final class Installation implements ClassFileTransformer {
   /// the clock, and the result would outlive the run that triggered them.
   private static final List<String> INITIALIZED =
       List.of("java.util.concurrent.DelayScheduler", "java.util.concurrent.ThreadLocalRandom");
+
+  private static final Set<String> STEPS = new TreeSet<>();
 
   private static boolean attempted;
   private static @Nullable IllegalStateException failure;
@@ -94,6 +97,15 @@ public final class Installation implements ClassFileTransformer {
       return BridgeTargets.externalTarget(extraHooks);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("cannot link the hooks of " + extraHooks, e);
+    }
+  }
+
+  /// Runs a further step of the installation, unless one with this name has run. The caller cannot
+  /// tell by itself, because several class loaders may have a copy of its class.
+  public static synchronized void once(String name, Runnable step) {
+    if (!STEPS.contains(name)) {
+      step.run();
+      STEPS.add(name);
     }
   }
 
@@ -163,7 +175,7 @@ public final class Installation implements ClassFileTransformer {
     needed.addAll(ClassParts.preloaded());
     needed.addAll(JvmParts.preloaded());
     needed.addAll(List.of(Patch.class, Prefixes.class, CopiedClasses.class, Descriptors.class));
-    needed.addAll(List.of(Locking.class, Privates.class, ClassFiles.class));
+    needed.addAll(List.of(Locking.class, Privates.class, ClassFiles.class, Exemption.class));
     for (Class<?> type : needed) {
       Class.forName(type.getName(), true, type.getClassLoader());
     }
