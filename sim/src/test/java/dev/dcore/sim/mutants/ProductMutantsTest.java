@@ -86,7 +86,7 @@ class ProductMutantsTest extends ScenarioMutantsTest {
               NODE + "queue/HandlerWorker.java",
               "handlerThread.interrupt();",
               "",
-              13),
+              97),
           new Mutant(
               "lets-new-writes-overtake-those-at-a-lost-leader",
               KERNEL + "store/Client.java",

@@ -15,13 +15,13 @@ class RightsMutantsTest extends ScenarioMutantsTest {
               SERVER,
               "? checkGuard(guard)",
               "? null",
-              1),
+              2),
           new Mutant(
               "replica-serves-a-read-without-its-guard",
               SERVER,
               "Supplier<GroupAnswer> read = guarded(guard, () -> query(question));",
               "Supplier<GroupAnswer> read = () -> query(question);",
-              1),
+              2),
           new Mutant(
               "open-stream-keeps-its-pass",
               "node/src/main/java/dev/dcore/node/remote/CallStream.java",
