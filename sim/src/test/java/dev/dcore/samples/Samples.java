@@ -138,6 +138,19 @@ public final class Samples {
     }
   }
 
+  @SimulatedTest(seeds = 1)
+  public static class Outer {
+    public static class Static {
+      @Test
+      void forgotten() {
+        CALLS.add("forgotten");
+      }
+
+      @SimulatedTest(seeds = 1)
+      void annotated() {}
+    }
+  }
+
   public static class Mixed {
     @Test
     void real() {

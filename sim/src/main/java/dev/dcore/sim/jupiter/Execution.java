@@ -45,6 +45,11 @@ record Execution(EngineExecutionListener listener, ConfigurationParameters param
       node.getChildren().forEach(this::execute);
       return;
     }
+    if (test.nearest(SimulatedTest.class).isEmpty()) {
+      throw new IllegalStateException(
+          test.method().getClassName()
+              + " does not inherit @SimulatedTest: annotate a static nested class itself, or move it out");
+    }
     TestProgram program =
         test.program(ClassPath.of(test.method().getJavaClass()), Jupiter.settingsOf(parameters));
     if (test.isTest()) {

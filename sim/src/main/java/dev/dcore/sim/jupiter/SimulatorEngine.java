@@ -34,7 +34,8 @@ public final class SimulatorEngine implements TestEngine {
   }
 
   private static boolean claimIfSimulated(TestNode test) {
-    boolean isSimulated = test.nearest(SimulatedTest.class).isPresent();
+    boolean isSimulated =
+        test.nearest(SimulatedTest.class).isPresent() || test.isEnclosedBy(SimulatedTest.class);
     if (isSimulated) {
       Takeover.claim(test.idInJupiter());
     }

@@ -5,9 +5,11 @@ import dev.dcore.sim.loading.ClassPath;
 import java.lang.annotation.Annotation;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.TestTemplate;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.engine.TestDescriptor;
@@ -109,6 +111,14 @@ final class TestNode extends AbstractTestDescriptor {
           case null, default -> Optional.empty();
         };
     return own.or(() -> test.getParent().flatMap(parent -> nearest(parent, type)));
+  }
+
+  /// Whether the method is in a class that an annotated class encloses. JUnit treats a static
+  /// nested class as unrelated, so [#nearest] may not find that annotation.
+  boolean isEnclosedBy(Class<? extends Annotation> annotation) {
+    return Stream.<Class<?>>iterate(
+            method().getJavaClass(), Objects::nonNull, Class::getEnclosingClass)
+        .anyMatch(each -> AnnotationSupport.isAnnotated(each, annotation));
   }
 
   TestProgram program(ClassPath path, Map<String, String> settings) {

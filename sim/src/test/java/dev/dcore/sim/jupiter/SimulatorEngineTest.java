@@ -68,6 +68,14 @@ final class SimulatorEngineTest {
   }
 
   @Test
+  void aStaticNestedClassNeedsItsOwnAnnotation() {
+    expect(
+        run(selectClass(Samples.Outer.Static.class)),
+        "annotated.. SUCCESSFUL",
+        "forgotten.. FAILED .*Outer.Static does not inherit @SimulatedTest");
+  }
+
+  @Test
   void tagsAndIdsSelectTests() {
     expect(
         run(selectClass(Samples.Mixed.class), TagFilter.includeTags("chosen")),
