@@ -12,7 +12,7 @@ final class PropertyNames {
   private static final String ADDRESSES = "dcore.seeds";
 
   private static final Pattern LIKE_OURS =
-      Pattern.compile("(?i)dcore\\.(seeds?[._-]?[a-z].*|times|fresh|shard|shrink|runs)");
+      Pattern.compile("(?i)dcore\\.(seeds?[._-]?[a-z].*|races\\..*|times|fresh|shard|shrink|runs)");
 
   private PropertyNames() {}
 

@@ -21,6 +21,9 @@ public final class SeedProperties {
   public static final String FRESH = "dcore.seeds.fresh";
   public static final String REUSE = "dcore.seeds.reuse";
   public static final String ORIGIN = "dcore.seeds.origin";
+  public static final String RACES = "dcore.races";
+  public static final String RACE_PACKAGES = "dcore.races.packages";
+  public static final String ACCEPTED_RACES = "dcore.races.accept";
   private static final String SHARD = "dcore.seeds.shard";
   private static final String FOR = "dcore.seeds.for";
   private static final String SHRINK = "dcore.seeds.shrink";
@@ -29,7 +32,21 @@ public final class SeedProperties {
   private static final String QUIET = "dcore.seeds.quiet";
 
   static final List<String> NAMES =
-      List.of(SEED, TIMES, FRESH, SHARD, FOR, SHRINK, ONLY, TIMEOUT, REUSE, ORIGIN, QUIET);
+      List.of(
+          SEED,
+          TIMES,
+          FRESH,
+          SHARD,
+          FOR,
+          SHRINK,
+          ONLY,
+          TIMEOUT,
+          REUSE,
+          ORIGIN,
+          QUIET,
+          RACES,
+          RACE_PACKAGES,
+          ACCEPTED_RACES);
 
   /// What Maven and Gradle pass when a build forwards a property that is not set.
   private static final Pattern UNSET = Pattern.compile("|null|\\$\\{.*}");
@@ -194,7 +211,8 @@ public final class SeedProperties {
     }
   }
 
-  private Optional<String> text(String name) {
+  /// Returns the value of a property, unless it counts as unset.
+  public Optional<String> text(String name) {
     return Optional.of(properties.getProperty(name, "").strip())
         .filter(UNSET.asMatchPredicate().negate());
   }

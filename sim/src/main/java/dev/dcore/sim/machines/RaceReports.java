@@ -30,7 +30,7 @@ public final class RaceReports {
   }
 
   public void accept(String name) {
-    if (!name.matches("\\p{javaJavaIdentifierPart}+(\\.[\\p{javaJavaIdentifierPart}<>-]+)*")) {
+    if (!Race.isName(name)) {
       throw new IllegalArgumentException(
           "\"" + name + "\" does not name a race: give a field or a method, such as Stats.hits");
     }

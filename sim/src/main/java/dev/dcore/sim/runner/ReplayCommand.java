@@ -1,5 +1,6 @@
 package dev.dcore.sim.runner;
 
+import dev.dcore.sim.campaign.SeedProperties;
 import dev.dcore.sim.campaign.ShellWords;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,7 +53,16 @@ public final class ReplayCommand {
   ///
   /// @param type the binary name of the test class
   public String of(String type, String method) {
-    return ShellWords.join(isGradle() ? gradle(type, method) : maven(type, method));
+    List<String> words = new ArrayList<>(isGradle() ? gradle(type, method) : maven(type, method));
+    // These decide whether a race fails the seed.
+    for (String name :
+        List.of(
+            SeedProperties.RACES, SeedProperties.RACE_PACKAGES, SeedProperties.ACCEPTED_RACES)) {
+      new SeedProperties(properties)
+          .text(name)
+          .ifPresent(value -> words.add("-D" + name + "=" + value));
+    }
+    return ShellWords.join(words);
   }
 
   /// Returns the directory for the build's output: Gradle's `build`, or Maven's `target`. If the

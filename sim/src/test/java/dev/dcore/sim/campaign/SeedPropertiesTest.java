@@ -60,6 +60,8 @@ class SeedPropertiesTest {
   @ParameterizedTest
   @CsvSource({
     "dcore.sed, dcore.seed",
+    "dcore.race, dcore.races",
+    "dcore.races.package, dcore.races.packages",
     "dcore.Seed, dcore.seed",
     "dcore.seed.times, dcore.seeds.times",
     "dcore.seeds.frehs, dcore.seeds.fresh",
@@ -76,6 +78,7 @@ class SeedPropertiesTest {
   @ParameterizedTest
   @CsvSource({
     "dcore.seeds.count=5, 1",
+    "dcore.races.ignore=Stats.hits, 1",
     "dcore.seeds=500, 1",
     "dcore.seeds=host:7000, 0",
     "dcore.seeds[0]=host, 0",

@@ -37,6 +37,12 @@ public record Race(Object owner, String variable, boolean isField, Access earlie
             .orElseThrow();
   }
 
+  /// Whether the name is well formed. A Kotlin method may have spaces in its name.
+  public static boolean isName(String name) {
+    return name.matches(
+        "\\p{javaJavaIdentifierPart}+(\\.[\\p{javaJavaIdentifierPart}<>-]+)*( [^.]+)?");
+  }
+
   /// Whether the name is that of the field or of an accessing method, or of its class or package.
   public boolean isNamed(String name) {
     return (isField && contains(variable, name))

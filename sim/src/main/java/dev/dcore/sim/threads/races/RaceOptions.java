@@ -1,5 +1,6 @@
 package dev.dcore.sim.threads.races;
 
+import dev.dcore.sim.campaign.SeedProperties;
 import dev.dcore.sim.campaign.UnsupportedJvm;
 import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.threads.agent.Privates;
@@ -15,9 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// @param packages prefixes of the classes that are checked in addition to the user's own
 /// @param accepted the [names][Race#isNamed] of the races that no run reports
 public record RaceOptions(String mode, List<String> packages, List<String> accepted) {
-  private static final String MODE = "dcore.races";
-  private static final String PACKAGES = "dcore.races.packages";
-  private static final String ACCEPT = "dcore.races.accept";
 
   /// The options of the collectors that move objects while the program runs. See [Shadows].
   private static final List<String> CONCURRENT_COLLECTORS =
@@ -25,17 +23,11 @@ public record RaceOptions(String mode, List<String> packages, List<String> accep
 
   private static volatile @Nullable RaceOptions ofJvm;
 
-  public RaceOptions {
-    if (!List.of("warn", "fail", "off").contains(mode)) {
-      throw new UnsupportedJvm(MODE + " must be warn, fail or off, not \"" + mode + "\"", null);
-    }
-  }
-
   /// The first call reads the properties, and must be made outside a run.
   public static RaceOptions ofJvm() {
     RaceOptions options = ofJvm;
     if (options == null) {
-      options = read();
+      options = read(SeedProperties.ofSystem());
       ofJvm = options;
     }
     return options;
@@ -53,17 +45,35 @@ public record RaceOptions(String mode, List<String> packages, List<String> accep
     }
   }
 
-  private static RaceOptions read() {
+  static RaceOptions read(SeedProperties properties) {
+    String mode = properties.text(SeedProperties.RACES).orElse("warn");
+    if (!List.of("warn", "fail", "off").contains(mode)) {
+      throw invalid(SeedProperties.RACES, "warn, fail or off", mode);
+    }
     return new RaceOptions(
-        System.getProperty(MODE, "warn"),
-        names(PACKAGES).map(each -> each + ".").toList(),
-        names(ACCEPT).toList());
+        mode,
+        names(properties, SeedProperties.RACE_PACKAGES, "com.example").stream()
+            .map(each -> each + ".")
+            .toList(),
+        names(properties, SeedProperties.ACCEPTED_RACES, "Stats.hits"));
   }
 
-  private static Stream<String> names(String property) {
-    return Stream.of(System.getProperty(property, "").split(",", -1))
-        .map(String::strip)
-        .filter(each -> !each.isEmpty());
+  private static List<String> names(SeedProperties properties, String property, String example) {
+    List<String> names =
+        Stream.of(properties.text(property).orElse("").split(",", -1))
+            .map(String::strip)
+            .filter(each -> !each.isEmpty())
+            .toList();
+    for (String name : names) {
+      if (!Race.isName(name)) {
+        throw invalid(property, "comma-separated names such as " + example, name);
+      }
+    }
+    return names;
+  }
+
+  private static UnsupportedJvm invalid(String property, String expected, String value) {
+    return new UnsupportedJvm(property + " must be " + expected + ", not \"" + value + '"', null);
   }
 
   public boolean isOn() {
