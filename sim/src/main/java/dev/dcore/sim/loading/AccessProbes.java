@@ -61,6 +61,11 @@ final class AccessProbes extends Probes {
       Pattern.compile(
           "java/.*\\.(<init>|copyOf|\\w+All|join)\\(.*/(Collection|Map|Iterable);\\).*");
 
+  /// Methods that safely hand over their result, through classes that the detector does not follow.
+  private static final Pattern HANDS_OVER =
+      Pattern.compile(
+          "java/(util/ResourceBundle\\.getBundle|lang/ref/ReferenceQueue\\.(poll|remove))");
+
   private static final Pattern LOCKS =
       Pattern.compile("(un)?lock(Interruptibly)?\\(\\)V|tryLock\\(.*\\)Z");
 
@@ -140,7 +145,9 @@ final class AccessProbes extends Probes {
     if (COPIES.matcher(owner + "." + member).matches() && !benign.validatesReads) {
       report(code.dup().aconst_null(), "raceCall", CALL, 0).pop();
     }
-    if (call.opcode() == Opcode.INVOKESTATIC || call.opcode() == Opcode.INVOKESPECIAL) {
+    if (HANDS_OVER.matcher(owner + "." + call.name()).matches()) {
+      call(code.with(call).dup(), OrderProbes.UPDATE);
+    } else if (call.opcode() == Opcode.INVOKESTATIC || call.opcode() == Opcode.INVOKESPECIAL) {
       code.with(call);
     } else if (isAccess(call.method()) && !benign.validatesReads) {
       loadKey(save(code, arguments).dup(), call);

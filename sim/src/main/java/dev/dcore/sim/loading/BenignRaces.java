@@ -1,5 +1,7 @@
 package dev.dcore.sim.loading;
 
+import dev.dcore.sim.threads.patching.Exemption;
+import java.lang.classfile.ClassModel;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.Label;
 import java.lang.classfile.MethodModel;
@@ -10,6 +12,7 @@ import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.LabelTarget;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /// Recognizes two idioms in a method that race by design, and are correct: an optimistic read, and
@@ -38,7 +41,18 @@ final class BenignRaces {
   }
 
   boolean includes(FieldInstruction access) {
-    return (validatesReads && !Probes.writes(access)) || isCache(access);
+    return (validatesReads && !Probes.writes(access))
+        || isCache(access)
+        || isGeneratedCache(access);
+  }
+
+  private boolean isGeneratedCache(FieldInstruction field) {
+    return field.name().stringValue().toLowerCase(Locale.ROOT).contains("memoized")
+        && method
+            .parent()
+            .flatMap(ClassModel::superclass)
+            .filter(parent -> Exemption.MEMOIZES.covers(parent.asInternalName().replace('/', '.')))
+            .isPresent();
   }
 
   private boolean isCache(FieldInstruction field) {

@@ -303,7 +303,8 @@ public final class Simulated {
   /// From now on, the calling run does not report a data race that is known to be harmless.
   ///
   /// @param name the field, such as `Stats.hits`, or a method that makes one of the two accesses. A
-  ///   class or a package stands for all of its members
+  ///   class or a package stands for all of its members. A field does not stand for the array or
+  ///   collection that it refers to
   /// @throws IllegalArgumentException if the name is malformed
   /// @throws IllegalStateException outside a run
   public static void acceptRace(String name) {

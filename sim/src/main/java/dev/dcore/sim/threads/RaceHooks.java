@@ -3,6 +3,8 @@ package dev.dcore.sim.threads;
 import dev.dcore.sim.threads.patching.Patch;
 import dev.dcore.sim.threads.races.Access;
 import dev.dcore.sim.threads.races.ThreadClock;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ReferenceEquality")
 final class RaceHooks {
   private static final String VIRTUAL = "java/lang/VirtualThread.";
+  private static final String FIELD = "java/lang/reflect/Field.";
   private static final String STAMPED = "java/util/concurrent/locks/StampedLock.";
 
   /// Stands for all memory outside the heap, which `Unsafe` addresses without an object.
@@ -94,6 +97,38 @@ final class RaceHooks {
   @Patch(VIRTUAL + "isInterrupted()")
   static void seeInterrupt(Carrier carrier, Thread other) {
     raceAcquire(carrier, other);
+  }
+
+  @Patch({
+    FIELD + "get(Ljava/lang/Object;)",
+    FIELD + "getBoolean(Ljava/lang/Object;)",
+    FIELD + "getByte(Ljava/lang/Object;)",
+    FIELD + "getChar(Ljava/lang/Object;)",
+    FIELD + "getShort(Ljava/lang/Object;)",
+    FIELD + "getInt(Ljava/lang/Object;)",
+    FIELD + "getLong(Ljava/lang/Object;)",
+    FIELD + "getFloat(Ljava/lang/Object;)",
+    FIELD + "getDouble(Ljava/lang/Object;)",
+    FIELD + "set(Ljava/lang/Object;Ljava/lang/Object;)",
+    FIELD + "setBoolean(Ljava/lang/Object;Z)",
+    FIELD + "setByte(Ljava/lang/Object;B)",
+    FIELD + "setChar(Ljava/lang/Object;C)",
+    FIELD + "setShort(Ljava/lang/Object;S)",
+    FIELD + "setInt(Ljava/lang/Object;I)",
+    FIELD + "setLong(Ljava/lang/Object;J)",
+    FIELD + "setFloat(Ljava/lang/Object;F)",
+    FIELD + "setDouble(Ljava/lang/Object;D)"
+  })
+  static void orderReflection(Carrier carrier, Field field, @Nullable Object owner) {
+    Class<?> type = field.getDeclaringClass();
+    if (Modifier.isVolatile(field.getModifiers()) && type.getClassLoader() != null) {
+      raceUpdate(carrier, Modifier.isStatic(field.getModifiers()) ? type : owner);
+    }
+  }
+
+  @Patch("java/lang/ref/Reference.enqueue()")
+  static void orderEnqueue(Carrier carrier, Object reference) {
+    raceRelease(carrier, reference);
   }
 
   @Patch(STAMPED + "tryOptimisticRead()")

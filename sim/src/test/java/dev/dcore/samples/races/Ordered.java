@@ -1,9 +1,16 @@
 package dev.dcore.samples.races;
 
 import dev.dcore.sim.program.Simulated;
+import java.io.CharArrayWriter;
+import java.io.ObjectOutputStream;
+import java.io.OutputStream;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
+import java.lang.reflect.Field;
 import java.text.DateFormat;
+import java.text.MessageFormat;
 import java.text.SimpleDateFormat;
 import java.time.Duration;
 import java.util.AbstractMap;
@@ -14,8 +21,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Hashtable;
 import java.util.List;
+import java.util.ListResourceBundle;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.ResourceBundle;
+import java.util.SimpleTimeZone;
+import java.util.TimeZone;
 import java.util.Timer;
 import java.util.TimerTask;
 import java.util.Vector;
@@ -39,12 +51,16 @@ import java.util.concurrent.Phaser;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.IntSupplier;
+import java.util.logging.Logger;
+import java.util.stream.Collector;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Correct ways to share plain data within a JVM.
@@ -195,6 +211,68 @@ public final class Ordered extends Sample {
     twice(locked(format, () -> format.format(0L)));
     var buffer = new StringBuffer();
     handOver(() -> buffer.append(1), until(() -> buffer.length() == 1));
+  }
+
+  public void concurrentCollector() throws Exception {
+    Collector<Integer, Tally, Tally> tallies =
+        Collector.of(
+            Tally::new,
+            (group, _) -> {
+              Thread.yield();
+              group.add();
+            },
+            (first, _) -> first);
+    Stream.of(1, 2, 3, 4).parallel().collect(Collectors.groupingByConcurrent(_ -> 0, tallies));
+  }
+
+  /// The JDK's code is the first to read these objects, but they are not its own tables.
+  public void formattedAndSerialized() throws Exception {
+    var number = new AtomicLong();
+    handOver(() -> number.set(1), until(() -> MessageFormat.format("{0}", number).equals("1")));
+    var list = new CopyOnWriteArrayList<Integer>();
+    var out = new ObjectOutputStream(OutputStream.nullOutputStream());
+    handOver(() -> list.add(1), later(() -> out.writeObject(list)));
+    var map = new ConcurrentHashMap<Integer, Integer>();
+    handOver(() -> map.put(1, 1), later(() -> Objects.hash(0, map)));
+  }
+
+  public void reflectedVolatileFields() throws Exception {
+    Field field = Ordered.class.getDeclaredField("state");
+    handOver(() -> field.set(this, 1), until(() -> state == 1));
+    Field flag = Ordered.class.getDeclaredField("staticFlag");
+    handOver(() -> staticFlag = true, until(() -> flag.getBoolean(null)));
+  }
+
+  public void referenceQueue() throws Exception {
+    var queue = new ReferenceQueue<Object>();
+    var reference = new WeakReference<Object>(this, queue);
+    handOver(reference::enqueue, until(() -> queue.poll() != null));
+  }
+
+  public static final class Texts extends ListResourceBundle {
+    final Tally tally = new Tally().add();
+
+    @Override
+    protected Object[][] getContents() {
+      return new Object[0][];
+    }
+  }
+
+  public void resourceBundle() throws Exception {
+    twice(() -> ((Texts) ResourceBundle.getBundle(Texts.class.getName())).tally.history.size());
+  }
+
+  public void loggerAndWriter() throws Exception {
+    Logger logger = Logger.getAnonymousLogger();
+    handOver(() -> logger.setFilter(_ -> true), until(() -> logger.getFilter() != null));
+    var writer = new CharArrayWriter();
+    handOver(() -> writer.write(1), until(() -> !writer.toString().isEmpty()));
+  }
+
+  public void defaultOfTheJvm() throws Exception {
+    handOver(
+        () -> TimeZone.setDefault(new SimpleTimeZone(0, "own") {}),
+        until(() -> TimeZone.getDefault().getID().equals("own")));
   }
 
   public void separateElements() throws Exception {

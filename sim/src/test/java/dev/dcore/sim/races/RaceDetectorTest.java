@@ -16,9 +16,12 @@ import dev.dcore.sim.service.Trial;
 import dev.dcore.sim.threads.NewJvm;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -114,6 +117,32 @@ class RaceDetectorTest {
                   World.current().warnings().stream().flatMap(it -> it.lines().limit(1)).toList());
             });
     assertEquals("", outcome.why());
+  }
+
+  /// A build compiles generated messages into the directory of the user's own classes.
+  @Test
+  void aGeneratedMessageMayMemoizeItsSize(@TempDir Path directory) throws Exception {
+    Class<?> type = Class.forName("com.google.protobuf.Timestamp");
+    Path file = directory.resolve("com/google/protobuf/Timestamp.class");
+    Files.createDirectories(file.getParent());
+    try (var bytes = type.getResourceAsStream("Timestamp.class")) {
+      Files.copy(bytes, file);
+    }
+    Path jar = Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
+    ClassPath path = ClassPath.of(List.of(directory, jar));
+    Simulated.Program program =
+        () -> {
+          Simulated.failOnRaces();
+          Class<?> own = path.forMain(type, Preemption.SYNCHRONIZATION).loadClass(type.getName());
+          Object message = own.getMethod("getDefaultInstance").invoke(null);
+          Callable<Object> size = () -> own.getMethod("getSerializedSize").invoke(message);
+          var other = new FutureTask<>(size);
+          Thread thread = Thread.ofPlatform().start(other);
+          assertEquals(0, size.call());
+          thread.join(); // Waiting for the task instead would order the accesses.
+          assertEquals(0, other.get());
+        };
+    assertEquals("", attempt(1, program).why());
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.ForkJoinHooks;
 import dev.dcore.sim.threads.Home;
 import dev.dcore.sim.threads.Internals;
+import dev.dcore.sim.threads.Order;
 import dev.dcore.sim.threads.SharedState;
 import dev.dcore.sim.threads.agent.Privates;
 import dev.dcore.sim.threads.patching.PatchedField;
@@ -218,7 +219,11 @@ public final class JdkStatics {
     if (!processValues.containsKey(key)) {
       processValues.put(key, field.initial.of(real, home));
     }
-    return processValues.get(key);
+    Object value = processValues.get(key);
+    if (isOfProgram(value)) {
+      Order.acquire(key);
+    }
+    return value;
   }
 
   /// Intercepts a write (`putstatic`) to a patched field. Returns true if the value was stored for
@@ -227,8 +232,15 @@ public final class JdkStatics {
     Home home = ownerOf(carrier, key);
     if (home != null) {
       JvmHome.of(home).statics().values.put(key, value);
+      Order.release(key);
     }
     return home != null;
+  }
+
+  /// Whether a program has published the value, such as a default handler. The JDK's own lazy
+  /// values must not order threads for the race detector.
+  private static boolean isOfProgram(@Nullable Object value) {
+    return value != null && value.getClass().getClassLoader() != null;
   }
 
   /// Returns the current process if it has its own value of the field, or null to use the real

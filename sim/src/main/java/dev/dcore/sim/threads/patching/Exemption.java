@@ -23,6 +23,9 @@ public enum Exemption {
   /// the run.
   CATCHES_ASSERTIONS,
 
+  /// Its subclasses are generated into the user's code, and their `memoized` fields race by design.
+  MEMOIZES,
+
   /// A copy of the class that outlives the run keeps the real clock.
   REAL_CLOCK,
 
@@ -85,6 +88,7 @@ public enum Exemption {
           row("org.awaitility.core.", CATCHES_ASSERTIONS),
           row("org.mockito.internal.verification.VerificationOverTimeImpl", CATCHES_ASSERTIONS),
           row("org.testcontainers.shaded.org.awaitility.core.", CATCHES_ASSERTIONS),
+          row("com.google.protobuf.", MEMOIZES),
           row("org.apache.maven.", REAL_CLOCK, NOT_USER_CODE),
           row("org.gradle.", REAL_CLOCK),
           row("org.jacoco.", REAL_CLOCK),
@@ -104,8 +108,6 @@ public enum Exemption {
           row("org.bouncycastle.", NOT_USER_CODE),
           row("org.hamcrest.", NOT_USER_CODE),
           row("org.mockito.", NOT_USER_CODE),
-          row("dev.dcore.sim.jupiter.", NOT_USER_CODE),
-          row("dev.dcore.sim.junit.OnlySimulated", NOT_USER_CODE),
           row("org.opentest4j.", NOT_USER_CODE));
 
   static {

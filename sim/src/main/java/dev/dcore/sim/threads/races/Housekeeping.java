@@ -25,6 +25,8 @@ final class Housekeeping implements Function<Stream<StackFrame>, Boolean> {
           "java.util.Collections$",
           "java.util.Hashtable");
 
+  /// The owners of the tables. None may format, hash or serialize a program's objects, which would
+  /// then lose their order.
   private static final List<String> KEEPERS =
       List.of(
           "dev.dcore.sim.loading.",
@@ -33,7 +35,7 @@ final class Housekeeping implements Function<Stream<StackFrame>, Boolean> {
           "dev.dcore.sim.threads.agent.",
           "dev.dcore.sim.threads.classes.",
           "dev.dcore.sim.threads.patching.",
-          "java.io.ObjectStreamClass",
+          "java.io.ObjectStreamClass$",
           "java.lang.Class",
           "java.lang.Module",
           "java.lang.invoke.ClassSpecializer",
@@ -43,7 +45,9 @@ final class Housekeeping implements Function<Stream<StackFrame>, Boolean> {
           "java.lang.reflect.Proxy",
           "java.net.URL",
           "java.security.",
-          "java.text.",
+          "java.text.Collator",
+          "java.text.DateFormatSymbols",
+          "java.text.SimpleDateFormat",
           "java.time.",
           "java.util.Calendar",
           "java.util.Currency",
@@ -51,10 +55,13 @@ final class Housekeeping implements Function<Stream<StackFrame>, Boolean> {
           "java.util.ResourceBundle",
           "javax.crypto.",
           "jdk.internal.loader.",
-          "jdk.internal.util.",
+          "jdk.internal.util.ReferencedKey",
           "jdk.internal.vm.SharedThreadContainer",
           "jdk.internal.vm.ThreadContainers",
-          "sun.util.");
+          "sun.util.calendar.",
+          "sun.util.cldr.",
+          "sun.util.locale.",
+          "sun.util.resources.");
 
   private static final StackWalker STACK =
       StackWalker.getInstance(
