@@ -60,6 +60,9 @@ module dev.dcore.kernel {
   exports dev.dcore.kernel.aggregation to
       dev.dcore.node,
       dev.dcore.sim;
+  exports dev.dcore.kernel.cluster.tree to
+      dev.dcore.node,
+      dev.dcore.sim;
   exports dev.dcore.kernel.former to
       dev.dcore.node,
       dev.dcore.sim;
@@ -71,6 +74,8 @@ module dev.dcore.kernel {
   exports dev.dcore.kernel.restore to
       dev.dcore.cli,
       dev.dcore.io,
+      dev.dcore.node;
+  exports dev.dcore.kernel.upstream to
       dev.dcore.node;
   exports dev.dcore.kernel.voters to
       dev.dcore.node;

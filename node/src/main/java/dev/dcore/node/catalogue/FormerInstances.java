@@ -107,10 +107,13 @@ final class FormerInstances implements Duty {
   }
 
   private static @Nullable Stored read(KvItem item) {
+    Registration registration = registrationIn(item);
+    return registration == null ? null : new Stored(item, registration);
+  }
+
+  static @Nullable Registration registrationIn(KvItem item) {
     try {
-      return item.version() == 0
-          ? null
-          : new Stored(item, CatalogueKeys.REGISTRATIONS.decode(item.value()));
+      return item.version() == 0 ? null : CatalogueKeys.REGISTRATIONS.decode(item.value());
     } catch (MalformedFrame _) {
       return null;
     }
@@ -156,8 +159,7 @@ final class FormerInstances implements Duty {
       steps.add(new KvOp.Put(slot.shelvedKey, unreported.item.value()));
     } else if (shelved != null && fate(shelved).kind() == Fate.Kind.LIVE) {
       // Under gossip the steps of a shelving arrive one by one, so an equal registration may be
-      // about
-      // to vanish. Writing it again keeps it.
+      // about to vanish. Writing it again keeps it.
       if (slot.listed == null || Arrays.equals(slot.listed.item.value(), shelved.item.value())) {
         steps.add(new KvOp.Put(slot.listedKey, shelved.item.value()));
       }

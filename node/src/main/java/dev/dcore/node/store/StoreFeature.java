@@ -57,6 +57,7 @@ public final class StoreFeature implements Feature, Served {
           "this node has no standalone store: use its group's store");
 
   private final NodeContext context;
+  private final Messages messages;
   private final String storageEngine;
   private final boolean hasGroup;
 
@@ -64,6 +65,7 @@ public final class StoreFeature implements Feature, Served {
   private final boolean hasUserMachine;
 
   private final boolean hasReplica;
+  private final boolean usesUpstream;
   private final OwnWrites ownWrites;
   private final ReplicaClient replica;
   private final ReplicaGroup home;
@@ -130,10 +132,12 @@ public final class StoreFeature implements Feature, Served {
       boolean gossipsKeys) {
     GroupConfig group = options.group();
     this.context = context;
+    this.messages = messages;
     this.storageEngine = storageEngine;
     this.hasGroup = group != null;
     this.hasUserMachine = group != null && group.machine() instanceof UserMachine;
     this.hasReplica = group != null && group.replica();
+    this.usesUpstream = group != null && !hasReplica && group.awaitsVoters();
     this.coordinator = hasGroup ? "raft" : "gossip";
     this.fallback = new AtomicReference<>(Fallback.atStart(hasGroup, coordinated, options.seeds()));
     this.ownWrites = new OwnWrites(context);
@@ -319,6 +323,10 @@ public final class StoreFeature implements Feature, Served {
     return ownWrites;
   }
 
+  public Messages messages() {
+    return messages;
+  }
+
   public KeptAccess keptAccess() {
     return keptAccess;
   }
@@ -362,6 +370,16 @@ public final class StoreFeature implements Feature, Served {
     }
   }
 
+  /// Whether this member has no replica, and uses that of another member, its *upstream*.
+  public boolean usesUpstream() {
+    return usesUpstream;
+  }
+
+  /// Whether the shared keys are in the upstream's replica.
+  public boolean hasKeysUpstream() {
+    return usesUpstream && externalKeys == null;
+  }
+
   /// Whether services and settings replicate by gossip.
   public boolean gossips() {
     return gossipsKeys || !sharesKeyValues();
@@ -378,7 +396,7 @@ public final class StoreFeature implements Feature, Served {
     return Optional.empty();
   }
 
-  /// Checks that this node has a replica of the shared keys.
+  /// Checks that this node has a replica of the shared keys, or uses another member's.
   ///
   /// @param featureName the name of the feature that needs the replica. The error message begins
   ///   with it
@@ -396,7 +414,7 @@ public final class StoreFeature implements Feature, Served {
           messagePrefix
               + "but an unnamed state machine has replaced it: give that state machine a name");
     }
-    if (!hasReplica) {
+    if (!hasReplica && !usesUpstream) {
       throw new IllegalStateException(
           messagePrefix + "and %s has none: use a node with a replica".formatted(context.name()));
     }

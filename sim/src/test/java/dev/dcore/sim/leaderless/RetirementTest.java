@@ -20,7 +20,6 @@ import dev.dcore.kernel.leaderless.Entry;
 import dev.dcore.kernel.leaderless.Kind;
 import dev.dcore.kernel.leaderless.Leaderless;
 import dev.dcore.kernel.leaderless.LeaderlessConfig;
-import dev.dcore.kernel.leaderless.Limits;
 import dev.dcore.kernel.leaderless.ObjectId;
 import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.sim.leaderless.Forged.SavedDot;
@@ -444,10 +443,10 @@ class RetirementTest {
     long lineage = Forged.writerOfN1(trio).lineage();
     Forged.sendFromN2(
         trio,
-        IntStream.range(0, Limits.WRITERS_MAX / 2 + 10)
+        IntStream.range(0, 1_024 + 10)
             .mapToObj(i -> SentDelta.of(new SavedDot(lineage, 1, i, 1)))
             .toList());
-    assertTrue(trio.status(trio.n1).writers() > Limits.WRITERS_MAX / 2);
+    assertTrue(trio.status(trio.n1).writers() > 1_024);
 
     trio.cluster.runFor(Duration.ofSeconds(10));
 
