@@ -24,8 +24,8 @@ import java.lang.constant.MethodTypeDesc;
 import java.lang.invoke.MethodHandleInfo;
 import java.lang.reflect.AccessFlag;
 
-/// Turns a method reference such as `list::add` into a lambda, whose body can take [AccessProbes].
-/// Reflection does not list the added method.
+/// Turns a method reference such as `list::add` into a lambda, whose body can take preemption
+/// points and [AccessProbes]. Reflection does not list the added method.
 final class MethodReferences extends Probes {
   private static final String PREFIX = InitializationHooks.HIDDEN_PREFIX;
 

@@ -168,7 +168,8 @@ public final class Preemptible implements CodeTransform {
   }
 
   private static byte[] change(byte[] file, Points points, boolean shared, int codeBytesMax) {
-    ClassModel parsedClass = FILES.parse(file);
+    ClassModel parsedClass =
+        FILES.parse(points.isOwnCode() ? RaceProbes.withoutReferences(file) : file);
     Points classPoints = points.within(name(parsedClass));
     ClassModel type =
         shared ? parsedClass : MonitorsAndWaits.change(parsedClass, classPoints, codeBytesMax);

@@ -66,7 +66,8 @@ public final class RaceProbes {
         : file;
   }
 
-  private static byte[] withoutReferences(byte[] file) {
+  /// Applies [MethodReferences] to a class.
+  static byte[] withoutReferences(byte[] file) {
     ClassModel type = parse(file);
     return type != null
             && StreamSupport.stream(type.constantPool().spliterator(), false)

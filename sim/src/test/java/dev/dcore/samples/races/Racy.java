@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Programs with a data race and no assertion. [Ordered] has their correct forms.
@@ -41,6 +42,12 @@ public final class Racy extends Sample {
   private int count;
   private boolean stopped;
   private Tally lazy;
+
+  @On(value = "ArrayList", always = false)
+  public void parallelStreamWithAMethodReference() {
+    List<Integer> numbers = new ArrayList<>();
+    IntStream.range(0, 16).parallel().forEach(numbers::add);
+  }
 
   @On("Racy.count")
   public void counter() throws Exception {
