@@ -268,7 +268,11 @@ final class ThreadHooks {
         USED_POOLS.add(new WeakReference<>(pool));
       }
     }
-    carrier.startStandIn(thread, pool);
+    if (thread.isVirtual()) {
+      thread.start(); // It is simulated already, and a stand-in could not reach its task.
+    } else {
+      carrier.startStandIn(thread, pool);
+    }
     return Patch.DONE;
   }
 

@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -79,6 +80,22 @@ final class ThreadLifeTest {
 
           assertFalse(before.contains(0));
           assertEquals(before, List.of(ofPool.get(), ofTimer.get()));
+        });
+  }
+
+  @Test
+  void poolsOfVirtualThreadsRunTheirTasks() {
+    Runs.calmly(
+        () -> {
+          ThreadFactory virtual = Thread.ofVirtual().factory();
+          for (ExecutorService pool :
+              List.of(
+                  Executors.newFixedThreadPool(2, virtual),
+                  Executors.newCachedThreadPool(virtual),
+                  Executors.newScheduledThreadPool(1, virtual))) {
+            assertNull(pool.submit(() -> sleep(MINUTE)).get(1, TimeUnit.HOURS));
+            pool.close();
+          }
         });
   }
 
