@@ -42,7 +42,11 @@ public interface Plan<P extends Plan<P>> {
 
   /// Returns the command that replays a seed.
   default String replay(long seed) {
-    List<String> words = new ArrayList<>(command(seed));
+    List<String> words = new ArrayList<>();
+    if (dialect() == Dialect.COMMAND) {
+      words.addAll(ReplayCommand.environment(System.getProperties()));
+    }
+    words.addAll(command(seed));
     words.addAll(draws().options(dialect()));
     return String.join(" ", words);
   }

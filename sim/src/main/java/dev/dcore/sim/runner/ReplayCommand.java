@@ -52,7 +52,33 @@ public final class ReplayCommand {
   ///
   /// @param type the binary name of the test class
   public String of(String type, String method) {
-    return ShellWords.join(isGradle() ? gradle(type, method) : maven(type, method));
+    List<String> words = new ArrayList<>(isGradle() ? gradle(type, method) : maven(type, method));
+    words.addAll(raceOptions(properties));
+    return ShellWords.join(words);
+  }
+
+  /// Returns the words that precede a `dcore` command to give it the race detector's properties.
+  /// They keep the flags that the shell has exported.
+  static List<String> environment(Properties properties) {
+    String options = String.join(" ", raceOptions(properties)).replaceAll("[$`\"\\\\]", "\\\\$0");
+    return options.isEmpty()
+        ? List.of()
+        : List.of("DCORE_JVM_FLAGS=\"$DCORE_JVM_FLAGS " + options + "\"");
+  }
+
+  /// These decide whether a run fails. Spaces in a list are dropped, since the launcher would split
+  /// the option there.
+  private static List<String> raceOptions(Properties properties) {
+    return properties.stringPropertyNames().stream()
+        .filter(name -> name.startsWith("dcore.races"))
+        .sorted()
+        .map(
+            name ->
+                "-D"
+                    + name
+                    + "="
+                    + properties.getProperty(name).replaceAll("\\s*,\\s*", ",").strip())
+        .toList();
   }
 
   /// Returns the directory for the build's output: Gradle's `build`, or Maven's `target`. If the

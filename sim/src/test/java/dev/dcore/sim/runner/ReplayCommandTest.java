@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,6 +75,22 @@ class ReplayCommandTest {
 
     assertEquals(
         "./mvnw test -Dtest=ATest#m", in("shop", "ATest", "pom.xml", "shop/pom.xml", "shop/mvnw"));
+  }
+
+  @Test
+  void theRaceDetectorsPropertiesAreRepeated() throws IOException {
+    assertEquals(List.of(), ReplayCommand.environment(system));
+    system.setProperty("dcore.races", "fail");
+    system.setProperty("dcore.races.accept", "A$B.c, D.e");
+    String options = " -Ddcore.races=fail '-Ddcore.races.accept=A$B.c,D.e'";
+
+    assertEquals("mvn test -Dtest=ATest#m" + options, in("", "ATest"));
+    assertEquals("gradle :test --tests ATest.m" + options, in("", "ATest", "build.gradle"));
+    assertEquals(
+        List.of(
+            "DCORE_JVM_FLAGS=\"$DCORE_JVM_FLAGS -Ddcore.races=fail"
+                + " -Ddcore.races.accept=A\\$B.c,D.e\""),
+        ReplayCommand.environment(system));
   }
 
   private String in(String module, String type, String... filesOfRoot) throws IOException {
