@@ -44,7 +44,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- These tests run much code a few times: what C2 compiles does not pay off. -->
-          <argLine>${dcore.test.jvmFlags} -XX:TieredStopAtLevel=1</argLine>
+          <argLine>${dcore.test.jvmFlags} -XX:TieredStopAtLevel=1 -Ddcore.races=fail -Ddcore.races.packages=dev.dcore.postgres.relay</argLine>
         </configuration>
       </plugin>
     </plugins>

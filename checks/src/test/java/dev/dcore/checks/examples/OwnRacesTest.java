@@ -1,5 +1,6 @@
 package dev.dcore.checks.examples;
 
+import static dev.dcore.testbed.process.RaceCheck.concurrently;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,52 +14,38 @@ import dev.dcore.sim.product.ProductScenario;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.testbed.maven.OutsideProject;
-import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.RaceCheck;
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
-import java.util.stream.Stream;
+import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /// Runs the race detector on the product and its examples. They run as processes, on the event
-/// loops, sockets and files of production. The detector's options need a JVM of their own.
+/// loops, sockets and files of production.
 @Tag("slow")
 @Tag("soak")
 class OwnRacesTest {
-  private static final String FLAGS =
-      "-Ddcore.races=fail -Ddcore.races.packages=dev.dcore.node,dev.dcore.io -Xmx2g"
-          + " -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m"
-          + " -XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf=true";
-
   @Test
   void theProductAndItsExamplesHaveNoDataRace() throws Exception {
-    Path examples = OutsideProject.checkout().resolve("examples/target/classes");
-    List<String> command = new ArrayList<>(List.of(Child.ofJdk("java")));
-    command.addAll(List.of(FLAGS.split(" ")));
-    command.add("-Ddcore.soak=" + Soak.ON);
-    command.add("-Ddcore.seeds.fresh=" + Soak.FRESH_SEED);
-    command.add("-cp");
-    command.add(System.getProperty("java.class.path") + File.pathSeparator + examples);
-    command.add(getClass().getName());
-    String said = Child.run(Duration.ofMinutes(9), command).out();
-    assertTrue(said.contains("only the planted race is found"), said);
+    RaceCheck.fork(
+        OutsideProject.checkout().resolve("examples/target/classes"),
+        "-Ddcore.soak=" + Soak.ON,
+        "-Ddcore.seeds.fresh=" + Soak.FRESH_SEED,
+        getClass().getName());
   }
 
   static void main() {
-    System.setErr(System.out);
     assertRace(() -> run(1, "misuse"));
     assertRace(() -> Simulated.run(1, () -> new Host().main(new String[] {"misuse"})));
     for (int i = 0; i < Soak.size("dcore.race.seeds", 1, 10); i++) {
@@ -70,7 +57,6 @@ class OwnRacesTest {
         assertEquals(List.of(), cluster.withPreemption().run().violations(), "seed " + seed);
       }
     }
-    IO.println("only the planted race is found");
   }
 
   /// Shows that the node's classes are checked, both in a process and in the test's own JVM.
@@ -84,6 +70,7 @@ class OwnRacesTest {
         seed,
         () -> {
           Simulated.heal();
+          Simulated.failOutsideCalls();
           Simulated.machine("host").start(Host.class, task).awaitExit();
         });
   }
@@ -98,16 +85,50 @@ class OwnRacesTest {
       Method orders = Class.forName("Orders").getDeclaredMethod("main", String[].class);
       orders.setAccessible(true);
       orders.invoke(example("Orders"), (Object) new String[] {"/data/orders"});
-      for (String name : List.of("Redis", "Counters", "Api")) {
+      for (String name : List.of("Redis", "Counters", "Api", "Chat", "Pipeline")) {
         builder.application((Application) example(name));
       }
-      try (Node _ = builder.name("agent").start()) {
+      try (Node node = builder.name("agent").start()) {
         Thread.sleep(Duration.ofSeconds(10));
         concurrently(() -> ask(6379, "*2\r\n$4\r\nINCR\r\n$1\r\nk\r\n", ":"));
-        concurrently(
-            () -> ask(8081, "POST /counters/k HTTP/1.1\r\nHost: localhost\r\n\r\n", " 200"));
+        concurrently(() -> http(8081, "POST /counters/k", ""));
+        chat(port(node, "chat"));
+        pipeline(port(node, "pipeline"));
       }
       System.exit(0);
+    }
+
+    private static void chat(int port) throws Exception {
+      concurrently(
+          () -> {
+            http(port, "POST /rooms/lobby", "hello");
+            http(port, "GET /rooms/lobby/events", "");
+            return http(port, "PUT /rooms/lobby/1", "goodbye");
+          });
+    }
+
+    /// The workers claim the second step, but the simulator cannot start its command.
+    private static void pipeline(int port) throws Exception {
+      concurrently(() -> http(port, "PUT /pipelines/p", "ok by 4 people\nship after ok: true"));
+      concurrently(() -> http(port, "POST /pipelines/p", ""));
+      concurrently(() -> http(port, "POST /runs/p-1/ok?by=" + UUID.randomUUID(), ""));
+      Thread.sleep(Duration.ofSeconds(6));
+      concurrently(() -> http(port, "GET /runs/p-1", ""));
+    }
+
+    private static int port(Node node, String application) throws Exception {
+      var addresses = node.cluster().overview().get().addresses(application);
+      return URI.create("//" + addresses.get(node.name())).getPort();
+    }
+
+    private static String http(int port, String request, String body) throws IOException {
+      String user = Base64.getEncoder().encodeToString("ann:secret".getBytes(UTF_8));
+      String headers =
+          "Host: localhost\r\nAuthorization: Basic "
+              + user
+              + "\r\nContent-Length: "
+              + body.length();
+      return ask(port, request + " HTTP/1.1\r\n" + headers + "\r\n\r\n" + body, " 200");
     }
 
     /// The examples are in the unnamed package, which cannot be imported.
@@ -122,17 +143,8 @@ class OwnRacesTest {
         socket.getOutputStream().write(request.getBytes(UTF_8));
         var reply = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
         String line = reply.readLine();
-        assertTrue(line.contains(expected), line);
+        assertTrue(line.contains(expected), request + line);
         return line;
-      }
-    }
-
-    /// Uses no pool, whose own synchronization would order the calls.
-    private static void concurrently(Callable<?> call) throws Exception {
-      var tasks = Stream.generate(() -> new FutureTask<>(call)).limit(4).toList();
-      tasks.forEach(Thread::startVirtualThread);
-      for (Future<?> each : tasks) {
-        var _ = each.get();
       }
     }
   }

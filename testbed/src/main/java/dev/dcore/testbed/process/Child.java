@@ -91,7 +91,7 @@ public final class Child implements AutoCloseable {
   /// The result of a finished command.
   ///
   /// @param seconds its elapsed time
-  public record Ended(String out, double seconds) {}
+  public record Ended(int code, String out, String errors, double seconds) {}
 
   public static Ended run(Duration limit, List<String> command) throws TestbedFailed {
     return run(limit, command, 0, "");
@@ -127,7 +127,8 @@ public final class Child implements AutoCloseable {
         if (code != 0 && code != allowedCode) {
           throw new TestbedFailed(what + " failed: " + lastLine(errors, code));
         }
-        return new Ended(Files.readString(out), seconds);
+        String errorText = new String(Files.readAllBytes(errors), StandardCharsets.UTF_8);
+        return new Ended(code, Files.readString(out), errorText, seconds);
       } finally {
         Files.delete(out);
         Files.delete(errors);
