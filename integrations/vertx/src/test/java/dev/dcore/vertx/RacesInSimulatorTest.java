@@ -14,6 +14,7 @@ import io.vertx.core.shareddata.Counter;
 import io.vertx.core.shareddata.Lock;
 import io.vertx.core.shareddata.SharedData;
 import java.time.Duration;
+import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,11 @@ class RacesInSimulatorTest {
         Vertx stays = instances.start(new DcoreClusterManager(node), options);
         Vertx leaves = instances.start(new DcoreClusterManager(node), options);
         stays.eventBus().consumer("echo", it -> it.reply(it.body())).completion().await();
+        // One call per thread first: the locks of a thread's earlier calls can hide a race.
+        var map = leaves.sharedData().getAsyncMap("map").await();
+        concurrently(() -> map.put("key", 0).await());
+        concurrently(() -> map.put(UUID.randomUUID().toString(), 0, 2_000).await());
+        concurrently(() -> leaves.eventBus().request("echo", "hello").await());
         concurrently(() -> Future.all(use(stays), use(leaves)).await());
         Thread.sleep(Duration.ofSeconds(5)); // Leases are renewed, and entries expire.
         Future<Void> left = leaves.close();
@@ -55,7 +61,7 @@ class RacesInSimulatorTest {
           data.getCounter("uses").compose(Counter::incrementAndGet),
           data.getLock("lock").onSuccess(Lock::release),
           data.getAsyncMap("map")
-              .compose(map -> Future.all(map.put("key", 1, 2_000), map.get("key"), map.entries())));
+              .compose(it -> Future.all(it.put("key", 1, 2_000), it.get("key"), it.entries())));
     }
   }
 }
