@@ -113,7 +113,7 @@ final class ReplicaTimes {
     Set<String> names = new TreeSet<>(Set.of(context.name()));
     try {
       List<Member> members = context.members();
-      if (WithoutReplica.marks(members.getFirst())) {
+      if (!members.isEmpty() && WithoutReplica.marks(members.getFirst())) {
         context.ask(new Upstream.Ask()).join().ifPresent(upstream -> names.add(upstream.name()));
         return names;
       }

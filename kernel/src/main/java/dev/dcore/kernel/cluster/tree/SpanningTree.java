@@ -27,9 +27,12 @@ public final class SpanningTree {
 
   /// Returns this node's parent and children.
   ///
-  /// @param members the member list, which starts with this node
+  /// @param members the member list, which starts with this node; it may be empty after a stop
   /// @param forwards tests whether another member forwards, as far as this node knows
   public static List<NodeId> neighbours(List<Member> members, Predicate<NodeId> forwards) {
+    if (members.isEmpty()) {
+      return List.of();
+    }
     NodeId self = members.getFirst().id();
     List<Member> live = members.stream().skip(1).filter(it -> it.state().participates()).toList();
     SortedSet<NodeId> candidates = new TreeSet<>(List.of(self));
