@@ -21,11 +21,13 @@ public final class AdminJson {
   private AdminJson() {}
 
   public static Map<String, @Nullable Object> member(Member member) {
-    return MemberJson.of(member);
+    Map<String, @Nullable Object> json = MemberJson.of(member);
+    json.remove("protocols"); // This class keeps to the fields of release 0.1.
+    return json;
   }
 
   public static List<Map<String, @Nullable Object>> members(List<Member> members) {
-    return List.copyOf(MemberJson.list(members));
+    return members.stream().map(AdminJson::member).toList();
   }
 
   /// Converts a stable view, the member list that the cluster has agreed on, to JSON.
