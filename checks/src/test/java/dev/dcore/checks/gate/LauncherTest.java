@@ -107,7 +107,7 @@ class LauncherTest {
   @Test
   void theLaunchersOfBothSystemsReadTheSameFlags() throws Exception {
     assertEquals(
-        "", run("grep -hEv '^(#.*|-[-+:=.[:alnum:]]+|)$' \"$flag_files\"/*.flags || true"));
+        "", run("grep -hEv '^(#.*|-[-+:=.,*[:alnum:]]+|)$' \"$flag_files\"/*.flags || true"));
   }
 
   /// Without jars, AOT training fails, as it would on a runtime that cannot create caches.
