@@ -79,7 +79,7 @@ final class Published {
       List.of(
           new Part("store", STARTS, 750, Kv::store),
           new Part("etcd", STARTS, 270, Kv::etcdApi),
-          new Part("etcd-tls", STARTS, 180, Kv::etcdApiWithTls),
+          new Part("etcd-tls", STARTS, 220, Kv::etcdApiWithTls),
           new Part("failover", STARTS, 130, Kv::failover),
           new Part("membership", 1, 480, RealMembership::published),
           new Part("locks", STARTS, 600, Coordination::locks),
