@@ -8,7 +8,6 @@ import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -92,7 +91,7 @@ public final class CatalogueKeys {
   public static List<KeyRange> ofInstance(String service, Address address) {
     return Stream.of(AT, GONE, HEALTH)
         .map(kind -> key(service, kind, address.toString()))
-        .map(key -> new KeyRange(key, Arrays.copyOf(key, key.length + 1)))
+        .map(KvOp::only)
         .toList();
   }
 

@@ -2,7 +2,7 @@ package dev.dcore.kernel.configuration;
 
 import dev.dcore.kernel.coordinators.Duty;
 import dev.dcore.kernel.persistence.state.KeyRange;
-import java.util.Arrays;
+import dev.dcore.kernel.store.KvOp;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -26,13 +26,9 @@ final class NeededKeys {
 
   static List<KeyRange> of(String name, long lease) {
     return List.of(
-        only(ConfigurationKeys.state(name)),
-        only(ConfigurationKeys.judge(name, lease)),
+        KvOp.only(ConfigurationKeys.state(name)),
+        KvOp.only(ConfigurationKeys.judge(name, lease)),
         ConfigurationKeys.values(name));
-  }
-
-  private static KeyRange only(byte[] key) {
-    return new KeyRange(key, Arrays.copyOf(key, key.length + 1));
   }
 
   List<KeyRange> ranges() {
