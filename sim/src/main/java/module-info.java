@@ -60,6 +60,8 @@ module dev.dcore.sim {
       dev.dcore.cli;
   exports dev.dcore.sim.machines to
       dev.dcore.postgres;
+  exports dev.dcore.sim.evidence to
+      dev.dcore.cli;
   exports dev.dcore.sim.story to
       dev.dcore.cli;
 }

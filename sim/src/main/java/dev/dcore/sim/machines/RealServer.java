@@ -1,7 +1,9 @@
 package dev.dcore.sim.machines;
 
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.sim.evidence.Count;
 import dev.dcore.sim.sockets.Connection;
+import dev.dcore.sim.story.Unexplored;
 import dev.dcore.sim.threads.Order;
 import dev.dcore.sim.threads.RealThread;
 import java.net.SocketAddress;
@@ -81,6 +83,19 @@ public final class RealServer {
   /// Records a warning about something that could hide a bug from this run; see [World#warn].
   public void warn(String message) {
     world.warn(message);
+  }
+
+  /// Counts a transaction that has ended, for the campaign's summary.
+  ///
+  /// @param overlapped whether another session had a transaction open at the same time
+  public void countTransaction(boolean committed, boolean overlapped) {
+    world.evidence().count(committed ? Count.COMMITS : Count.ROLLBACKS, 1);
+    world.evidence().count(Count.OVERLAPPING, overlapped ? 1 : 0);
+  }
+
+  /// Lists a gap of the server's simulation under `not explored`.
+  public void unexplored(String gap) {
+    world.simulation().observer().noted(new Unexplored(gap));
   }
 
   /// Returns the client's host name. This bypasses DNS, so DNS faults cannot affect it.

@@ -8,6 +8,7 @@ import dev.dcore.kernel.monitoring.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent.Level;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.evidence.Evidence;
 import dev.dcore.sim.files.DiskUser;
 import dev.dcore.sim.files.FileHooks;
 import dev.dcore.sim.files.Keys;
@@ -115,6 +116,7 @@ public final class World {
 
   private final RaceReports races = new RaceReports(this);
   private final Set<String> warnings = new LinkedHashSet<>();
+  private final Evidence evidence = new Evidence();
 
   /// Tracks which of the injected faults had any effect.
   private final Effects effects;
@@ -187,6 +189,10 @@ public final class World {
 
   public ProgramFaults programFaults() {
     return programFaults;
+  }
+
+  public Evidence evidence() {
+    return evidence;
   }
 
   public RaceReports races() {

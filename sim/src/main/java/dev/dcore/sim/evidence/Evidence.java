@@ -1,0 +1,48 @@
+package dev.dcore.sim.evidence;
+
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// What one run has tested, or several runs together. Not thread-safe.
+public final class Evidence {
+  private final Map<Count, Long> counts = new TreeMap<>();
+  private final Map<String, Boolean> reached = new LinkedHashMap<>();
+  private final Map<String, Map<String, Boolean>> places = new TreeMap<>();
+
+  public void count(Count what, long times) {
+    counts.merge(what, times, Long::sum);
+  }
+
+  /// Records a `sometimes` property: a situation that at least one run should reach.
+  public void sometimes(String situation, boolean holds) {
+    reached.merge(situation, holds, Boolean::logicalOr);
+  }
+
+  /// Records that a fault can strike at a place in the program, and whether it has.
+  public void place(String place, String fault, boolean struck) {
+    places.computeIfAbsent(place, _ -> new TreeMap<>()).merge(fault, struck, Boolean::logicalOr);
+  }
+
+  public void add(Evidence other) {
+    other.counts.forEach(this::count);
+    other.reached.forEach(this::sometimes);
+    other.places.forEach(
+        (place, faults) -> faults.forEach((fault, struck) -> place(place, fault, struck)));
+  }
+
+  public long total(Count what) {
+    return counts.getOrDefault(what, 0L);
+  }
+
+  /// For each `sometimes` property, whether it has held.
+  public Map<String, Boolean> reached() {
+    return Collections.unmodifiableMap(reached);
+  }
+
+  /// For each place, the faults that can strike there, and whether they have.
+  public Map<String, Map<String, Boolean>> places() {
+    return Collections.unmodifiableMap(places);
+  }
+}
