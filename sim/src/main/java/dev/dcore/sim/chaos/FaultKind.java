@@ -3,7 +3,7 @@ package dev.dcore.sim.chaos;
 import dev.dcore.kernel.annotations.Api;
 
 /// The kinds of faults that the simulator injects. [#CONNECTION_RESET], [#IDLE_DROP],
-/// [#DNS_FAILURE] and [#SLOW_DNS] affect only programs that use simulated sockets.
+/// [#DNS_FAILURE], [#SLOW_DNS] and [#REPLY_STALL] affect only programs that use simulated sockets.
 @Api
 public enum FaultKind {
   /// The process is killed, and later restarts with the same disk.
@@ -51,5 +51,7 @@ public enum FaultKind {
   /// A machine's name lookups fail.
   DNS_FAILURE,
   /// A machine's name lookups take seconds.
-  SLOW_DNS
+  SLOW_DNS,
+  /// A request or a reply between two machines is late, or the reply stops halfway and never ends.
+  REPLY_STALL
 }

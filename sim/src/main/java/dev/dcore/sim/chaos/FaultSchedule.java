@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Injects random faults into a simulation according to a [FaultPlan]. At the plan's end it heals
 /// them all, so that the scenario can check liveness.
@@ -64,12 +65,25 @@ public final class FaultSchedule {
     void change(int from, int to);
   }
 
+  /// Fits the faults to the program under test.
+  public interface Filter {
+    /// Returns the kind to inject in a slot, or null to leave the slot empty.
+    ///
+    /// @param kinds the kinds that the plan allows
+    @Nullable FaultKind replace(
+        FaultKind drawn, List<FaultKind> kinds, SimProcess victim, Choices slot);
+
+    /// Takes over telling the observers of an injected fault.
+    void report(FaultKind kind, Fault fault);
+  }
+
   private final Simulation simulation;
   private final FaultPlan plan;
   private final Choices draws;
   private final Map<FaultKind, Integer> fired = new EnumMap<>(FaultKind.class);
   private final Set<SimProcess> staysDown = new LinkedHashSet<>();
   private final List<UnaryOperator<LinkProfile>> degradations = new ArrayList<>();
+  private @Nullable Filter filter;
   private boolean healed;
 
   public FaultSchedule(Simulation simulation, FaultPlan plan) {
@@ -87,6 +101,10 @@ public final class FaultSchedule {
     for (FaultKind kind : plan.possible()) {
       fired.put(kind, 0);
     }
+  }
+
+  public void filter(Filter next) {
+    filter = next;
   }
 
   /// Schedules all slots. Call it once, before the plan starts.
@@ -147,7 +165,10 @@ public final class FaultSchedule {
     Choice target = choices.choice("target");
     SimProcess victim = processes.get(target.below(processes.size()));
     SimProcess other = processes.get(target.below(processes.size()));
-    strike(kind, victim, other, duration, choices);
+    FaultKind chosen = filter == null ? kind : filter.replace(kind, plan.kinds(), victim, choices);
+    if (chosen != null) {
+      strike(chosen, victim, other, duration, choices);
+    }
   }
 
   /// Injects one fault immediately, in addition to the scheduled ones.
@@ -188,7 +209,8 @@ public final class FaultSchedule {
       case DISK_STALLS -> stallDisk(victim, duration, choices);
       case DISK_FAILURES -> failWritesAndSyncs(victim, duration, choices);
       case DISK_FULL -> fillDisk(victim, duration, choices);
-      case CONNECTION_RESET, IDLE_DROP, DNS_FAILURE, SLOW_DNS -> {} // These need simulated sockets.
+      // These need simulated sockets.
+      case CONNECTION_RESET, IDLE_DROP, DNS_FAILURE, SLOW_DNS, REPLY_STALL -> {}
     }
   }
 
@@ -462,7 +484,12 @@ public final class FaultSchedule {
   /// @param description a description without the duration; see [Fault]
   private void recordFault(String victim, FaultKind kind, String description, long duration) {
     fired.merge(kind, 1, Integer::sum);
-    simulation.observer().struck(fault(victim, kind, description, duration));
+    Fault fault = fault(victim, kind, description, duration);
+    if (filter == null) {
+      simulation.observer().struck(fault);
+    } else {
+      filter.report(kind, fault);
+    }
   }
 
   private Fault fault(String victim, FaultKind kind, String description, long duration) {

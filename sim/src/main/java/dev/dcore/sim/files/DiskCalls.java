@@ -56,6 +56,13 @@ final class DiskCalls {
     }
   }
 
+  void onStep(DiskUser.Step step, String file) {
+    DiskUser user = caller();
+    if (user != null) {
+      user.onStep(step, file);
+    }
+  }
+
   /// Delays the caller before a write.
   ///
   /// @return whether the write is subject to disk faults
@@ -71,6 +78,7 @@ final class DiskCalls {
   /// Delays the caller before a change other than a write, such as a rename. Throws if a disk fault
   /// hits the change.
   void change(DirectFiles disk, String name) throws IOException {
+    onStep(DiskUser.Step.OTHER, name);
     if (beforeChange() && disk.fails(DiskFault.WRITE_FAILED)) {
       note("cannot change " + name, true);
       throw new FileSystemException(name, null, "Input/output error");

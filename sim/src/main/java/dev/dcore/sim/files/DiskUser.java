@@ -3,6 +3,16 @@ package dev.dcore.sim.files;
 /// What the simulated file system needs to know about the calling process. Every `Home` (a
 /// simulated process) also implements this interface.
 public interface DiskUser {
+  /// A moment at which a process depends on its disk.
+  enum Step {
+    BEFORE_WRITE,
+    BEFORE_SYNC,
+    AFTER_SYNC,
+    AFTER_RENAME,
+    /// Any other change, or a look at the free space.
+    OTHER
+  }
+
   /// Returns the file system in which the process resolves paths. This method is called during
   /// class loading, so it must not load a class itself.
   SimFiles files();
@@ -22,6 +32,9 @@ public interface DiskUser {
 
   /// Called before the process changes or syncs a file, which is a good moment to inject a crash.
   void onOperation();
+
+  /// Lets faults be aimed at this step. They may suspend the calling thread.
+  void onStep(Step step, String file);
 
   /// Records a sync or a failure for the run's report.
   void note(String description, boolean failure);

@@ -124,6 +124,7 @@ final class OpenFile {
     } else if (bytes.length == 0 || metadata.device != null) {
       return;
     }
+    calls.onStep(DiskUser.Step.BEFORE_WRITE, Keys.name(key));
     boolean mayFail = calls.beforeChange();
     // Report the bytes as output of the calling process.
     Home.onEmitted("writes", bytes, 0, bytes.length);
@@ -187,10 +188,12 @@ final class OpenFile {
   }
 
   private void sync(Sync sync) throws IOException {
+    calls.onStep(DiskUser.Step.BEFORE_SYNC, Keys.name(key));
     boolean mayFail = calls.beforeSync(disk);
     try {
       sync.run(mayFail);
       calls.note("syncs " + metadata.describe(key), false);
+      calls.onStep(DiskUser.Step.AFTER_SYNC, Keys.name(key));
     } catch (IOException e) {
       calls.note("cannot sync " + metadata.describe(key), true);
       throw e;

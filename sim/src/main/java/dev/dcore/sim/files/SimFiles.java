@@ -407,6 +407,7 @@ public final class SimFiles extends FileSystemProvider {
     calls.note("renames " + Keys.name(from) + " to " + Keys.name(to), false);
     names.onEntry(ENTRY_DELETE, from);
     names.onEntry(ENTRY_CREATE, to);
+    calls.onStep(DiskUser.Step.AFTER_RENAME, Keys.name(from));
   }
 
   /// Returns the URI with a trailing slash if and only if the path is a directory.
@@ -521,6 +522,7 @@ public final class SimFiles extends FileSystemProvider {
 
   @Override
   public FileStore getFileStore(Path path) throws IOException {
+    calls.onStep(DiskUser.Step.OTHER, path.toString());
     return new SimStore(
         tree.disk(names.existing(path, true)), path.getFileSystem().supportedFileAttributeViews());
   }

@@ -389,6 +389,13 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   }
 
   @Override
+  public void onStep(Step step, String file) {
+    if (machine instanceof ProcessMachine && alive) {
+      world.programFaults().aimed().onFileStep(machine.process, step, file);
+    }
+  }
+
+  @Override
   public void note(String description, boolean failure) {
     if (machine != null && alive) {
       var event = new DiskActivity(description, failure ? Level.WARNING : Level.DETAIL);

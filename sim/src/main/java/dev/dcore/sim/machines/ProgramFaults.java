@@ -1,10 +1,13 @@
 package dev.dcore.sim.machines;
 
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.sim.aim.AimedFaults;
+import dev.dcore.sim.aim.RandomFaultFilter;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultPlan;
 import dev.dcore.sim.chaos.FaultSchedule;
+import dev.dcore.sim.evidence.Evidence;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Injects faults into a simulated program, and restarts its machines once the faults have ended.
 /// Random faults come from a schedule, and at most one schedule is active at a time. Additional
 /// fault injectors, called *nemeses*, time their faults to hit blocked threads, file operations and
-/// replies.
+/// replies. Most seeds also have [AimedFaults], which tell the program's steps apart.
 public final class ProgramFaults implements Observer {
   /// How quickly faults follow each other. Time is divided into `slots` intervals of length `slot`,
   /// and a fault may begin in each interval.
@@ -66,6 +69,8 @@ public final class ProgramFaults implements Observer {
   /// The faults that the program requests explicitly, as opposed to random ones.
   private final ChosenFaults chosen;
 
+  private final AimedFaults aimed;
+  private final RandomFaultFilter filter;
   private final List<FaultSchedule> schedules = new ArrayList<>();
   private @Nullable FaultSchedule current;
   private @Nullable BlockedThreadNemesis threadNemesis;
@@ -89,19 +94,33 @@ public final class ProgramFaults implements Observer {
       FaultChoice faults,
       Collection<Machine> machines,
       Effects effects,
-      IpNetwork network) {
+      IpNetwork network,
+      Evidence evidence) {
     this.effects = effects;
     this.simulation = simulation;
     this.faults = faults;
     this.machines = machines;
     this.network = network;
     this.chosen = new ChosenFaults(simulation, network);
+    this.aimed = new AimedFaults(simulation, faults, network, evidence);
+    this.filter = new RandomFaultFilter(simulation, network, aimed, this::struck);
+    network.interceptRequests(aimed);
     network.loseReplies(this::losesReply);
     network.names().beforeLookup(this::beforeLookup);
   }
 
   public ChosenFaults chosen() {
     return chosen;
+  }
+
+  AimedFaults aimed() {
+    return aimed;
+  }
+
+  /// Must be called after each event of the simulation.
+  void onEvent() {
+    effects.onEvent();
+    filter.onEvent();
   }
 
   /// Starts faults at a random pace. Some seeds use a [BlockedThreadNemesis] instead.
@@ -126,18 +145,24 @@ public final class ProgramFaults implements Observer {
   }
 
   private void beginAt(Pace pace) {
-    List<FaultKind> kinds =
-        BlockedThreadNemesis.KINDS.stream()
-            .filter(kind -> faults.kinds().isEmpty() || faults.kinds().contains(kind))
-            .toList();
     Choices nemesisChoices = simulation.choices("ambush");
-    if (faults.strength() == FaultChoice.Strength.MIXED
-        && !kinds.isEmpty()
-        && nemesisChoices.choice("happens").chance(THREAD_NEMESIS_PROBABILITY)) {
-      armThreadNemesis(pace, kinds, nemesisChoices);
+    if (drawsThreadNemesis(nemesisChoices)) {
+      armThreadNemesis(pace, nemesisChoices);
     } else {
       begin(pace);
     }
+  }
+
+  private boolean drawsThreadNemesis(Choices choices) {
+    return faults.strength() == FaultChoice.Strength.MIXED
+        && !threadNemesisKinds().isEmpty()
+        && choices.choice("happens").chance(THREAD_NEMESIS_PROBABILITY);
+  }
+
+  private List<FaultKind> threadNemesisKinds() {
+    return BlockedThreadNemesis.KINDS.stream()
+        .filter(kind -> faults.kinds().isEmpty() || faults.kinds().contains(kind))
+        .toList();
   }
 
   /// Starts injecting faults into a program that will run for the given time.
@@ -153,6 +178,14 @@ public final class ProgramFaults implements Observer {
     int slots = Math.toIntExact(Math.max(1, time.dividedBy(slot)));
     begin(new Pace(slot, slots), slotsUsed);
     slotsUsed += slots;
+    Choices nemesisChoices = simulation.choices("ambush").of("period-" + schedules.size());
+    if (aimed.areEnabled() && drawsThreadNemesis(nemesisChoices)) {
+      // Its fault is long, so it leaves the first half of the time to the aimed faults.
+      long nanos = slots * slot.toNanos();
+      long afterNanos = nemesisChoices.choice("after").between(nanos / 2, nanos - 1);
+      armThreadNemesis(
+          schedules.getLast(), simulation.queue().nowNanos() + afterNanos, nemesisChoices);
+    }
   }
 
   private void begin(Pace pace) {
@@ -166,7 +199,7 @@ public final class ProgramFaults implements Observer {
         .arm(firstSlot, pace.slots);
   }
 
-  private void armThreadNemesis(Pace pace, List<FaultKind> kinds, Choices choices) {
+  private void armThreadNemesis(Pace pace, Choices choices) {
     long slot = pace.slot.toNanos();
     long firstNanos =
         simulation.queue().nowNanos() + choices.choice("after").between(0, pace.slots * slot);
@@ -176,10 +209,14 @@ public final class ProgramFaults implements Observer {
             slot,
             firstNanos + THREAD_NEMESIS_NANOS,
             BlockedThreadNemesis.DURATION_MAX.toNanos());
+    armThreadNemesis(schedule, firstNanos, choices);
+  }
+
+  private void armThreadNemesis(FaultSchedule schedule, long atNanos, Choices choices) {
     runAtIfActive(
         schedule,
-        firstNanos,
-        () -> threadNemesis = new BlockedThreadNemesis(schedule, kinds, choices));
+        atNanos,
+        () -> threadNemesis = new BlockedThreadNemesis(schedule, threadNemesisKinds(), choices));
   }
 
   /// Creates and activates a schedule whose faults begin between `firstNanos` and `lastNanos`. The
@@ -192,6 +229,8 @@ public final class ProgramFaults implements Observer {
         new FaultPlan(firstNanos, endNanos, slot, FAULT_NANOS, 0.5, 0, kinds, kinds);
     FaultPlan plan = faults.plan(defaultPlan, List.of(), swarmChoices());
     FaultSchedule schedule = new FaultSchedule(simulation, plan);
+    schedule.filter(filter);
+    aimed.begin(schedule, lastNanos);
     fileNemesis =
         new FileOperationNemesis(simulation, schedule, plan, "file-" + schedules.size() + "-");
     socketNemesis =
@@ -245,8 +284,13 @@ public final class ProgramFaults implements Observer {
         || (socketNemesis != null && socketNemesis.losesReply(connection));
   }
 
-  boolean losesCommitReply(Connection connection) {
-    return socketNemesis != null && socketNemesis.losesCommitReply(connection);
+  /// Called when a real server is about to acknowledge a commit.
+  void onCommit(Connection connection) {
+    if (socketNemesis != null && socketNemesis.losesCommitReply(connection)) {
+      connection.reset();
+    } else {
+      connection.onCommit();
+    }
   }
 
   private void beforeLookup(int machine) {
@@ -293,6 +337,8 @@ public final class ProgramFaults implements Observer {
 
   private void endSchedule() {
     begun = true;
+    aimed.heal();
+    filter.heal();
     if (socketNemesis != null) {
       socketNemesis.heal();
       socketNemesis = null;

@@ -28,6 +28,7 @@ public final class RealServer {
     this.world = world;
     this.machine = machine;
     this.thread = new RealThread(world.carrier());
+    world.programFaults().aimed().addDatabase(machine.process);
   }
 
   /// Returns the state that the calling module keeps for the named machine. There is one instance
@@ -105,14 +106,11 @@ public final class RealServer {
 
   /// Adds a reply to the run's trace hash, so that a nondeterministic server is detected.
   ///
-  /// @param commits whether the reply acknowledges a commit. If so, an injected fault may reset the
-  ///   connection, so that the reply is lost
+  /// @param commits whether the reply acknowledges a commit, at which faults are aimed
   public void beforeReply(SocketAddress client, byte[] reply, boolean commits) {
     world.simulation().fact(Arrays.hashCode(reply));
     if (commits) {
-      connectionOf(client)
-          .filter(world.programFaults()::losesCommitReply)
-          .ifPresent(Connection::reset);
+      connectionOf(client).ifPresent(world.programFaults()::onCommit);
     }
   }
 

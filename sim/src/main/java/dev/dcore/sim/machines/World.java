@@ -118,9 +118,6 @@ public final class World {
   private final Set<String> warnings = new LinkedHashSet<>();
   private final Evidence evidence = new Evidence();
 
-  /// Tracks which of the injected faults had any effect.
-  private final Effects effects;
-
   private final Map<Integer, SimSockets> ports = new TreeMap<>();
   private final IpNetwork network;
   private final Budget switches;
@@ -157,8 +154,9 @@ public final class World {
         new SimFileSystem(spareDisk(), simulation.choices("world").of("files"), World::caller);
     this.network =
         new IpNetwork(queue, simulation.network(), simulation.choices("world").of("tcp"));
-    this.effects = new Effects(simulation, network);
-    this.programFaults = new ProgramFaults(simulation, faults, machines, effects, network);
+    Effects effects = new Effects(simulation, network);
+    this.programFaults =
+        new ProgramFaults(simulation, faults, machines, effects, network, evidence);
     this.main = new Incarnation(this, null, "main", new SimClock(queue, 0));
     this.leftovers = new LeftoverThreads(this, main);
     simulation.observe(Observer.both(simulation.observer(), programFaults));
@@ -345,7 +343,7 @@ public final class World {
     } catch (AssertionError violation) {
       carrier.fail(violation);
     }
-    effects.onEvent();
+    programFaults.onEvent();
     return true;
   }
 

@@ -156,6 +156,11 @@ public final class RunChoices implements ChoiceLog {
     return new RunChoices(quietLabels, recordedLabels, surprises, allowedOrdinals, expected, next);
   }
 
+  /// Whether only listed surprises can happen, as in a saved or shrunk run.
+  public boolean isRestricted() {
+    return allowedOrdinals != null;
+  }
+
   public Forks forks() {
     return forks;
   }

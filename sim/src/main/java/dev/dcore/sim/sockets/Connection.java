@@ -1,6 +1,8 @@
 package dev.dcore.sim.sockets;
 
 import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /// An established TCP connection between a process and another host, as a firewall or a load
 /// balancer between them sees it.
@@ -15,6 +17,9 @@ public final class Connection {
   private final TcpEnd client;
   private final TcpEnd server;
   private Policy policy = Policy.FORWARD;
+  private Exchange exchange = Exchange.IGNORED;
+  private boolean stallsReply;
+  private @Nullable Runnable afterReply;
 
   Connection(TcpEnd client, TcpEnd server) {
     this.client = client;
@@ -50,9 +55,79 @@ public final class Connection {
     return server.owner.machine();
   }
 
+  public String serverHost() {
+    return server.owner.host().name;
+  }
+
+  public int serverPort() {
+    return server.local().getPort();
+  }
+
+  /// Whether the system may have chosen the server's port, which then differs between runs.
+  public boolean hasEphemeralServerPort() {
+    return serverPort() >= IpNetwork.EPHEMERAL_FIRST;
+  }
+
+  /// Whether the process that opened the connection still exists.
+  public boolean isClientAlive() {
+    return !client.owner.hasEnded();
+  }
+
   /// Returns the time since the connection's last packet. Keepalive probes count as packets.
   public long idleNanos() {
     return Math.min(client.idleNanos(), server.idleNanos());
+  }
+
+  /// Gives faults an opportunity before one end writes. They may suspend the calling thread.
+  ///
+  /// @param beginsMessage whether the write begins a request or a reply; see [Exchange]
+  void beforeWrite(TcpEnd writer, boolean beginsMessage, ByteBuffer bytes) {
+    IpNetwork network = writer.owner.network();
+    if (writer.equals(client)) {
+      if (beginsMessage) {
+        exchange = isIntact() ? network.requests().beforeRequest(this, bytes) : Exchange.IGNORED;
+      }
+    } else if (beginsMessage && network.losesReply(this)) {
+      reset();
+    } else if (isIntact() && beginsMessage) {
+      exchange.beforeReply();
+    } else if (isIntact()) {
+      exchange.duringReply();
+    }
+  }
+
+  /// Reports that the server has committed the current request, and is about to reply.
+  public void onCommit() {
+    exchange.onCommit();
+  }
+
+  /// Delivers the coming reply except for its last byte, and then [discards][#discard] all packets.
+  /// Whatever the protocol, the client has then seen the headers, and waits for the body.
+  public void stallReply() {
+    stallsReply = true;
+  }
+
+  /// Runs the action when the coming reply reaches the client's machine.
+  public void afterReply(Runnable action) {
+    afterReply = action;
+  }
+
+  boolean awaitsEndOfReply() {
+    return stallsReply || afterReply != null;
+  }
+
+  /// Called when the last data that the server has written arrives.
+  ///
+  /// @return whether the reply stalls
+  boolean onEndOfReply() {
+    if (afterReply != null) {
+      afterReply.run();
+      afterReply = null;
+    }
+    if (stallsReply) {
+      discard();
+    }
+    return stallsReply;
   }
 
   /// Resets the connection at both ends. Data in flight is lost.
@@ -64,6 +139,13 @@ public final class Connection {
   /// Discards all further packets of this connection. Neither end is notified.
   public void discard() {
     policy = Policy.DISCARD;
+  }
+
+  /// Ends [#discard], so that retransmissions arrive. A stalled connection stays dead.
+  public void forward() {
+    if (policy == Policy.DISCARD && !stallsReply) {
+      policy = Policy.FORWARD;
+    }
   }
 
   /// Answers all further packets of this connection with a reset. An end that sends nothing gets no
@@ -79,7 +161,6 @@ public final class Connection {
 
   @Override
   public String toString() {
-    String target = server.owner.host().name + ":" + server.local().getPort();
-    return "the connection from " + clientHost() + " to " + target;
+    return "the connection from " + clientHost() + " to " + serverHost() + ":" + serverPort();
   }
 }

@@ -28,7 +28,7 @@ public final class IpNetwork {
   /// The machine index that stands for the program's `main`. No faults are injected there.
   public static final int OUTSIDE = Hardware.OUTSIDE;
 
-  private static final int EPHEMERAL_FIRST = 32_768;
+  static final int EPHEMERAL_FIRST = 32_768;
   private static final int EPHEMERAL_COUNT = 28_232;
 
   /// The probability that a TCP write is split into more than one segment.
@@ -73,6 +73,8 @@ public final class IpNetwork {
 
   private Tap tap = (_, _, _, _, _, _) -> {};
   private Predicate<Connection> replyLoss = _ -> false;
+  private Exchange.Listener requests = (_, _) -> Exchange.IGNORED;
+  private boolean carriesDatagrams;
   private int nextEphemeralOffset;
 
   public IpNetwork(EventQueue queue, SimNetwork links, Choices choices) {
@@ -117,6 +119,19 @@ public final class IpNetwork {
 
   boolean losesReply(Connection connection) {
     return connection.isIntact() && replyLoss.test(connection);
+  }
+
+  public void interceptRequests(Exchange.Listener listener) {
+    requests = listener;
+  }
+
+  Exchange.Listener requests() {
+    return requests;
+  }
+
+  /// Whether any datagram has been exposed to duplication and reordering.
+  public boolean carriesDatagrams() {
+    return carriesDatagrams;
   }
 
   /// How many packets have had this fate.
@@ -198,8 +213,12 @@ public final class IpNetwork {
 
   /// Returns whether the machine runs a process with a dedicated host, as opposed to `main` or a
   /// node of a `LocalCluster`.
-  boolean isProcessMachine(int machine) {
+  public boolean isProcessMachine(int machine) {
     return machine != OUTSIDE && processMachines.get(machine);
+  }
+
+  public int processCount() {
+    return processMachines.cardinality();
   }
 
   boolean hasPower(int machine) {
@@ -245,6 +264,7 @@ public final class IpNetwork {
   }
 
   boolean duplicates() {
+    carriesDatagrams = true;
     return countIf(Fate.DUPLICATED, duplication.chance(links.profile().duplication()));
   }
 

@@ -161,6 +161,10 @@ public final class SimTcp implements Tcp {
     return machine;
   }
 
+  boolean hasEnded() {
+    return ended;
+  }
+
   boolean hasLostPower() {
     return lostPower;
   }

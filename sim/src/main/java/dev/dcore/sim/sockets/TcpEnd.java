@@ -98,9 +98,8 @@ final class TcpEnd {
   /// Whether this end sent its FIN before receiving the peer's, and so enters TIME_WAIT.
   private boolean sentFinFirst;
 
-  /// Whether this is the server's end, and it has read data since its last write. The next write
-  /// then counts as a reply, which fault injection may drop.
-  private boolean nextWriteIsReply;
+  /// Whether the next write begins a request or a reply; see [Exchange].
+  private boolean beginsMessage;
 
   private int retransmissions;
   private boolean isServerEnd;
@@ -141,6 +140,7 @@ final class TcpEnd {
     var local = new InetSocketAddress(owner.sourceFor(remote), localPort);
     TcpEnd client = new TcpEnd(owner, local, remote, options);
     client.holdsPort = port != 0;
+    client.beginsMessage = true;
     client.send(Kind.SYN);
     return client;
   }
@@ -265,7 +265,7 @@ final class TcpEnd {
       }
     }
     if (count > 0 && peer != null) {
-      nextWriteIsReply = isServerEnd;
+      beginsMessage = true;
       peer.onRead(count);
     } else if (inputEnded || (writeFailed && !readFailed && !owner.host().isShared())) {
       return -1;
@@ -286,10 +286,11 @@ final class TcpEnd {
     int count = Math.min(length, windowBytes());
     unreadBytes += count;
     Home.onEmitted("sends", from, offset, count);
-    if (nextWriteIsReply && count > 0) {
-      nextWriteIsReply = false;
-      if (connection != null && network.losesReply(connection)) {
-        connection.reset();
+    if (connection != null && count > 0) {
+      boolean begins = beginsMessage;
+      beginsMessage = false;
+      connection.beforeWrite(this, begins, ByteBuffer.wrap(from, offset, count));
+      if (failure != null || closed) {
         return count;
       }
     }
@@ -478,6 +479,13 @@ final class TcpEnd {
     } else if (!passes()) {
       report(next, true);
       retransmit();
+    } else if (stalls(next) && peer != null) {
+      report(next, false);
+      if (next.data.length > 1) {
+        byte[] part = Arrays.copyOf(next.data, next.data.length - 1);
+        peer.onSegment(new Segment(Kind.DATA, part, next.sentNanos, next.arrivesNanos, null), this);
+      }
+      retransmit();
     } else {
       report(next, false);
       retransmissions = 0;
@@ -494,6 +502,16 @@ final class TcpEnd {
         peer.onSegment(next, this);
       }
     }
+  }
+
+  /// Tells the connection if the arriving segment ends a reply, and returns whether it stalls.
+  private boolean stalls(Segment next) {
+    return isServerEnd
+        && connection != null
+        && connection.awaitsEndOfReply()
+        && next.kind == Kind.DATA
+        && inFlight.stream().skip(1).noneMatch(each -> each.kind == Kind.DATA)
+        && connection.onEndOfReply();
   }
 
   private void report(Segment segment, boolean lost) {

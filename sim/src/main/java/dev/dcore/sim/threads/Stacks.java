@@ -26,6 +26,7 @@ public final class Stacks {
           "dev.dcore.postgres.SimulatedPostgres",
           "dev.dcore.sim.threads.",
           "dev.dcore.sim.machines.",
+          "dev.dcore.sim.aim.",
           "dev.dcore.sim.files.",
           "dev.dcore.sim.sockets.",
           "dev.dcore.sim.loading.",
@@ -42,6 +43,7 @@ public final class Stacks {
           "dev.dcore.sim.files.",
           "dev.dcore.sim.sockets.",
           "dev.dcore.sim.machines.",
+          "dev.dcore.sim.aim.",
           "dev.dcore.sim.loading.",
           "dev.dcore.sim.persistence.DirectFiles");
 

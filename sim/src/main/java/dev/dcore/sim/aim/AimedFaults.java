@@ -1,0 +1,312 @@
+package dev.dcore.sim.aim;
+
+import static dev.dcore.sim.aim.AimedFault.CRASH_AFTER;
+import static dev.dcore.sim.aim.AimedFault.CRASH_BEFORE;
+import static dev.dcore.sim.aim.AimedFault.FAILED_SYNC;
+import static dev.dcore.sim.aim.AimedFault.LATE_REPLY;
+import static dev.dcore.sim.aim.AimedFault.LATE_REQUEST;
+import static dev.dcore.sim.aim.AimedFault.LOST_REPLY;
+import static dev.dcore.sim.aim.AimedFault.LOST_REQUEST;
+import static dev.dcore.sim.aim.AimedFault.PARTITION;
+import static dev.dcore.sim.aim.AimedFault.PAUSE_AFTER;
+import static dev.dcore.sim.aim.AimedFault.PAUSE_BEFORE;
+import static dev.dcore.sim.aim.AimedFault.SERVER_CRASH_AFTER;
+import static dev.dcore.sim.aim.AimedFault.SERVER_CRASH_HALFWAY;
+import static dev.dcore.sim.aim.AimedFault.STALLED_REPLY;
+
+import dev.dcore.sim.aim.Selection.Strike;
+import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.chaos.FaultSchedule;
+import dev.dcore.sim.evidence.Evidence;
+import dev.dcore.sim.files.DiskUser;
+import dev.dcore.sim.loading.OwnFrames;
+import dev.dcore.sim.runtime.Fault;
+import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.sockets.Connection;
+import dev.dcore.sim.sockets.Exchange;
+import dev.dcore.sim.sockets.IpNetwork;
+import dev.dcore.sim.threads.Carrier;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Watches what the processes of one run do, and offers each step to the faults that can happen
+/// there. The test is never struck, and its own connections can only be reset.
+public final class AimedFaults implements Exchange.Listener {
+  private static final List<AimedFault> AT_REQUEST =
+      List.of(CRASH_BEFORE, PAUSE_BEFORE, LATE_REQUEST, LOST_REQUEST);
+
+  private static final List<AimedFault> AT_REPLY =
+      List.of(
+          CRASH_AFTER,
+          SERVER_CRASH_AFTER,
+          PAUSE_AFTER,
+          PARTITION,
+          STALLED_REPLY,
+          LOST_REPLY,
+          LATE_REPLY);
+
+  /// The database itself is not under test, so no crash is aimed at it.
+  private static final List<AimedFault> AT_COMMIT =
+      List.of(CRASH_AFTER, PAUSE_AFTER, PARTITION, STALLED_REPLY, LOST_REPLY, LATE_REPLY);
+
+  /// A statement that commits nothing has no lasting effect. Losing its reply is like losing the
+  /// request, and a crash after it is like one before it.
+  private static final List<AimedFault> AT_STATEMENT =
+      List.of(PAUSE_AFTER, STALLED_REPLY, LATE_REPLY);
+
+  private final Simulation simulation;
+  private final FaultChoice faults;
+  private final IpNetwork network;
+  private final Places places = new Places();
+  private final Selection selection;
+  private final BitSet databases = new BitSet();
+  private final Set<String> diskUsers = new TreeSet<>();
+
+  /// Null while faults are off, and in seeds that do not aim.
+  private @Nullable Injector injector;
+
+  public AimedFaults(
+      Simulation simulation, FaultChoice faults, IpNetwork network, Evidence evidence) {
+    this.simulation = simulation;
+    this.faults = faults;
+    this.network = network;
+    this.selection = new Selection(simulation, faults.strength(), evidence);
+  }
+
+  /// Whether this run aims faults at all.
+  public boolean areEnabled() {
+    return Selection.aims(simulation.seed()) && faults.strength() != FaultChoice.Strength.NONE;
+  }
+
+  /// Aims faults until `lastNanos`, and counts them with those of the schedule.
+  public void begin(FaultSchedule schedule, long lastNanos) {
+    injector = areEnabled() ? new Injector(simulation, faults, schedule, lastNanos) : null;
+  }
+
+  public void heal() {
+    if (injector != null) {
+      injector.heal();
+      injector = null;
+    }
+  }
+
+  /// Declares that the server on this machine reports its commits.
+  public void addDatabase(SimProcess machine) {
+    databases.set(machine.index());
+  }
+
+  /// Whether random outages should wait, because a machine that is down reaches no place. They do
+  /// not if the user has asked for heavy faults, or for certain kinds.
+  boolean haveHeadStart() {
+    return injector != null
+        && faults.kinds().isEmpty()
+        && faults.strength() != FaultChoice.Strength.HEAVY
+        && selection.hasTargets()
+        && injector.headStartElapsed() < 1;
+  }
+
+  boolean usesDisk(String machine) {
+    return diskUsers.contains(machine);
+  }
+
+  Fault withPlace(Fault fault) {
+    return injector == null ? fault : injector.withPlace(fault);
+  }
+
+  private boolean areActive() {
+    return injector != null && injector.isActive();
+  }
+
+  // ----------------------------------------------------------------------------------------- files
+
+  /// Called on the thread that uses the file.
+  public void onFileStep(SimProcess machine, DiskUser.Step step, String file) {
+    diskUsers.add(machine.name());
+    if (!areActive()) {
+      return;
+    }
+    switch (step) {
+      // Writes are too frequent for a stack walk, and each log statement would be a place.
+      case BEFORE_WRITE -> offerFile(machine, "writes", file, List.of(), List.of(CRASH_BEFORE));
+      case BEFORE_SYNC ->
+          offerFile(machine, "syncs", file, frames(), List.of(CRASH_BEFORE, FAILED_SYNC));
+      case AFTER_SYNC ->
+          offerFile(machine, "syncs", file, frames(), List.of(CRASH_AFTER, PAUSE_AFTER));
+      case AFTER_RENAME -> offerFile(machine, "renames", file, frames(), List.of(CRASH_AFTER));
+      case OTHER -> {}
+    }
+  }
+
+  private void offerFile(
+      SimProcess machine,
+      String verb,
+      String file,
+      List<StackTraceElement> frames,
+      List<AimedFault> candidates) {
+    String action = Places.role(machine.name()) + " " + verb;
+    Place place = places.of(action, Places.withoutIds(file), "", frames);
+    Injector period = injector;
+    for (AimedFault fault : candidates) {
+      if (period != null
+          && period.allows(fault)
+          && canStrike(machine.index(), fault)
+          && selection.visit(place, fault, period) instanceof Strike strike) {
+        if (fault == FAILED_SYNC) {
+          period.failSync(strike, machine);
+        } else {
+          stop(period, strike, machine.index());
+          endTurn();
+        }
+        return;
+      }
+    }
+  }
+
+  // -------------------------------------------------------------------------------------- requests
+
+  @Override
+  public Exchange beforeRequest(Connection connection, ByteBuffer bytes) {
+    if (!areActive()) {
+      return Exchange.IGNORED;
+    }
+    Request request = new Request(connection, bytes);
+    request.offer(AT_REQUEST);
+    return request;
+  }
+
+  private final class Request implements Exchange {
+    private final Connection connection;
+    private final List<StackTraceElement> frames = frames();
+    private final String detail;
+    private final boolean isToDatabase;
+    private Place place;
+    private boolean hasCommitted;
+
+    Request(Connection connection, ByteBuffer bytes) {
+      this.connection = connection;
+      this.detail = Places.describe(bytes, !frames.isEmpty());
+      int server = connection.serverMachine();
+      this.isToDatabase = server != IpNetwork.OUTSIDE && databases.get(server);
+      this.place = place("sends", detail, " to ");
+    }
+
+    private Place place(String verb, String what, String preposition) {
+      String port = connection.hasEphemeralServerPort() ? "" : ":" + connection.serverPort();
+      String server = preposition + Places.role(connection.serverHost()) + port;
+      return places.of(Places.role(connection.clientHost()) + " " + verb, what, server, frames);
+    }
+
+    @Override
+    public void onCommit() {
+      hasCommitted = true;
+      place = place("commits", frames.isEmpty() ? detail : "a transaction", " on ");
+      offer(AT_COMMIT);
+    }
+
+    @Override
+    public void beforeReply() {
+      if (!hasCommitted) {
+        offer(isToDatabase ? AT_STATEMENT : AT_REPLY);
+      }
+    }
+
+    @Override
+    public void duringReply() {
+      if (!isToDatabase) {
+        offer(List.of(SERVER_CRASH_HALFWAY));
+      }
+    }
+
+    /// Injects at most one of the faults.
+    void offer(List<AimedFault> candidates) {
+      Injector period = injector;
+      for (AimedFault fault : candidates) {
+        if (period != null
+            && period.allows(fault)
+            && isPossible(fault)
+            && selection.visit(place, fault, period) instanceof Strike strike) {
+          inject(period, strike);
+          return;
+        }
+      }
+    }
+
+    private boolean isPossible(AimedFault fault) {
+      int client = connection.clientMachine();
+      int server = connection.serverMachine();
+      return switch (fault) {
+        case LOST_REQUEST, LOST_REPLY -> true;
+        case LATE_REQUEST, LATE_REPLY, STALLED_REPLY, PARTITION ->
+            network.isProcessMachine(client) && network.isProcessMachine(server);
+        case CRASH_BEFORE, CRASH_AFTER, PAUSE_BEFORE, PAUSE_AFTER ->
+            connection.isClientAlive() && canStrike(client, fault);
+        case SERVER_CRASH_HALFWAY, SERVER_CRASH_AFTER -> canStrike(server, fault);
+        case FAILED_SYNC -> false;
+      };
+    }
+
+    private void inject(Injector period, Strike strike) {
+      switch (strike.fault()) {
+        case LOST_REQUEST -> period.reset(strike, connection, "before the request arrives");
+        case LOST_REPLY ->
+            period.reset(
+                strike,
+                connection,
+                "between a " + (hasCommitted ? "commit" : "request") + " and its reply");
+        case LATE_REQUEST -> period.delay(strike, connection, "request");
+        case LATE_REPLY -> period.delay(strike, connection, "reply");
+        case STALLED_REPLY -> period.stall(strike, connection);
+        case PARTITION -> period.partition(strike, connection);
+        case CRASH_AFTER, PAUSE_AFTER -> stop(period, strike, connection.clientMachine());
+        case CRASH_BEFORE, PAUSE_BEFORE -> {
+          stop(period, strike, connection.clientMachine());
+          endTurn();
+        }
+        case SERVER_CRASH_HALFWAY -> {
+          stop(period, strike, connection.serverMachine());
+          endTurn();
+        }
+        case SERVER_CRASH_AFTER ->
+            connection.afterReply(() -> stop(period, strike, connection.serverMachine()));
+        case FAILED_SYNC -> throw new IllegalArgumentException("a request is not a sync");
+      }
+    }
+  }
+
+  // -------------------------------------------------------------------------------------- machines
+
+  private boolean canStrike(int machine, AimedFault fault) {
+    if (!network.isProcessMachine(machine)) {
+      return false;
+    }
+    SimProcess process = simulation.processes().get(machine);
+    return process.running()
+        && !process.paused()
+        && (process.restartable() || fault.family != AimedFault.Family.CRASH);
+  }
+
+  /// Crashes or pauses a machine when the running thread's turn ends.
+  private void stop(Injector period, Strike strike, int machine) {
+    SimProcess victim = simulation.processes().get(machine);
+    if (strike.fault().family == AimedFault.Family.CRASH) {
+      period.crash(strike, victim, usesDisk(victim.name()));
+    } else {
+      period.pause(strike, victim);
+    }
+  }
+
+  /// Keeps the running thread from getting past the place before the fault strikes its process.
+  private static void endTurn() {
+    Carrier carrier = Carrier.current();
+    boolean _ = carrier != null && carrier.delay(1, true);
+  }
+
+  private static List<StackTraceElement> frames() {
+    return OwnFrames.innermost(Places.FRAMES);
+  }
+}

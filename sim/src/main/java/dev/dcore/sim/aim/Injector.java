@@ -1,0 +1,211 @@
+package dev.dcore.sim.aim;
+
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.sim.aim.Selection.Strike;
+import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.chaos.FaultSchedule;
+import dev.dcore.sim.persistence.DiskFaults;
+import dev.dcore.sim.runtime.Fault;
+import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.sockets.Connection;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// Injects the aimed faults of one period of faults, and heals them at its end.
+final class Injector {
+  /// The bounds of a duration, which is log-uniform because the program's timeouts are unknown.
+  private record Range(long millisMin, long millisMax) {}
+
+  /// A supervisor's quick restart. Random crashes provide the long outages.
+  private static final Range DOWNTIME = new Range(300, 1_500);
+
+  private static final Range DELAY = new Range(500, 12_000);
+
+  /// Long enough for typical leases to expire.
+  private static final Range ABSENCE = new Range(4_000, 16_000);
+
+  private static final long LIGHT_NANOS_MAX = Duration.ofSeconds(3).toNanos();
+
+  /// Long enough for one sync to complete.
+  private static final long SYNC_NANOS = Duration.ofMillis(50).toNanos();
+
+  private static final long HEAD_START_NANOS_MAX = Duration.ofSeconds(20).toNanos();
+
+  private final Simulation simulation;
+  private final FaultChoice faults;
+  private final FaultSchedule schedule;
+  private final long beginNanos;
+  private final long lastNanos;
+  private final List<Runnable> repairs = new ArrayList<>();
+  private long awayUntilNanos = -1;
+  private boolean healed;
+
+  /// The aimed fault that the schedule is injecting at this moment.
+  private @Nullable Strike delegated;
+
+  /// @param lastNanos the time after which no fault begins
+  Injector(Simulation simulation, FaultChoice faults, FaultSchedule schedule, long lastNanos) {
+    this.simulation = simulation;
+    this.faults = faults;
+    this.schedule = schedule;
+    this.beginNanos = simulation.queue().nowNanos();
+    this.lastNanos = lastNanos;
+  }
+
+  boolean isActive() {
+    return !healed && now() < lastNanos;
+  }
+
+  boolean allows(AimedFault fault) {
+    return isActive() && (faults.kinds().isEmpty() || !enabledKinds(fault).isEmpty());
+  }
+
+  private List<FaultKind> enabledKinds(AimedFault fault) {
+    return fault.kinds().stream()
+        .filter(kind -> faults.kinds().isEmpty() || faults.kinds().contains(kind))
+        .toList();
+  }
+
+  /// Returns the elapsed fraction of the *head start*: the first two thirds of the period, which
+  /// belong to the aimed faults.
+  double headStartElapsed() {
+    return (now() - beginNanos)
+        / Math.clamp((lastNanos - beginNanos) * 2.0 / 3, 1, HEAD_START_NANOS_MAX);
+  }
+
+  /// Whether an aimed fault is keeping a machine away. The others should then be able to take over.
+  boolean isMachineAway() {
+    return now() <= awayUntilNanos;
+  }
+
+  // ----------------------------------------------------------------------------------- connections
+
+  /// @param when such as `between a request and its reply`
+  void reset(Strike strike, Connection connection, String when) {
+    report(strike, Fault.NETWORK, connection + " is reset " + when, 0);
+    connection.reset();
+  }
+
+  /// Drops the connection's packets for a while, after which TCP retransmits them.
+  ///
+  /// @param what `request` or `reply`
+  void delay(Strike strike, Connection connection, String what) {
+    long nanos = nanos(strike, DELAY);
+    report(strike, Fault.NETWORK, "the " + what + " is delayed", nanos);
+    connection.discard();
+    repairAfter(nanos, connection::forward);
+  }
+
+  /// The connection dies as it does when a firewall or a load balancer loses its state. Only the
+  /// client's timeout or keepalive can end its wait.
+  void stall(Strike strike, Connection connection) {
+    String words = "the reply stalls halfway, and " + connection + " is dropped silently";
+    report(strike, Fault.NETWORK, words, 0);
+    connection.stallReply();
+    repairs.add(connection::reject);
+  }
+
+  // -------------------------------------------------------------------------------------- machines
+
+  /// Kills the process after the running thread's turn. A machine with files more often loses
+  /// power.
+  void crash(Strike strike, SimProcess victim, boolean hasFiles) {
+    List<FaultKind> kinds = enabledKinds(strike.fault());
+    boolean losesPower = hasFiles && kinds.size() > 1 && draw(strike, "power").chance(0.6);
+    delegate(strike, kinds.get(losesPower ? 1 : 0), victim, nanos(strike, DOWNTIME));
+  }
+
+  void pause(Strike strike, SimProcess victim) {
+    delegate(strike, FaultKind.PAUSE, victim, nanos(strike, ABSENCE));
+  }
+
+  /// Cuts one end of the connection off from all other machines.
+  void partition(Strike strike, Connection connection) {
+    BitSet side = new BitSet();
+    side.set(
+        draw(strike, "side").chance(0.5) ? connection.clientMachine() : connection.serverMachine());
+    long nanos = nanos(strike, ABSENCE);
+    awayUntilNanos = now() + nanos;
+    report(strike, Fault.NETWORK, Fault.split(simulation, side, nanos).words(), nanos);
+    simulation.network().split(side);
+    repairAfter(nanos, () -> simulation.network().rejoin(side));
+  }
+
+  void failSync(Strike strike, SimProcess victim) {
+    report(strike, victim.name(), victim + " has disk errors", SYNC_NANOS);
+    victim.disk().failWith(new DiskFaults(0, 0, 1, 0, 0, 0));
+    repairAfter(SYNC_NANOS, () -> victim.disk().failWith(DiskFaults.NONE));
+  }
+
+  private void delegate(Strike strike, FaultKind kind, SimProcess victim, long nanos) {
+    awayUntilNanos = now() + nanos - 1;
+    Runnable injection =
+        () -> {
+          if (!healed) {
+            delegated = strike;
+            var details = simulation.choices("chaos").of("aim").of(strike.label());
+            schedule.strike(kind, victim, nanos, details);
+            delegated = null;
+          }
+        };
+    simulation.queue().in(0, injection);
+  }
+
+  /// Adds the place to a fault that the schedule reports, if that fault was aimed.
+  Fault withPlace(Fault fault) {
+    return delegated == null ? fault : withPlace(delegated, fault);
+  }
+
+  private static Fault withPlace(Strike strike, Fault fault) {
+    String words = strike.fault().moment() + " " + strike.place().name() + ", " + fault.words();
+    return new Fault(fault.victim(), fault.kind(), words, fault.nanos());
+  }
+
+  private void report(Strike strike, String victim, String words, long nanos) {
+    FaultKind kind = strike.fault().kinds().getFirst();
+    schedule.fired().merge(kind, 1, Integer::sum);
+    String label = kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    simulation.observer().struck(withPlace(strike, new Fault(victim, label, words, nanos)));
+  }
+
+  private void repairAfter(long nanos, Runnable repair) {
+    repairs.add(repair);
+    Runnable unlessHealed =
+        () -> {
+          if (repairs.remove(repair)) {
+            repair.run();
+          }
+        };
+    simulation.queue().in(nanos, unlessHealed);
+  }
+
+  void heal() {
+    healed = true;
+    repairs.forEach(Runnable::run);
+    repairs.clear();
+  }
+
+  private long nanos(Strike strike, Range range) {
+    double fraction = draw(strike, "duration").below(1_000) / 1_000.0;
+    double factor = StrictMath.pow((double) range.millisMax / range.millisMin, fraction);
+    long nanos = (long) (range.millisMin * factor * 1e6);
+    return faults.strength() == FaultChoice.Strength.LIGHT
+        ? Math.min(nanos, LIGHT_NANOS_MAX)
+        : nanos;
+  }
+
+  /// These draws are no surprises, so that a fault shrinks as a whole.
+  private Choice draw(Strike strike, String name) {
+    return simulation.choices("aim").of(strike.label()).choice(name);
+  }
+
+  private long now() {
+    return simulation.queue().nowNanos();
+  }
+}

@@ -1,0 +1,115 @@
+package dev.dcore.sim.aim;
+
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.chaos.FaultSchedule;
+import dev.dcore.sim.runtime.Fault;
+import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.sockets.IpNetwork;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Fits the random faults to what the program does.
+///
+/// A fault that cannot affect the program, such as a full disk on a machine without files, is not
+/// shown until it can. Seeds that aim give its slot to another kind, and skip outages during the
+/// head start of the aimed faults. Both changes are surprises, so a saved run keeps its faults.
+public final class RandomFaultFilter implements FaultSchedule.Filter {
+  private static final Set<FaultKind> OUTAGES =
+      EnumSet.of(
+          FaultKind.CRASH,
+          FaultKind.POWER_LOSS,
+          FaultKind.POWER_LOSS_OF_ALL,
+          FaultKind.PAUSE,
+          FaultKind.SUSPEND,
+          FaultKind.PARTITION,
+          FaultKind.ONE_WAY_CUT,
+          FaultKind.DEAF_OR_MUTE);
+
+  private record Hidden(FaultKind kind, Fault fault, long endNanos) {}
+
+  private final Simulation simulation;
+  private final IpNetwork network;
+  private final AimedFaults aimed;
+  private final Consumer<Fault> onHidden;
+  private final List<Hidden> hidden = new ArrayList<>();
+
+  /// @param onHidden receives the faults that the simulation's observers do not
+  public RandomFaultFilter(
+      Simulation simulation, IpNetwork network, AimedFaults aimed, Consumer<Fault> onHidden) {
+    this.simulation = simulation;
+    this.network = network;
+    this.aimed = aimed;
+    this.onHidden = onHidden;
+  }
+
+  @Override
+  public @Nullable FaultKind replace(
+      FaultKind drawn, List<FaultKind> kinds, SimProcess victim, Choices slot) {
+    if (!aimed.areEnabled() || hasNodes()) {
+      return drawn;
+    }
+    FaultKind kind = drawn;
+    List<FaultKind> useful = kinds.stream().filter(it -> canAffect(it, victim.name())).toList();
+    if (!useful.contains(drawn) && !useful.isEmpty()) {
+      kind =
+          slot.choice("replaced").chance(1)
+              ? useful.get(slot.choice("by").below(useful.size()))
+              : drawn;
+    }
+    boolean waits = OUTAGES.contains(kind) && aimed.haveHeadStart();
+    return waits && slot.choice("skipped").chance(1) ? null : kind;
+  }
+
+  @Override
+  public void report(FaultKind kind, Fault fault) {
+    if (canAffect(kind, fault.victim())) {
+      simulation.observer().struck(aimed.withPlace(fault));
+    } else {
+      hidden.add(new Hidden(kind, fault, simulation.queue().nowNanos() + fault.nanos()));
+      onHidden.accept(fault);
+    }
+  }
+
+  /// Shows the hidden faults that can now affect the program. Call it after each event.
+  public void onEvent() {
+    for (int i = hidden.size() - 1; i >= 0; i--) {
+      Hidden each = hidden.get(i);
+      Fault fault = each.fault;
+      long leftNanos = each.endNanos - simulation.queue().nowNanos();
+      if (leftNanos <= 0) {
+        hidden.remove(i);
+      } else if (canAffect(each.kind, fault.victim())) {
+        hidden.remove(i);
+        simulation
+            .observer()
+            .struck(new Fault(fault.victim(), fault.kind(), fault.words(), leftNanos));
+      }
+    }
+  }
+
+  public void heal() {
+    hidden.clear();
+  }
+
+  /// Judges by what the program has done so far.
+  private boolean canAffect(FaultKind kind, String victim) {
+    return hasNodes()
+        || switch (kind) {
+          case DISK_STALLS, DISK_FAILURES, DISK_FULL -> aimed.usesDisk(victim);
+          case DUPLICATION, REORDERING -> network.carriesDatagrams();
+          case PARTITION, ONE_WAY_CUT, DEAF_OR_MUTE -> simulation.processes().size() > 1;
+          default -> true;
+        };
+  }
+
+  /// Whether the test has started dcore's own nodes, which every kind of fault affects.
+  private boolean hasNodes() {
+    return network.processCount() < simulation.processes().size();
+  }
+}
