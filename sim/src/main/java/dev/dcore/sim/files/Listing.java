@@ -1,5 +1,6 @@
 package dev.dcore.sim.files;
 
+import dev.dcore.sim.threads.OpenDescriptors;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Listing implements DirectoryStream<Path> {
   private final Supplier<List<Path>> source;
   private final Filter<? super Path> filter;
+  private final OpenDescriptors.Descriptor descriptor = OpenDescriptors.open();
   private @Nullable Iterator<Path> entries;
   private boolean iterated;
   private boolean closed;
@@ -72,5 +74,6 @@ final class Listing implements DirectoryStream<Path> {
   @Override
   public void close() {
     closed = true;
+    descriptor.close();
   }
 }

@@ -9,6 +9,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import dev.dcore.sim.persistence.DirectFiles;
 import dev.dcore.sim.persistence.DiskFault;
 import dev.dcore.sim.threads.Home;
+import dev.dcore.sim.threads.OpenDescriptors;
 import dev.dcore.sim.threads.Order;
 import java.io.IOException;
 import java.nio.file.OpenOption;
@@ -31,6 +32,7 @@ final class OpenFile {
   private final DirectFiles disk;
   private final DirectFiles.@Nullable Open file;
   private final boolean syncEveryWrite;
+  private final OpenDescriptors.Descriptor descriptor = OpenDescriptors.open();
   private boolean closed;
   private long position;
   private LongConsumer positionListener = _ -> {};
@@ -227,5 +229,6 @@ final class OpenFile {
   void close() {
     Order.release(metadata.locks);
     closed = true;
+    descriptor.close();
   }
 }

@@ -204,15 +204,20 @@ public final class SimFiles extends FileSystemProvider {
     }
     Metadata fileMetadata = writes ? names.locate(key) : tree.metadata(key);
     OpenFile file = new OpenFile(tree, calls, maps, key, fileMetadata, options);
-    if (writes && options.contains(TRUNCATE_EXISTING)) {
-      if (file.size() == 0 && !creates) {
-        fileMetadata.onWritten(calls.now());
+    try {
+      if (writes && options.contains(TRUNCATE_EXISTING)) {
+        if (file.size() == 0 && !creates) {
+          fileMetadata.onWritten(calls.now());
+        }
+        file.resize(0);
       }
-      file.resize(0);
-    }
-    // As on Unix, the file is unlinked immediately, so a crash leaves no file behind.
-    if (options.contains(DELETE_ON_CLOSE) && tree.isFile(key)) {
-      delete(path);
+      // As on Unix, the file is unlinked immediately, so a crash leaves no file behind.
+      if (options.contains(DELETE_ON_CLOSE) && tree.isFile(key)) {
+        delete(path);
+      }
+    } catch (IOException e) {
+      file.close();
+      throw e;
     }
     return file;
   }

@@ -5,6 +5,7 @@ import static java.nio.file.StandardWatchEventKinds.ENTRY_DELETE;
 import static java.nio.file.StandardWatchEventKinds.ENTRY_MODIFY;
 import static java.nio.file.StandardWatchEventKinds.OVERFLOW;
 
+import dev.dcore.sim.threads.OpenDescriptors;
 import dev.dcore.sim.threads.Order;
 import java.nio.file.ClosedWatchServiceException;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ final class SimWatchService implements WatchService {
       List.of(ENTRY_CREATE, ENTRY_DELETE, ENTRY_MODIFY, OVERFLOW);
 
   private final @Nullable DiskUser owner;
+  private final OpenDescriptors.Descriptor descriptor = OpenDescriptors.open();
 
   private final BlockingQueue<WatchKey> signalled = new LinkedBlockingQueue<>();
 
@@ -91,6 +93,7 @@ final class SimWatchService implements WatchService {
   @Override
   public void close() {
     closed = true;
+    descriptor.close();
     signalled.add(wakeUp);
   }
 

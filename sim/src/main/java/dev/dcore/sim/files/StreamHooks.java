@@ -109,7 +109,12 @@ public final class StreamHooks {
     }
     try {
       OpenFile file = files.open(Path.of(name), options);
-      long _ = file.size(); // Throws for a directory.
+      try {
+        long _ = file.size(); // Throws for a directory.
+      } catch (IOException e) {
+        file.close();
+        throw e;
+      }
       SimChannel opened = new SimChannel(file, true);
       opened.stream = (Closeable) stream;
       files.streams.put(descriptor(stream), opened);

@@ -56,6 +56,12 @@ record Points(Preemption preemption, Outlines outlines, boolean isOwnCode) {
   private static final Pattern UPDATES =
       Pattern.compile("(add|put|set|remove|retain|replace|compute|merge|clear|load).*");
 
+  /// The calls that read the wall clock, each as its class, name and descriptor.
+  private static final Pattern WALL_CLOCK =
+      Pattern.compile(
+          "java/(lang/System\\.currentTimeMillis|time/(\\w+\\.now|(Clock|InstantSource)\\.(instant|millis))"
+              + "|util/(Date\\.<init>\\(\\)|Calendar\\.getInstance))");
+
   Points(Preemption preemption, Outlines outlines) {
     this(preemption, outlines, false);
   }
@@ -114,6 +120,16 @@ record Points(Preemption preemption, Outlines outlines, boolean isOwnCode) {
       case InvokeInstruction call -> call.owner().asInternalName();
       default -> null;
     };
+  }
+
+  /// Whether the clock may tick before the instruction.
+  boolean readsWallClock(CodeElement element) {
+    return isOwnCode
+        && !isEmpty()
+        && element instanceof InvokeInstruction call
+        && WALL_CLOCK
+            .matcher(call.owner().asInternalName() + "." + call.name() + call.type())
+            .lookingAt();
   }
 
   /// Returns whether accessing this field, or calling this instance method, is a preemption point.

@@ -88,6 +88,7 @@ public final class Preemptible implements CodeTransform {
   private int site;
 
   private int fieldPoints;
+  private int clockPoints;
 
   /// The index of the next instruction, as [SpinLoops] counts them.
   private int index;
@@ -271,6 +272,7 @@ public final class Preemptible implements CodeTransform {
                 each ->
                     rules.before(each) != null
                         || rules.releases(each)
+                        || rules.readsWallClock(each)
                         || rules.plainField(each) != null);
   }
 
@@ -352,6 +354,9 @@ public final class Preemptible implements CodeTransform {
     }
     watchSpinLoop(code);
     insertFieldPoint(code, instruction);
+    if (points.readsWallClock(instruction)) {
+      Hook.CLOCK.call(code.loadConstant(firstSite(type, method) + clockPoints++));
+    }
     Hook hook = points.before(instruction);
     insertHookBefore(code, instruction, hook);
     insertHookBefore(code, instruction, points.beforeJdkMonitor(instruction));
@@ -402,7 +407,7 @@ public final class Preemptible implements CodeTransform {
       case COLLECTION -> withOperand(code, instruction, 0, () -> point(code, hook));
       case REFERENCE -> withOperand(code, instruction, 1, () -> hook.call(code));
       case READ, UPDATE -> withOperand(code, instruction, 0, () -> hook.call(code));
-      case RELEASED, INITIALIZING, FIELD, SPIN, SPIN_END, EXEMPT ->
+      case RELEASED, INITIALIZING, FIELD, CLOCK, SPIN, SPIN_END, EXEMPT ->
           throw new IllegalStateException(hook + " is not chosen for an instruction");
     }
   }

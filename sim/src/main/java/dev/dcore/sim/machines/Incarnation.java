@@ -9,6 +9,7 @@ import dev.dcore.sim.files.SimFiles;
 import dev.dcore.sim.runtime.SimClock;
 import dev.dcore.sim.sockets.SimTcp;
 import dev.dcore.sim.story.DiskActivity;
+import dev.dcore.sim.threads.OpenDescriptors;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.jvm.JdkStatics;
@@ -44,9 +45,6 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   /// must cover a preemption between the two lines.
   private static final long EXIT_MESSAGE_NANOS = 1_000_000_000;
 
-  /// What the wall clocks show when a run begins.
-  static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
-
   /// A slow-process fault specifies a delay per input, but this class applies the delay each time
   /// that a thread is scheduled (a *turn*). The conversion assumes this many turns per input.
   private static final int TURNS_PER_INPUT = 4;
@@ -77,6 +75,8 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   private final JdkStatics statics = new JdkStatics();
   private final Preemptions preemptions;
   private final SpuriousWakeUps wakeUps;
+  private final ClockTicks ticks;
+  private final OpenDescriptors descriptors = new OpenDescriptors();
   private final SimClock clock;
   private final long originNanos;
   private final Choice random;
@@ -107,6 +107,7 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
     this.preemptions =
         new Preemptions(world, processor, machine == null ? null : machine.process, name);
     this.wakeUps = new SpuriousWakeUps(this, name);
+    this.ticks = new ClockTicks(this, name);
     this.platform = new SimPlatform(this);
   }
 
@@ -195,6 +196,16 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   }
 
   @Override
+  public long clockTickNanos(int site, Supplier<String> line) {
+    return ticks.nanosAt(site, line);
+  }
+
+  @Override
+  public OpenDescriptors descriptors() {
+    return descriptors;
+  }
+
+  @Override
   public int extraPoolWorkers() {
     return preemptions.extraPoolWorkers(jvm != null);
   }
@@ -227,7 +238,7 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   @Override
   public Instant now() {
     long ahead = machine == null ? 0 : machine.wallAheadNanos();
-    return EPOCH.plusNanos(world.simulation().queue().nowNanos() + ahead);
+    return world.now().plusNanos(ahead);
   }
 
   @Override

@@ -32,7 +32,7 @@ abstract sealed class Machine implements SimProcess.Guest permits NodeMachine, P
         simulation.choices("world").of(name).choice("wall-clock").between(0, WALL_AHEAD_NANOS_MAX);
     // The protocols in the `kernel` module read `process.clock()`. Set it to the same wall-clock
     // time that the program's threads see.
-    Instant now = Incarnation.EPOCH.plusNanos(simulation.queue().nowNanos() + wallAheadNanos);
+    Instant now = world.now().plusNanos(wallAheadNanos);
     process.clock().wallAhead(now.toEpochMilli() - process.clock().wallMillis());
   }
 

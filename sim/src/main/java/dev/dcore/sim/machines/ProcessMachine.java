@@ -87,6 +87,10 @@ public final class ProcessMachine extends Machine {
     return host.address();
   }
 
+  public void newAddressOnRestart() {
+    host.moveOnRestart();
+  }
+
   public void write(String name, byte[] content) {
     files.load(name, content);
   }
@@ -175,6 +179,10 @@ public final class ProcessMachine extends Machine {
   @Override
   public void start() {
     Program program = Invariant.present(desiredProgram, process + " has no program to run");
+    if (incarnation != null && host.moves()) {
+      world.network().move(host);
+      world.onLine(process, "gets the address " + address().getHostAddress(), false);
+    }
     Incarnation started = new Incarnation(world, this, incarnationName(), process.clock());
     incarnation = started;
     status = OptionalInt.empty();

@@ -326,6 +326,13 @@ public final class ProgramFaults implements Observer {
     return begun && !areActive();
   }
 
+  /// Whether the run's faults include those of clocks, and have not ended.
+  boolean mayDisturbClocks() {
+    return faults.strength() != FaultChoice.Strength.NONE
+        && (faults.kinds().isEmpty() || faults.kinds().contains(FaultKind.CLOCK_DRIFT))
+        && !haveEnded();
+  }
+
   /// Returns whether an injected fault could explain a process failure at this moment.
   boolean couldExplainFailure() {
     return chosen.areActive() || (areActive() && lastFaultEndNanos > 0);

@@ -40,6 +40,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -130,6 +131,9 @@ public final class World {
   private final LeftoverThreads leftovers;
   private Preemption preemption = Preemption.SYNCHRONIZATION;
   private long memoryBytes = 256L << 20;
+
+  /// The date at the virtual time 0.
+  private Instant epoch = Instant.parse("2026-01-01T00:00:00Z");
 
   /// How long `main` may wait without a timeout before it counts as deadlocked. A deadlock normally
   /// shows as an empty event queue, but running nodes always have timers in that queue.
@@ -258,6 +262,21 @@ public final class World {
   /// restarted.
   public boolean hasSparedNodes() {
     return nodes.values().stream().anyMatch(NodeMachine::isExemptFromCrashes);
+  }
+
+  /// The true date and time, from which the machines' wall clocks deviate.
+  public Instant now() {
+    return epoch.plusNanos(queue.nowNanos());
+  }
+
+  /// Sets the date of a run that has no machine yet.
+  public void startAt(Instant date) {
+    if (!machines.isEmpty()) {
+      throw new IllegalStateException(
+          "set the date before the run's first machine or node is created");
+    }
+    epoch = date.minusNanos(queue.nowNanos());
+    onLine(null, "sets the date to " + date, true);
   }
 
   /// Sets the heap limit of nodes that start from now on.
@@ -426,7 +445,7 @@ public final class World {
 
   /// Writes the files that the operating system provides to a process.
   void loadSystemFiles(Overlay tree, Incarnation process) {
-    tree.load("/etc/hosts", network.hostsFile().getBytes(StandardCharsets.UTF_8));
+    tree.load("/etc/hosts", network.hostsFile(process.name()).getBytes(StandardCharsets.UTF_8));
     tree.load("/etc/hostname", (process.name() + "\n").getBytes(StandardCharsets.UTF_8));
     tree.load("/etc/resolv.conf", "nameserver 127.0.0.1\n".getBytes(StandardCharsets.UTF_8));
     tree.seedDevices(process.nextRandom());

@@ -11,6 +11,7 @@ import dev.dcore.sim.machines.RunListener;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.service.Trial;
+import dev.dcore.sim.story.RunEnded;
 import dev.dcore.sim.story.Story;
 import dev.dcore.sim.story.Unexplored;
 import dev.dcore.sim.threads.Carrier;
@@ -86,6 +87,7 @@ final class ProgramRun {
     world.leftovers().report(Delegating.originOf(main));
     warn(world);
     warnings = world.warnings();
+    simulation.observer().noted(new RunEnded(world.now(), world.evidence()));
     String details = collectFailureDetails(world);
     failureDetails = details.isEmpty() ? null : details;
     String message = simulation.named(failureMessage());

@@ -2,6 +2,7 @@ package dev.dcore.sim.program;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.sim.chaos.FaultChoice;
@@ -19,6 +20,8 @@ import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.service.Trial;
 import dev.dcore.sim.threads.Carrier;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -109,6 +112,9 @@ public final class Simulated {
   /// the run down.
   private static final long POLL_NANOS = 500_000_000;
 
+  /// Much software keeps a date as the nanoseconds since 1970, which overflow in 2262.
+  private static final Instant DATE_MAX = Instant.parse("2200-01-01T00:00:00Z");
+
   private Simulated() {}
 
   /// Starts a [LocalCluster], and runs the body while injecting faults into the cluster.
@@ -182,6 +188,39 @@ public final class Simulated {
     String host = name.strip().toLowerCase(Locale.ROOT);
     ProcessMachine machine = world.machine(host);
     return world.shared(machine, () -> new SimulatedMachine(host, machine));
+  }
+
+  /// Sets the date and time of the calling run, which otherwise begins at 2026-01-01T00:00:00Z.
+  ///
+  /// @throws IllegalArgumentException if the year is not from 1970 to 2199
+  /// @throws IllegalStateException outside a run, or if the run already has a machine or a node
+  public static void startAt(Instant date) {
+    if (date.isBefore(Instant.EPOCH) || !date.isBefore(DATE_MAX)) {
+      throw new IllegalArgumentException("the date must be in the years 1970 to 2199, not " + date);
+    }
+    World.current().startAt(date);
+  }
+
+  /// Like [#startAt], but the seed chooses a time shortly before a day, a month or the year ends,
+  /// or before summer time begins or ends. It chooses among those that follow the run's current
+  /// date.
+  ///
+  /// @param zone the calendar's time zone. It does not become the default zone of any process
+  /// @param within the longest time until the rollover; the test should last that long
+  /// @return the moment of the rollover
+  /// @throws IllegalArgumentException if `within` is not positive and less than a day
+  /// @throws IllegalStateException outside a run, or if the run already has a machine or a node
+  public static Instant startBeforeRollover(ZoneId zone, Duration within) {
+    if (!within.isPositive() || within.toDays() > 0) {
+      throw new IllegalArgumentException(
+          "the time until the rollover must be positive and less than a day, not " + within);
+    }
+    World world = World.current();
+    // The date is the test's input, so shrinking leaves these draws alone.
+    Choice random = world.simulation().choices("calendar").choice("rollover");
+    Instant rollover = Rollovers.after(world.now(), zone, world.simulation().seed(), random);
+    world.startAt(rollover.minusNanos(random.between(1, within.toNanos())));
+    return rollover;
   }
 
   /// Ends the current random faults, and injects new ones for the given time. Returns immediately.

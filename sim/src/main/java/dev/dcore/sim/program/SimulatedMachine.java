@@ -56,9 +56,20 @@ public final class SimulatedMachine {
     return name;
   }
 
-  /// Returns the machine's IPv4 address.
+  /// Returns the machine's current IPv4 address.
   public InetAddress address() {
     return machine.address();
+  }
+
+  /// Gives the machine a new address whenever its process starts again, as a replaced pod gets one.
+  /// The machine keeps its name and its disk. Packets to an old address are lost, and other
+  /// processes resolve the name to that address until their caches expire, by default within 30
+  /// seconds.
+  ///
+  /// @throws IllegalStateException if any process has begun to run since the machine was created
+  public SimulatedMachine newAddressOnRestart() {
+    machine.newAddressOnRestart();
+    return this;
   }
 
   /// Sets a system property for the next [#start]. A process inherits only the JVM's standard

@@ -35,6 +35,7 @@ final class Surprise {
     return (FAULT_PREFIXES.stream().anyMatch(label::startsWith) && !label.equals(PACE))
         || label.contains("/preemption/")
         || label.contains("/wake-ups/")
+        || label.contains("/clock-ticks/")
         || (draw.ordinal() == 0 && label.contains("buggify:"));
   }
 

@@ -52,7 +52,7 @@ public final class AddressHooks {
     if (found != null) {
       if (!stack.host().isShared() && carrier.where() != Where.VISIT) {
         // Apply simulated DNS faults, which may block the lookup or make it fail.
-        stack.network().names().await(stack, name, found);
+        found = stack.network().names().resolve(stack, name, found);
       }
       return new InetAddress[] {InetAddress.getByAddress(hostName, found.getAddress())};
     }
@@ -88,7 +88,9 @@ public final class AddressHooks {
       return null;
     }
     Host host = stack.network().route(stack.host(), address);
-    return host != null && stack.network().passes(stack.machine(), host.machine, true);
+    return host != null
+        && !stack.network().isFormer(address)
+        && stack.network().passes(stack.machine(), host.machine, true);
   }
 
   // ------------------------------------------------------------------------------------ interfaces

@@ -10,7 +10,7 @@ import java.util.List;
 /// host, as they do in a real JVM.
 public final class Host {
   final String name;
-  final InetAddress address;
+  InetAddress address;
 
   /// The machine's index in the network; [IpNetwork#OUTSIDE] for the shared host.
   final int machine;
@@ -18,15 +18,22 @@ public final class Host {
   final TcpPorts tcpPorts = new TcpPorts();
   final List<UdpSocket> udpSockets = new ArrayList<>();
 
+  /// Whether each restart gives the host a new address.
+  private boolean moves;
+
+  /// Whether a process has this host's address in its `/etc/hosts`.
+  boolean isInHostsFile;
+
   /// Creates a host without any sockets.
-  ///
-  /// @param number the host's number, starting at 1. Host 1 gets the address 10.0.0.1, and each
-  ///   block of 254 hosts uses the next /24 subnet
   Host(String name, int number, int machine) {
     this.name = name;
-    this.address =
-        address(name, (10 << 24) | (((number - 1) / 254) << 8) | ((number - 1) % 254 + 1));
+    this.address = numbered(name, number);
     this.machine = machine;
+  }
+
+  /// Number 1 is the address 10.0.0.1, and each block of 254 numbers uses the next /24 subnet.
+  static InetAddress numbered(String name, int number) {
+    return address(name, (10 << 24) | (((number - 1) / 254) << 8) | ((number - 1) % 254 + 1));
   }
 
   static InetAddress address(String name, int bits) {
@@ -42,6 +49,20 @@ public final class Host {
 
   public InetAddress address() {
     return address;
+  }
+
+  public void moveOnRestart() {
+    if (isInHostsFile && !moves) {
+      throw new IllegalStateException(
+          "a process already has "
+              + name
+              + " in its /etc/hosts: call newAddressOnRestart as soon as the machine is created");
+    }
+    moves = true;
+  }
+
+  public boolean moves() {
+    return moves;
   }
 
   /// Forgets the connections in TIME_WAIT.

@@ -12,12 +12,12 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The IP layer under simulated sockets: the hosts of one run, and the links between them.
@@ -67,6 +67,9 @@ public final class IpNetwork {
   private final NameService names = new NameService(this);
   private final BitSet processMachines = new BitSet();
   private final Map<Fate, Long> fates = new EnumMap<>(Fate.class);
+
+  /// The addresses that hosts have given up. They are never reused, and packets to them are lost.
+  private final Map<InetAddress, Host> formerAddresses = new LinkedHashMap<>();
 
   /// The open sockets, by the numbers of their file descriptors.
   final Map<Integer, SimSocket> descriptors = new TreeMap<>();
@@ -128,16 +131,37 @@ public final class IpNetwork {
 
   /// Creates a dedicated host for a machine that runs a process.
   public Host add(String name, int machine) {
-    hosts.add(new Host(name, hosts.size() + 1, machine));
+    hosts.add(new Host(name, nextAddressNumber(), machine));
     processMachines.set(machine);
     return hosts.getLast();
   }
 
-  /// The text of `/etc/hosts`, for libraries that resolve names themselves.
-  public String hostsFile() {
-    return hosts.stream()
-        .map(host -> host.address.getHostAddress() + " " + host.name + "\n")
-        .collect(Collectors.joining("", "127.0.0.1 localhost\n", ""));
+  /// Gives the host a new address.
+  public void move(Host host) {
+    InetAddress next = Host.numbered(host.name, nextAddressNumber());
+    formerAddresses.put(host.address, host);
+    host.address = next;
+  }
+
+  private int nextAddressNumber() {
+    return hosts.size() + formerAddresses.size() + 1;
+  }
+
+  boolean isFormer(InetAddress address) {
+    return formerAddresses.containsKey(address);
+  }
+
+  /// Returns the named host's `/etc/hosts`, for libraries that resolve names themselves. They must
+  /// ask the DNS for another host that moves.
+  public String hostsFile(String reader) {
+    StringBuilder text = new StringBuilder("127.0.0.1 localhost\n");
+    for (Host host : hosts) {
+      if (!host.moves() || host.name.equals(reader)) {
+        host.isInHostsFile = true;
+        text.append(host.address.getHostAddress()).append(' ').append(host.name).append('\n');
+      }
+    }
+    return text.toString();
   }
 
   List<Host> hosts() {
@@ -152,7 +176,7 @@ public final class IpNetwork {
   }
 
   /// Returns the host that receives a packet sent from `from` to this address, or null if there is
-  /// none.
+  /// none. For a [former][#isFormer] address, it returns the host that had it.
   @Nullable Host route(Host from, InetAddress to) {
     if (from.has(to)) {
       return from;
@@ -162,7 +186,8 @@ public final class IpNetwork {
         return host;
       }
     }
-    return from.isShared() ? from : null; // Nodes on the shared host may bind any address.
+    // Nodes on the shared host may bind any address.
+    return formerAddresses.getOrDefault(to, from.isShared() ? from : null);
   }
 
   // ----------------------------------------------------------------------------------------- ports

@@ -23,6 +23,8 @@ public final class NameService {
   /// A fault that fails or delays a machine's lookups until `endNanos`.
   public record Outage(boolean fails, long delayNanos, long endNanos) {}
 
+  record Answer(InetAddress address, long atNanos) {}
+
   private static final Outage NONE = new Outage(false, 0, 0);
 
   private final IpNetwork network;
@@ -77,13 +79,16 @@ public final class NameService {
     return outages.getOrDefault(client.machine, NONE);
   }
 
-  /// Applies any current DNS fault to a lookup made through the JDK, by delaying or failing the
-  /// lookup. Cached answers are unaffected. Like `getaddrinfo`, this method blocks and ignores
+  /// Answers a lookup made through the JDK. A cached answer may be outdated, and any other may be
+  /// delayed or failed by a DNS fault. Like `getaddrinfo`, this method blocks and ignores
   /// interrupts.
-  void await(SimTcp process, String name, InetAddress address) throws UnknownHostException {
-    Long cachedNanos = process.lookedUpNanos.get(name);
-    if (cachedNanos != null && network.queue().nowNanos() - cachedNanos < cacheNanos()) {
-      return;
+  ///
+  /// @param address the name's current address
+  InetAddress resolve(SimTcp process, String name, InetAddress address)
+      throws UnknownHostException {
+    Answer cached = process.addressCache.get(name);
+    if (cached != null && network.queue().nowNanos() - cached.atNanos < cacheNanos()) {
+      return cached.address;
     }
     Outage outage = outage(process.host(), address);
     if (outage.delayNanos > 0) {
@@ -92,7 +97,8 @@ public final class NameService {
     if (outage.fails) {
       throw new UnknownHostException(name + ": Temporary failure in name resolution");
     }
-    process.lookedUpNanos.put(name, network.queue().nowNanos());
+    process.addressCache.put(name, new Answer(address, network.queue().nowNanos()));
+    return address;
   }
 
   private static long cacheNanos() {

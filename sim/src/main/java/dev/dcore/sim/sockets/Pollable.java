@@ -1,5 +1,6 @@
 package dev.dcore.sim.sockets;
 
+import dev.dcore.sim.threads.OpenDescriptors;
 import java.nio.channels.SelectableChannel;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.List;
 /// A simulated socket or pipe end, on which threads and selectors can wait.
 abstract class Pollable {
   final Waiters blocked = new Waiters();
+  final OpenDescriptors.Descriptor descriptor = OpenDescriptors.open();
 
   /// The wait queue of each selector that this object is registered with.
   final List<Waiters> selecting = new ArrayList<>();

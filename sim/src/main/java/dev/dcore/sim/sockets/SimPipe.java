@@ -184,6 +184,7 @@ final class SimPipe extends Pipe {
 
     @Override
     protected void implCloseSelectableChannel() {
+      end.descriptor.close();
       wakeBoth();
     }
   }
@@ -251,6 +252,7 @@ final class SimPipe extends Pipe {
 
     @Override
     protected void implCloseSelectableChannel() {
+      end.descriptor.close();
       wakeBoth();
     }
   }

@@ -1,6 +1,7 @@
 package dev.dcore.sim.sockets;
 
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.OpenDescriptors;
 import dev.dcore.sim.threads.Order;
 import java.io.IOException;
 import java.nio.channels.CancelledKeyException;
@@ -36,6 +37,7 @@ final class SimSelector extends AbstractSelector {
   private final Set<SelectionKey> keys = new LinkedHashSet<>();
   private final Set<SelectionKey> selected = new LinkedHashSet<>();
   private final Waiters waiters = new Waiters();
+  private final OpenDescriptors.Descriptor descriptor = OpenDescriptors.open();
   private boolean woken;
 
   /// The number of `selectNow` calls since the simulator last scheduled a thread.
@@ -168,6 +170,7 @@ final class SimSelector extends AbstractSelector {
 
   @Override
   protected void implCloseSelector() throws IOException {
+    descriptor.close();
     var _ = wakeup();
     for (SelectionKey key : List.copyOf(keys)) {
       key.cancel();

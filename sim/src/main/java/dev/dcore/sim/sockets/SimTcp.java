@@ -39,8 +39,8 @@ public final class SimTcp implements Tcp {
   private boolean lostPower;
   @Nullable SSLContext defaultTls;
 
-  /// The process's address cache: when each name was last resolved.
-  final Map<String, Long> lookedUpNanos = new TreeMap<>();
+  /// The process's address cache, by host name.
+  final Map<String, NameService.Answer> addressCache = new TreeMap<>();
 
   /// Creates the network stack of a process that is starting.
   ///

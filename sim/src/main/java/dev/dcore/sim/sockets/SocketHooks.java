@@ -169,6 +169,7 @@ public final class SocketHooks {
     SimSocket socket = find(carrier, fd);
     if (socket != null) {
       socket.owner.network().descriptors.remove(Descriptors.number(fd));
+      socket.descriptor.close();
       socket.close();
       socket.onChange();
       if (socket instanceof TcpSocket stream && carrier.running() != null && !carrier.isOver()) {

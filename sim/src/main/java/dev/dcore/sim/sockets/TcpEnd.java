@@ -528,6 +528,7 @@ final class TcpEnd {
     int other = otherMachine();
     Backlog port = peer == null ? listener() : null;
     return policy() != Connection.Policy.DISCARD
+        && !network.isFormer(remote.getAddress())
         && network.passes(owner.machine(), other, true)
         && (port == null || !port.isFull())
         && !network.loses(owner.machine(), other);

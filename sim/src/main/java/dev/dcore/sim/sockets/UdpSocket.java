@@ -136,7 +136,8 @@ final class UdpSocket extends SimSocket {
     long sentNanos = network.queue().nowNanos();
     var text =
         PacketText.of("datagram of " + datagram.bytes.length + " bytes, port " + to.getPort());
-    if (!network.passes(from, host.machine, false)
+    if (network.isFormer(to.getAddress())
+        || !network.passes(from, host.machine, false)
         || network.loses(from, host.machine)
         || network.overflows(from)) {
       network.report(from, host.machine, sentNanos, true, text);

@@ -12,6 +12,7 @@ import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -88,6 +89,9 @@ public final class Story implements Observer {
 
   private long lineCount;
 
+  /// The line that gives the date at the end of a program's run. A protocol has none.
+  private @Nullable String dateLine;
+
   public Story(Simulation simulation) {
     this.simulation = simulation;
   }
@@ -107,7 +111,7 @@ public final class Story implements Observer {
   /// - a node's last lines before a fault or an application failure;
   /// - each node's last lines and last error;
   /// - lines that mention a number or id from the failure message;
-  /// - the last preemptions.
+  /// - the last preemptions, and the simulated date.
   ///
   /// A line that starts with `…` instead of a time marks each gap.
   ///
@@ -143,6 +147,9 @@ public final class Story implements Observer {
       next = line.number + 1;
     }
     remainingPreemptions.forEach(each -> lines.add(text(each)));
+    if (dateLine != null && !failureMessage.isEmpty()) {
+      lines.add(dateLine);
+    }
     return lines;
   }
 
@@ -233,6 +240,14 @@ public final class Story implements Observer {
   @Override
   public void printed(String line) {
     append(userLines, USER_LINES_KEPT, "main", new Remark(line).name());
+  }
+
+  @Override
+  public void noted(TraceEvent event) {
+    if (event instanceof RunEnded end) {
+      dateLine =
+          simulation.line("simulated date:", end.date().truncatedTo(ChronoUnit.MILLIS).toString());
+    }
   }
 
   private void addEvent(String node, String message) {

@@ -45,6 +45,11 @@ public interface Home {
   /// access is a preemption point.
   boolean preemptsAtField(int field);
 
+  /// Like [#preemptionNanos], before the user's own code reads the wall clock.
+  long clockTickNanos(int site, Supplier<String> line);
+
+  OpenDescriptors descriptors();
+
   /// Draws how many more workers the process's common pool has than [#PROCESSORS] would give it.
   int extraPoolWorkers();
 

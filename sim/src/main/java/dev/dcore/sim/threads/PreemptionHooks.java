@@ -36,6 +36,9 @@ public final class PreemptionHooks {
     /// hook receives the IDs of the field and of the site.
     FIELD("fieldPoint", CD_int, CD_int),
 
+    /// Called before the user's own code reads the wall clock, with the ID of the site.
+    CLOCK("clockPoint", CD_int),
+
     /// Called at the top of a spin loop, with its position in the method. See [Spinners].
     SPIN("spinRepeats", CD_int),
 
@@ -160,6 +163,20 @@ public final class PreemptionHooks {
         && !carrier.loads.includes(thread)
         && thread.home.preemptsAtField(field)) {
       point(carrier, site, false);
+    }
+  }
+
+  static void clockPoint(Carrier carrier, int site) {
+    SimThread thread = carrier.running();
+    if (thread != null
+        && !thread.boosted
+        && !thread.isInitializing()
+        && carrier.where() == Where.THREAD
+        && !carrier.loads.includes(thread)) {
+      long nanos = thread.home.clockTickNanos(site, Preemptibility::inOwnClass);
+      if (nanos > 0) {
+        carrier.preempted.preempt(thread, nanos);
+      }
     }
   }
 

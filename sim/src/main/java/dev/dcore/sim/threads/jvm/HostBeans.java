@@ -4,6 +4,7 @@ import com.sun.management.GarbageCollectionNotificationInfo;
 import com.sun.management.GarbageCollectorMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.dcore.sim.threads.Home;
+import dev.dcore.sim.threads.OpenDescriptors;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ClassLoadingMXBean;
 import java.lang.management.CompilationMXBean;
@@ -120,6 +121,7 @@ final class HostBeans {
         case "getAvailableProcessors" -> Home.PROCESSORS;
         case "getTotalMemorySize", "getTotalPhysicalMemorySize" -> MEMORY_BYTES;
         case "getFreeMemorySize", "getFreePhysicalMemorySize" -> MEMORY_BYTES / 2;
+        case "getOpenFileDescriptorCount" -> OpenDescriptors.countOfCaller();
         case "getMaxFileDescriptorCount" -> DESCRIPTORS_MAX;
         case "getHeapMemoryUsage", "getUsage", "getPeakUsage", "getCollectionUsage" -> USAGE;
         case "getNonHeapMemoryUsage" -> new MemoryUsage(0, 0, 0, -1);

@@ -1,0 +1,66 @@
+package dev.dcore.sim.machines;
+
+import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.runtime.Preemption;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/// Lets the wall clock of one process tick between two reads by the user's own code. Virtual time
+/// stands still while a thread runs, so the thread is preempted until the next millisecond. The
+/// *n*th such read at a site is chosen with a probability proportional to 1/*n*.
+///
+/// A thread's first read after a wait is never delayed, so a measured sleep stays exact.
+final class ClockTicks {
+  /// One seed in this many has no ticks, because they can hide a collision of timestamps.
+  private static final int SEEDS_PER_QUIET_SEED = 4;
+
+  private static final double RATE = 0.5;
+  private static final int TICK_NANOS = 1_000_000;
+
+  private final Incarnation process;
+  private final World world;
+  private final IntTable<Site> sites;
+
+  /// The turn in which the process last read the clock.
+  private long lastTurn = -1;
+
+  /// @param name the name of the process's random streams, unique within the run
+  ClockTicks(Incarnation process, String name) {
+    this.process = process;
+    this.world = process.world;
+    Choices ticks = world.simulation().choices("world").of(name).of("clock-ticks");
+    this.sites = new IntTable<>(id -> new Site(id, ticks.choice(Integer.toUnsignedString(id))));
+  }
+
+  /// Implements [dev.dcore.sim.threads.Home#clockTickNanos].
+  long nanosAt(int siteId, Supplier<String> line) {
+    long turn = world.carrier().steps();
+    boolean isRepeated = lastTurn == turn;
+    lastTurn = turn;
+    if (!isRepeated || !areEnabled()) {
+      return 0;
+    }
+    Site site = sites.get(siteId);
+    String location = site.preempts.chance(RATE / (double) ++site.visits) ? line.get() : "";
+    if (location.isEmpty()) {
+      return 0;
+    }
+    String thread = Objects.requireNonNull(world.carrier().running()).name();
+    world
+        .simulation()
+        .observer()
+        .preempted(
+            process.machine == null ? null : process.machine.process,
+            ShownText.of("preempts \"" + thread + "\" at " + location + " until the clock ticks"));
+    return TICK_NANOS - process.now().getNano() % TICK_NANOS;
+  }
+
+  /// A plain `main` has no JVM of its own, and may rely on exact virtual durations.
+  private boolean areEnabled() {
+    return process.jvm != null
+        && Math.floorMod(world.simulation().seed(), SEEDS_PER_QUIET_SEED) != 1
+        && world.preemption() != Preemption.NONE
+        && world.programFaults().mayDisturbClocks();
+  }
+}
