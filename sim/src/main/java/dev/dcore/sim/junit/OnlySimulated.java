@@ -1,5 +1,6 @@
 package dev.dcore.sim.junit;
 
+import dev.dcore.sim.machines.TestProcess;
 import dev.dcore.sim.threads.Carrier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
@@ -53,6 +54,6 @@ final class OnlySimulated
   }
 
   private static boolean isListing(ExtensionContext context) {
-    return context.getConfigurationParameter("dcore.listing").isPresent();
+    return context.getConfigurationParameter(TestProcess.LISTING).isPresent();
   }
 }

@@ -28,8 +28,6 @@ import org.opentest4j.TestAbortedException;
 /// @param id Jupiter's ID of the test
 /// @param settings JUnit's configuration parameters
 record TestProgram(ClassPath path, String className, UniqueId id, Map<String, String> settings) {
-  /// With this setting, the extension of `@SimulatedTest` skips all tests.
-  private static final String LISTING = "dcore.listing";
 
   ProgramTarget target(String name) {
     return IsolatedTest.target(name, path, className, _ -> run());
@@ -50,7 +48,7 @@ record TestProgram(ClassPath path, String className, UniqueId id, Map<String, St
   /// them, so this takes a run of its own.
   List<TestIdentifier> invocations() {
     Map<String, String> listing = new TreeMap<>(settings);
-    listing.put(LISTING, "true");
+    listing.put(TestProcess.LISTING, "true");
     Results results = new Results();
     TestProcess.Body list =
         _ -> {

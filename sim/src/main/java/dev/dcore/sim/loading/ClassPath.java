@@ -4,7 +4,6 @@ import dev.dcore.sim.loading.ProcessLoader.Role;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Stacks;
-import dev.dcore.sim.threads.races.RaceOptions;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -343,7 +342,7 @@ public final class ClassPath {
       code =
           Preemptible.of(
               type.replace('.', '/'), file.bytes, new Points(preemption, outlines, isOwn(type)));
-      code = RaceProbes.add(code, outlines, isOwn(type) || RaceOptions.ofJvm().checks(type));
+      code = RaceProbes.add(type, code, outlines, isOwn(type));
       preemptible.put(key, code);
     }
     return code;

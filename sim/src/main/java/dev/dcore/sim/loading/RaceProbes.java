@@ -27,11 +27,14 @@ public final class RaceProbes {
 
   /// Adds the probes to a class that belongs to a run.
   ///
-  /// @param isOwn whether the class is the user's own code
-  public static Resettable.Code add(Resettable.Code code, Outlines outlines, boolean isOwn) {
+  /// @param isOwn whether the class is the user's own code, to which [Preemptible] has already
+  ///   applied [#withoutReferences]
+  public static Resettable.Code add(
+      String name, Resettable.Code code, Outlines outlines, boolean isOwn) {
     byte[] file = forOrder(code.bytes(), outlines);
-    if (isOwn && RaceOptions.ofJvm().isOn()) {
-      file = forAccesses(withoutReferences(file), outlines);
+    RaceOptions options = RaceOptions.ofJvm();
+    if (options.isOn() && (isOwn || options.checks(name))) {
+      file = forAccesses(isOwn ? file : withoutReferences(file), outlines);
     }
     return new Resettable.Code(code.original(), file, code.plan(), code.isReusable());
   }

@@ -15,6 +15,9 @@ import java.util.concurrent.CountDownLatch;
 /// test runs in it, so that nothing passes between its seeds, or to the real JVM. No fault strikes
 /// it, and it is not restarted.
 public final class TestProcess implements Jvm.Supervisor {
+  /// JUnit has this configuration parameter in a run that only lists tests, and skips them all.
+  public static final String LISTING = "dcore.listing";
+
   private static final int PID = 100;
 
   /// Executes a test, given the run's copy of its class.

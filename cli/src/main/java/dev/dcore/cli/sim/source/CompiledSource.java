@@ -153,7 +153,7 @@ public final class CompiledSource {
     instrumentedClasses.replaceAll(
         (type, code) ->
             RaceProbes.add(
-                Preemptible.of(type, code.bytes(), preemption, outlines), outlines, true));
+                type, Preemptible.of(type, code.bytes(), preemption, outlines), outlines, true));
     return instrumentedClasses;
   }
 

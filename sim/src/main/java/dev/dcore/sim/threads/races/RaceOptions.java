@@ -6,6 +6,7 @@ import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.threads.agent.Privates;
 import dev.dcore.sim.threads.patching.Prefixes;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,9 +47,10 @@ public record RaceOptions(String mode, List<String> packages, List<String> accep
   }
 
   static RaceOptions read(SeedProperties properties) {
-    String mode = properties.text(SeedProperties.RACES).orElse("warn");
+    String typed = properties.text(SeedProperties.RACES).orElse("warn");
+    String mode = typed.toLowerCase(Locale.ROOT);
     if (!List.of("warn", "fail", "off").contains(mode)) {
-      throw invalid(SeedProperties.RACES, "warn, fail or off", mode);
+      throw invalid(SeedProperties.RACES, "warn, fail or off", typed);
     }
     return new RaceOptions(
         mode,

@@ -22,6 +22,11 @@ final class RaceOptionsTest {
     return RaceOptions.read(new SeedProperties(properties));
   }
 
+  @Test
+  void theModeMayBeInUpperCase() {
+    assertEquals("off", with("dcore.races", "OFF").mode());
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"", "null", "${races}"})
   void aPropertyThatABuildOnlyForwardsIsUnset(String value) {
