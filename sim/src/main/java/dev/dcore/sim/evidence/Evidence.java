@@ -9,6 +9,7 @@ import java.util.TreeMap;
 public final class Evidence {
   private final Map<Count, Long> counts = new TreeMap<>();
   private final Map<String, Boolean> reached = new LinkedHashMap<>();
+  private final Map<String, Boolean> calls = new TreeMap<>();
   private final Map<String, Map<String, Boolean>> places = new TreeMap<>();
 
   public void count(Count what, long times) {
@@ -20,6 +21,11 @@ public final class Evidence {
     reached.merge(situation, holds, Boolean::logicalOr);
   }
 
+  /// Records a kind of call, such as `POST to shop`.
+  public void call(String kind, boolean succeeded) {
+    calls.merge(kind, succeeded, Boolean::logicalOr);
+  }
+
   /// Records that a fault can strike at a place in the program, and whether it has.
   public void place(String place, String fault, boolean struck) {
     places.computeIfAbsent(place, _ -> new TreeMap<>()).merge(fault, struck, Boolean::logicalOr);
@@ -28,6 +34,7 @@ public final class Evidence {
   public void add(Evidence other) {
     other.counts.forEach(this::count);
     other.reached.forEach(this::sometimes);
+    other.calls.forEach(this::call);
     other.places.forEach(
         (place, faults) -> faults.forEach((fault, struck) -> place(place, fault, struck)));
   }
@@ -39,6 +46,18 @@ public final class Evidence {
   /// For each `sometimes` property, whether it has held.
   public Map<String, Boolean> reached() {
     return Collections.unmodifiableMap(reached);
+  }
+
+  /// For each kind of call, whether one has succeeded.
+  public Map<String, Boolean> calls() {
+    return Collections.unmodifiableMap(calls);
+  }
+
+  /// Whether all HTTP requests failed or, without any, all connections were refused.
+  public boolean hasOnlyFailedRequests() {
+    return Count.OF_REQUESTS.stream().anyMatch(each -> total(each) > 0)
+        ? total(Count.SUCCEEDED) + total(Count.UPGRADED) == 0
+        : !calls.isEmpty() && !calls.containsValue(true);
   }
 
   /// For each place, the faults that can strike there, and whether they have.

@@ -5,10 +5,12 @@ import dev.dcore.sim.campaign.Origin;
 import dev.dcore.sim.campaign.SeedProperties;
 import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.runner.ReplayCommand;
-import dev.dcore.sim.runtime.ParallelSeeds;
 import dev.dcore.sim.threads.Carrier;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
@@ -141,13 +143,12 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
       List<Object> instances = context.getRequiredTestInstances().getAllInstances();
       GuardedProperty property =
           new GuardedProperty(instances, seed -> run(testMethod, test, seed));
-      if (SeedProperties.ofSystem().isQuiet()) {
-        ParallelSeeds.check(seeds, command, property);
-      } else {
-        new SeedsReview(
-                test.getClass().getSimpleName() + "." + testMethod.getName(), instances, System.err)
-            .check(seeds, command, property);
-      }
+      PrintStream log =
+          SeedProperties.ofSystem().isQuiet()
+              ? new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8)
+              : System.err;
+      new SeedsReview(test.getClass().getSimpleName() + "." + testMethod.getName(), instances, log)
+          .check(seeds, command, property);
     }
 
     private static void run(Method testMethod, Object test, long seed) throws Throwable {

@@ -1,12 +1,14 @@
 package dev.dcore.sim.junit;
 
+import dev.dcore.sim.campaign.SeedProperties;
 import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.machines.RunListener;
-import dev.dcore.sim.machines.World;
 import dev.dcore.sim.runner.Dialect;
 import dev.dcore.sim.runner.Findings;
 import dev.dcore.sim.runner.FindingsText;
+import dev.dcore.sim.runner.Gaps;
+import dev.dcore.sim.runner.RunNotes;
 import dev.dcore.sim.runner.RunResult;
 import dev.dcore.sim.runner.TargetPlan;
 import dev.dcore.sim.runtime.ParallelSeeds;
@@ -15,9 +17,11 @@ import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.threads.OwnLoader;
 import dev.dcore.sim.threads.Stacks;
 import java.io.PrintStream;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +36,9 @@ final class SeedsReview implements RunListener {
   private final Findings findings;
   private final OutsideThreads outside = new OutsideThreads();
   private final long startNanos = System.nanoTime();
+
+  /// The review's own warnings. Each run has already printed its own.
+  private final Set<String> advice = new TreeSet<>();
 
   /// Where code that is not preempted has created a thread.
   private volatile StackWalker.@Nullable StackFrame threadCreator;
@@ -53,8 +60,9 @@ final class SeedsReview implements RunListener {
   }
 
   /// Like [ParallelSeeds#check(List, LongFunction, ParallelSeeds.Property)], and then prints the
-  /// review.
+  /// review. The test also fails if its runs miss a `sometimes` property.
   void check(List<Long> seeds, LongFunction<String> replay, ParallelSeeds.Property property) {
+    findings.limitTo(SeedProperties.ofSystem().scope(seeds));
     try {
       ParallelSeeds.check(
           seeds,
@@ -71,6 +79,9 @@ final class SeedsReview implements RunListener {
       throw e;
     }
     print(true);
+    if (findings.whyVacuous().isPresent()) {
+      throw new AssertionError(new FindingsText(findings).vacuity().strip());
+    }
   }
 
   @Override
@@ -89,23 +100,14 @@ final class SeedsReview implements RunListener {
   }
 
   @Override
-  public synchronized void onEnded(World world, Map<FaultKind, Integer> faults) {
-    Simulation simulation = world.simulation();
-    findings.add(
-        new RunResult(
-            simulation.seed(),
-            null,
-            "",
-            false,
-            simulation.traceHash(),
-            simulation.queue().nowNanos(),
-            !simulation.processes().isEmpty(),
-            faults,
-            List.of(),
-            List.of(),
-            List.of(),
-            List.of(),
-            Collections.emptyMap()));
+  public Consumer<Map<FaultKind, Integer>> onStarted(Simulation simulation) {
+    RunNotes notes = new RunNotes();
+    notes.watch(simulation);
+    return faults -> add(notes.result(faults));
+  }
+
+  private synchronized void add(RunResult run) {
+    findings.add(run);
   }
 
   /// Prints the warnings, and the summary of a test that has passed.
@@ -122,7 +124,8 @@ final class SeedsReview implements RunListener {
       Fixtures.sharedBySeeds(instances).ifPresent(this::warn);
     }
     if (passed) {
-      findings.warnings().forEach(warning -> Warnings.print(name + ": " + warning.text(), log));
+      new Gaps(findings).warnings().forEach(warning -> printWarning(warning.text()));
+      advice.forEach(this::printWarning);
       log.print(
           "dcore: "
               + new FindingsText(findings).head(name, (System.nanoTime() - startNanos) / 1e9));
@@ -135,11 +138,17 @@ final class SeedsReview implements RunListener {
                       "the real thread \""
                           + thread
                           + "\" was active, so a library may have handed it work that left the simulation"));
-      findings.runWarnings().forEach(warning -> Warnings.print(name + ": " + warning, log));
+      advice.forEach(this::printWarning);
     }
   }
 
   private void warn(String problem) {
-    findings.addWarning(problem + ": " + ADVICE);
+    String warning = problem + ": " + ADVICE;
+    advice.add(warning);
+    findings.addWarning(warning);
+  }
+
+  private void printWarning(String text) {
+    Warnings.print(name + ": " + text, log);
   }
 }

@@ -71,6 +71,7 @@ public final class ClassPath {
   private final String text;
   final ModuleAccess access;
   private final String ownPrefix;
+  private final boolean hasAssertionsInOwnJars;
 
   /// The URLs of the jars that hold the user's own classes.
   private final List<String> ownJars;
@@ -91,6 +92,7 @@ public final class ClassPath {
   private ClassPath(
       ClassLoader finder, PathFiles files, String text, ModuleAccess access, OwnCode own) {
     this.ownPrefix = own.prefix();
+    this.hasAssertionsInOwnJars = own.hasAssertions();
     this.ownJars = own.jars().stream().map(jar -> url(jar).toString()).toList();
     this.files = files;
     this.finder = finder;
@@ -285,6 +287,11 @@ public final class ClassPath {
   /// derived from a class loader.
   public List<Path> files() {
     return files.paths();
+  }
+
+  /// Whether the application of an executable jar has `assert` statements.
+  public boolean hasAssertionsInOwnJars() {
+    return hasAssertionsInOwnJars;
   }
 
   public boolean has(String type) {

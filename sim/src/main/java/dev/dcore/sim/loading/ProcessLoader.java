@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The class loader of a simulated process, or of the `main` method that drives a simulation. It
 /// defines its own copy of every class on a [ClassPath], so that processes do not share static
-/// state. Assertions are enabled for classes in directories, which hold the user's code, and
-/// disabled for classes in jars.
+/// state. Assertions are enabled for classes in directories, which hold the user's code, and by
+/// default disabled for classes in jars.
 final class ProcessLoader extends ReusableLoader implements OwnLoader, ClassPath.Source {
   private static final Set<String> JDK_PACKAGES = new TreeSet<>();
 

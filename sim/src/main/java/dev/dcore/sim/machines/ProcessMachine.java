@@ -26,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated machine that can run any Java program, with its own network address and file system.
@@ -38,6 +39,8 @@ public final class ProcessMachine extends Machine {
   private static final long STABLE_UPTIME_NANOS = Duration.ofMinutes(1).toNanos();
 
   private static final int FIRST_PID = 100;
+  private static final Pattern ENABLES_ASSERTIONS =
+      Pattern.compile("(?<!\\S)-(ea|enableassertions)(?!\\S)");
 
   /// How to launch the machine's program.
   public record Program(
@@ -193,14 +196,31 @@ public final class ProcessMachine extends Machine {
     properties.putIfAbsent("sun.java.command", description.strip());
     Map<String, String> environment = new TreeMap<>(program.environment);
     environment.putIfAbsent("HOSTNAME", process.name());
-    ReusableLoader loader =
-        program.classPath.forProcess(
-            program.mainClass, program.preemption, world.shares()::loaderOf);
+    ReusableLoader loader = loaderFor(program);
     long pid = (long) FIRST_PID + process.starts();
     var command = new Jvm.Command(process.name(), pid, loader, properties, environment);
     started.jvm = new Jvm(world.carrier(), started, command, new Supervisor(started));
     process.delivered(new Delivery.PhaseChanged(Phase.UP, ""));
     jvm().start(() -> runMain(program, loader));
+  }
+
+  private ReusableLoader loaderFor(Program program) {
+    boolean asserts =
+        ENABLES_ASSERTIONS
+            .matcher(program.environment.getOrDefault("JAVA_TOOL_OPTIONS", ""))
+            .find();
+    ReusableLoader loader =
+        program.classPath.forProcess(
+            List.of(program.mainClass, asserts), program.preemption, world.shares()::loaderOf);
+    if (asserts) {
+      loader.setDefaultAssertionStatus(true);
+    } else if (program.classPath.hasAssertionsInOwnJars()) {
+      world.warn(
+          "assertions are off in the jar of "
+              + program.mainClass
+              + ": call environment(\"JAVA_TOOL_OPTIONS\", \"-ea\") before startJar");
+    }
+    return loader;
   }
 
   /// Writes the machine's system files and calls `main`. `/etc/hosts` is written this late so that

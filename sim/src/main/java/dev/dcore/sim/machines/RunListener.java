@@ -1,7 +1,9 @@
 package dev.dcore.sim.machines;
 
 import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.runtime.Simulation;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /// Lets a test learn about the runs that its code starts with `Simulated.run`.
 public interface RunListener {
@@ -16,8 +18,11 @@ public interface RunListener {
   /// Called after a run in which the simulator has refused something that `main` did.
   default void onRefused() {}
 
-  /// Called at the end of a run.
+  /// Called before a run's first event.
   ///
-  /// @param faults the number of faults that had an effect, by kind
-  default void onEnded(World world, Map<FaultKind, Integer> faults) {}
+  /// @return an action for the end of the run, unless it is skipped or abandoned. It receives the
+  ///   number of faults that had an effect, by kind
+  default Consumer<Map<FaultKind, Integer>> onStarted(Simulation simulation) {
+    return _ -> {};
+  }
 }

@@ -8,6 +8,7 @@ import dev.dcore.kernel.monitoring.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent.Level;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.evidence.CallCounter;
 import dev.dcore.sim.evidence.Evidence;
 import dev.dcore.sim.files.DiskUser;
 import dev.dcore.sim.files.FileHooks;
@@ -167,6 +168,7 @@ public final class World {
     this.leftovers = new LeftoverThreads(this, main);
     simulation.observe(Observer.both(simulation.observer(), programFaults));
     network.tap(this::onPacket);
+    network.observeCalls(new CallCounter(evidence));
     carrier.reportRacesTo(races::onRace);
   }
 

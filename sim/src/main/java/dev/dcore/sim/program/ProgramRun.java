@@ -3,6 +3,7 @@ package dev.dcore.sim.program;
 import dev.dcore.sim.campaign.Assumption;
 import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.loading.Delegating;
 import dev.dcore.sim.loading.LoaderPool;
 import dev.dcore.sim.loading.Reuse;
@@ -19,6 +20,8 @@ import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.install.Installation;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +40,8 @@ final class ProgramRun {
   private final Carrier carrier =
       new Carrier(this::simulate, () -> Installation.require(World.HOOKS));
 
+  private volatile RunListener listener = RunListener.NONE;
+  private volatile Consumer<Map<FaultKind, Integer>> onEnded = _ -> {};
   private volatile @Nullable World startedWorld;
   private volatile @Nullable String failureDetails;
   private volatile List<String> warnings = List.of();
@@ -55,12 +60,11 @@ final class ProgramRun {
 
   /// Like [#run()], but tells the calling test's listener, if there is one.
   ProgramRun runForTest() {
-    RunListener listener = RunListener.CURRENT.orElse(RunListener.NONE);
+    listener = RunListener.CURRENT.orElse(RunListener.NONE);
     carrier.onNewThread = listener::onNewThread;
     run();
-    World world = startedWorld;
-    if (world != null && !carrier.isAbandoned() && !outcome().skipped()) {
-      listener.onEnded(world, outcome().faults());
+    if (startedWorld != null && !carrier.isAbandoned() && !outcome().skipped()) {
+      onEnded.accept(outcome().faults());
       if (carrier.failure() != null && thrown() == null && failureDetails == null) {
         listener.onRefused();
       }
@@ -80,6 +84,7 @@ final class ProgramRun {
     Story story = new Story(simulation);
     simulation.observe(story);
     trial.watch().accept(simulation);
+    onEnded = listener.onStarted(simulation);
     World world = new World(simulation, trial.faults(), recorderFactory.apply(simulation));
     startedWorld = world;
     world.run(this::runMain);

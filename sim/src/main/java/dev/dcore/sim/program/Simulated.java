@@ -3,10 +3,12 @@ package dev.dcore.sim.program;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.evidence.Evidence;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.loading.Delegating;
 import dev.dcore.sim.loading.MainMethod;
@@ -114,6 +116,9 @@ public final class Simulated {
 
   /// Much software keeps a date as the nanoseconds since 1970, which overflow in 2262.
   private static final Instant DATE_MAX = Instant.parse("2200-01-01T00:00:00Z");
+
+  /// A campaign keeps every name that [#sometimes] is given.
+  private static final int SITUATIONS_MAX = 1_000;
 
   private Simulated() {}
 
@@ -267,6 +272,28 @@ public final class Simulated {
         throw expired;
       }
       Thread.sleep(Duration.ofNanos(Math.min(leftNanos, POLL_NANOS)));
+    }
+  }
+
+  /// States a situation that the campaign must reach, such as `an order is retried`. The campaign
+  /// fails unless the condition holds at some call in some seed. A single seed or a single shard
+  /// only lists what it has not reached. Both the test and its processes can call this method.
+  ///
+  /// A call that never executes states nothing. To require that a line is reached, also call this
+  /// with `false` at the start of the test.
+  ///
+  /// @throws IllegalArgumentException if the name is blank, or the run has over 1,000 names
+  /// @throws IllegalStateException outside a run
+  public static void sometimes(String situation, boolean holds) {
+    if (situation.isBlank()) {
+      throw new IllegalArgumentException(
+          "a situation needs a name, such as \"an order is retried\"");
+    }
+    Evidence evidence = World.current().evidence();
+    evidence.sometimes(ShownText.of(situation), holds);
+    if (evidence.reached().size() > SITUATIONS_MAX) {
+      throw new IllegalArgumentException(
+          "the run names more than " + SITUATIONS_MAX + " situations: keep ids out of their names");
     }
   }
 

@@ -80,6 +80,7 @@ public final class SimulatedMachine {
   }
 
   /// Sets an environment variable for the next [#start]. By default a process has only `HOSTNAME`.
+  /// In `JAVA_TOOL_OPTIONS`, only `-ea` has an effect: it enables the assertions of jars.
   public SimulatedMachine environment(String variable, String value) {
     environment.put(variable, Objects.requireNonNull(value));
     return this;

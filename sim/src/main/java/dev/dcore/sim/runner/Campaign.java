@@ -58,6 +58,7 @@ public final class Campaign {
             plan.dialect().either("--no-reuse", "-D" + Reuse.PROPERTY + "=false"), this::warn);
     this.runner = new SeedRunner(scope);
     this.findings = new Findings(Findings.Subject.of(plan));
+    findings.limitTo(scope);
   }
 
   /// Runs the campaign. It ends early if a run does not finish and has to be stopped.

@@ -1,9 +1,11 @@
 package dev.dcore.sim.runner;
 
 import dev.dcore.sim.campaign.Plural;
+import dev.dcore.sim.campaign.SeedRunner;
 import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.evidence.Evidence;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.shrink.Attempt;
 import java.util.Collections;
@@ -11,6 +13,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -100,9 +103,7 @@ public final class Findings {
   private final Subject subject;
   private final Map<FaultKind, Integer> faults = new TreeMap<>();
 
-  /// Maps each `sometimes` property to whether it held in any run. Such a property names a
-  /// situation that at least one run is expected to reach.
-  private final Map<String, Boolean> reached = new LinkedHashMap<>();
+  private final Evidence evidence = new Evidence();
 
   private final SortedSet<String> runWarnings =
       new TreeSet<>(Comparator.comparing(Warnings::subject));
@@ -114,16 +115,24 @@ public final class Findings {
   private boolean hasMachines;
   private @Nullable String nondeterminism;
   private boolean incomplete;
+  private boolean isShard;
+  private boolean isSingleSeed;
 
   public Findings(Subject subject) {
     this.subject = subject;
+  }
+
+  /// Records which seeds run. A single seed or a shard need not reach what a whole campaign must.
+  public void limitTo(SeedRunner.Scope scope) {
+    isShard = scope.shard().count() > 1;
+    isSingleSeed = scope.isSingleSeed();
   }
 
   /// Counts a run. If the run failed, the caller must also add a [Failure] with its replay command.
   public void add(RunResult run) {
     add(Totals.of(run));
     hasMachines |= run.hasMachines();
-    addEvents(run.faults(), run.reached());
+    addEvents(run.faults(), run.evidence());
     runWarnings.addAll(run.warnings());
     exemptions.addAll(run.exemptions());
     run.applicationFailures()
@@ -146,7 +155,7 @@ public final class Findings {
   public void add(Findings other) {
     add(other.totals);
     hasMachines |= other.hasMachines;
-    addEvents(other.faults, other.reached);
+    addEvents(other.faults, other.evidence);
     runWarnings.addAll(other.runWarnings);
     exemptions.addAll(other.exemptions);
     other.failures.values().forEach(this::add);
@@ -155,9 +164,9 @@ public final class Findings {
     incomplete |= other.incomplete;
   }
 
-  public void addEvents(Map<FaultKind, Integer> faultCounts, Map<String, Boolean> situations) {
+  public void addEvents(Map<FaultKind, Integer> faultCounts, Evidence more) {
     faultCounts.forEach((kind, times) -> faults.merge(kind, times, Integer::sum));
-    situations.forEach((name, wasReached) -> reached.merge(name, wasReached, Boolean::logicalOr));
+    evidence.add(more);
   }
 
   public void addWarning(String text) {
@@ -190,8 +199,8 @@ public final class Findings {
     return Collections.unmodifiableMap(faults);
   }
 
-  public Map<String, Boolean> reached() {
-    return Collections.unmodifiableMap(reached);
+  public Evidence evidence() {
+    return evidence;
   }
 
   /// Returns the warnings of individual runs, each once.
@@ -237,18 +246,39 @@ public final class Findings {
     return failures.values().stream().mapToLong(each -> each.seeds.size()).sum();
   }
 
-  /// Whether all runs passed. A campaign also fails if it is incomplete, if a seed is not
-  /// reproducible, or if the user requested faults and none occurred.
+  /// Returns why the runs have tested too little to pass, although none has failed. A shard leaves
+  /// this verdict to the merge.
+  public Optional<String> whyVacuous() {
+    if (isShard || incomplete || failed() > 0 || totals.runs() == 0) {
+      return Optional.empty();
+    } else if (totals.skipped() == totals.runs()) {
+      // JUnit reports such a test as skipped.
+      return subject.dialect == Dialect.COMMAND
+          ? Optional.of("assumptions skipped every seed")
+          : Optional.empty();
+    }
+    List<String> unreached = new Gaps(this).unreached();
+    return unreached.isEmpty() || isSingleSeed || !subject.isProgram()
+        ? Optional.empty()
+        : Optional.of(
+            "no seed reached \""
+                + unreached.getFirst()
+                + "\": run more seeds, or change the workload");
+  }
+
+  /// Whether all runs passed. A campaign also fails if it is incomplete or [vacuous][#whyVacuous],
+  /// if a seed is not reproducible, or if the user requested faults and none occurred.
   public boolean passed() {
     return failed() == 0
         && !incomplete
+        && whyVacuous().isEmpty()
         && nondeterminism == null
         && warnings().stream().noneMatch(Warning::fatal);
   }
 
   public List<Warning> warnings() {
     return Stream.concat(
-            new Gaps(this).noFaultsWarning().stream(),
+            new Gaps(this).warnings().stream(),
             runWarnings.stream().map(text -> new Warning(text, false)))
         .toList();
   }

@@ -71,7 +71,7 @@ public final class FindingsText {
 
   /// Returns the reasons why the result cannot be trusted, or an empty string.
   public String inconclusiveReasons() {
-    StringBuilder text = new StringBuilder();
+    StringBuilder text = new StringBuilder(vacuity());
     for (Findings.Warning warning : findings.warnings()) {
       if (warning.fatal()) {
         text.append("\nInconclusive, because the requested faults did not occur: ")
@@ -85,6 +85,11 @@ public final class FindingsText {
           .append('\n');
     }
     return text.toString();
+  }
+
+  /// Formats [Findings#whyVacuous], or returns an empty string.
+  public String vacuity() {
+    return findings.whyVacuous().map(why -> "\nInconclusive, because " + why + "\n").orElse("");
   }
 
   /// Formats a run's outcome and the events that led to it.

@@ -1,11 +1,14 @@
 package dev.dcore.sim.runner;
 
 import dev.dcore.sim.campaign.Plural;
+import dev.dcore.sim.evidence.EvidenceText;
 import dev.dcore.sim.threads.races.Race;
 import dev.dcore.sim.threads.races.RaceOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// What the runs of a campaign did not test.
 public final class Gaps {
@@ -23,9 +26,23 @@ public final class Gaps {
     this.totals = findings.totals();
   }
 
+  /// Returns the warnings about the runs as a whole.
+  public List<Findings.Warning> warnings() {
+    return Stream.concat(noFaultsWarning().stream(), noSuccessWarning().stream()).toList();
+  }
+
+  public Optional<Findings.Warning> noSuccessWarning() {
+    return findings.failed() == 0 && findings.evidence().hasOnlyFailedRequests()
+        ? Optional.of(
+            new Findings.Warning(
+                "no request succeeded, so the assertions may have checked nothing: replay one seed to see why",
+                false))
+        : Optional.empty();
+  }
+
   /// Returns a warning if fault injection was enabled but the runs passed without any fault taking
   /// effect. In a campaign of only a few seeds, this can happen by chance.
-  Optional<Findings.Warning> noFaultsWarning() {
+  private Optional<Findings.Warning> noFaultsWarning() {
     if (totals.runs() == totals.skipped()
         || findings.failed() > 0
         || !expectsFaults()
@@ -59,8 +76,9 @@ public final class Gaps {
   }
 
   public List<String> unreached() {
-    return findings.reached().keySet().stream()
-        .filter(each -> !findings.reached().getOrDefault(each, false))
+    return findings.evidence().reached().entrySet().stream()
+        .filter(each -> !each.getValue())
+        .map(Map.Entry::getKey)
         .toList();
   }
 
@@ -103,9 +121,11 @@ public final class Gaps {
     return gaps;
   }
 
-  /// Returns the report lines that list what the runs did not cover.
+  /// Returns the report lines that list what the runs did and did not cover.
   public String text() {
-    StringBuilder text = new StringBuilder();
+    StringBuilder text =
+        new StringBuilder(
+            findings.subject().isProgram() ? EvidenceText.of(findings.evidence()) : "");
     unreached().forEach(each -> text.append("  never reached: ").append(each).append('\n'));
     if (!unexplored().isEmpty()) {
       text.append("  not explored: ").append(String.join("; ", unexplored())).append('\n');

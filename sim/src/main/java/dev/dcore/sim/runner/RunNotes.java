@@ -1,28 +1,33 @@
 package dev.dcore.sim.runner;
 
 import dev.dcore.kernel.monitoring.TraceEvent;
+import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.evidence.Evidence;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.story.ApplicationFailure;
 import dev.dcore.sim.story.Caveat;
+import dev.dcore.sim.story.RunEnded;
 import dev.dcore.sim.story.Unexplored;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /// Observes one run of a program, and collects what its outcome does not say.
-final class RunNotes implements Observer {
+public final class RunNotes implements Observer {
   private final Queue<String> applicationFailures = new ConcurrentLinkedQueue<>();
   private final Queue<String> warnings = new ConcurrentLinkedQueue<>();
   private final Queue<String> exemptions = new ConcurrentLinkedQueue<>();
   private volatile @Nullable Simulation simulation;
+  private volatile Evidence evidence = new Evidence();
 
   /// Begins to observe a simulation that has not started yet.
-  void watch(Simulation next) {
+  public void watch(Simulation next) {
     simulation = next;
     next.observe(Observer.both(next.observer(), this));
   }
@@ -40,6 +45,8 @@ final class RunNotes implements Observer {
       warnings.add(message);
     } else if (event instanceof Unexplored(String gap)) {
       exemptions.add(gap);
+    } else if (event instanceof RunEnded end) {
+      evidence = end.evidence();
     } else if (event instanceof ApplicationFailure(String message)) {
       applicationFailures.add(message);
     }
@@ -48,6 +55,21 @@ final class RunNotes implements Observer {
   long virtualNanos() {
     Simulation watched = simulation;
     return watched == null ? 0 : watched.queue().nowNanos();
+  }
+
+  /// Returns the result of a run whose verdict is left to the test that started it.
+  public RunResult result(Map<FaultKind, Integer> faults) {
+    Simulation ended = Objects.requireNonNull(simulation);
+    return result(
+        ended.seed(),
+        new Simulated.Outcome(
+            "",
+            "",
+            ended.traceHash(),
+            virtualNanos(),
+            ended.queue().executed(),
+            faults,
+            List.of()));
   }
 
   /// Combines the notes with the run's outcome.
@@ -67,6 +89,6 @@ final class RunNotes implements Observer {
         List.copyOf(warnings),
         List.copyOf(exemptions),
         outcome.lately(),
-        Collections.emptyMap());
+        evidence);
   }
 }

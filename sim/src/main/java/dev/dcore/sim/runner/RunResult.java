@@ -1,6 +1,7 @@
 package dev.dcore.sim.runner;
 
 import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.evidence.Evidence;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param warnings conditions that may have hidden a bug
 /// @param exemptions what the run did not explore because it met exempt classes
 /// @param recentEvents the last events, one per line
-/// @param reached for each `sometimes` property, whether it ever held in this run
+/// @param evidence what the run has tested
 public record RunResult(
     long seed,
     @Nullable String why,
@@ -34,7 +35,7 @@ public record RunResult(
     List<String> warnings,
     List<String> exemptions,
     List<String> recentEvents,
-    Map<String, Boolean> reached) {
+    Evidence evidence) {
   /// Creates a result that has only a verdict, with no trace or statistics.
   public static RunResult of(long seed, @Nullable String why) {
     return new RunResult(
@@ -50,7 +51,7 @@ public record RunResult(
         List.of(),
         List.of(),
         List.of(),
-        Collections.emptyMap());
+        new Evidence());
   }
 
   public boolean passed() {
@@ -93,7 +94,7 @@ public record RunResult(
         warnings,
         exemptions,
         recentEvents,
-        reached);
+        evidence);
   }
 
   /// Whether another run of the same seed had the same result and trace. A run that was stopped

@@ -76,6 +76,7 @@ public final class IpNetwork {
 
   private Tap tap = (_, _, _, _, _, _) -> {};
   private Predicate<Connection> replyLoss = _ -> false;
+  private CallObserver calls = new CallObserver() {};
   private int nextEphemeralOffset;
 
   public IpNetwork(EventQueue queue, SimNetwork links, Choices choices) {
@@ -94,6 +95,21 @@ public final class IpNetwork {
 
   public void tap(Tap next) {
     tap = next;
+  }
+
+  public void observeCalls(CallObserver next) {
+    calls = next;
+  }
+
+  CallObserver calls() {
+    return calls;
+  }
+
+  /// Reports the answer to a SYN. A refusal at an ephemeral port says nothing about other seeds.
+  void onHandshake(int server, int port, boolean accepted) {
+    if (isProcessMachine(server) && (accepted || port < EPHEMERAL_FIRST)) {
+      calls.onConnection(hostOf(server).name, port, accepted);
+    }
   }
 
   public NameService names() {

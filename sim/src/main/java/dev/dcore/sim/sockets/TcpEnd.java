@@ -86,6 +86,9 @@ final class TcpEnd {
   /// The handle through which faults break the connection; null if both ends are on the same host.
   private @Nullable Connection connection;
 
+  /// Null except at the client's end of an accepted connection.
+  private @Nullable HttpReader http;
+
   private int sendBufferBytes;
   private int receiveBufferBytes;
 
@@ -267,6 +270,9 @@ final class TcpEnd {
     if (count > 0 && peer != null) {
       nextWriteIsReply = isServerEnd;
       peer.onRead(count);
+      if (http != null) {
+        http.responses.accept(into, offset, count);
+      }
     } else if (inputEnded || (writeFailed && !readFailed && !owner.host().isShared())) {
       return -1;
     } else if (failure != null) {
@@ -286,6 +292,9 @@ final class TcpEnd {
     int count = Math.min(length, windowBytes());
     unreadBytes += count;
     Home.onEmitted("sends", from, offset, count);
+    if (http != null) {
+      http.requests.accept(from, offset, count);
+    }
     if (nextWriteIsReply && count > 0) {
       nextWriteIsReply = false;
       if (connection != null && network.losesReply(connection)) {
@@ -547,6 +556,7 @@ final class TcpEnd {
   private void onSynArrived() {
     Backlog listener = listener();
     if (listener == null || !listener.listensAt(remote)) {
+      network.onHandshake(otherMachine(), remote.getPort(), false);
       long delay = network.delayNanos(otherMachine(), owner.machine(), 0);
       network.queue().in(delay, () -> drop(Failure.REFUSED));
       return;
@@ -558,6 +568,8 @@ final class TcpEnd {
     server.connection = connection;
     peer = server;
     server.peer = this;
+    network.onHandshake(otherMachine(), remote.getPort(), true);
+    http = new HttpReader(server.owner.host().name, network.calls());
     server.isServerEnd = true;
     server.holdsPort = true;
     server.established = true;

@@ -45,6 +45,7 @@ public final class ResultJson {
         .with("verified", totals.verified())
         .with("unexplored", gaps.unexplored())
         .with("unreached", gaps.unreached())
+        .with("evidence", EvidenceJson.of(findings.evidence()))
         .with("failed", findings.failures().stream().map(ResultJson::failure).toList());
   }
 

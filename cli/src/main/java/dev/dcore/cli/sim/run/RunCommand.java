@@ -10,6 +10,7 @@ import dev.dcore.cli.sim.options.FaultOptions;
 import dev.dcore.cli.sim.options.GuidedOptions;
 import dev.dcore.cli.sim.options.ShrinkOptions;
 import dev.dcore.cli.sim.options.Surprises;
+import dev.dcore.cli.sim.reports.EvidenceJson;
 import dev.dcore.cli.sim.reports.GuidedReport;
 import dev.dcore.cli.sim.reports.ReportFile;
 import dev.dcore.cli.sim.reports.ResultJson;
@@ -29,6 +30,7 @@ import dev.dcore.sim.guided.Variant;
 import dev.dcore.sim.runner.Campaign;
 import dev.dcore.sim.runner.Dialect;
 import dev.dcore.sim.runner.Findings;
+import dev.dcore.sim.runner.FindingsText;
 import dev.dcore.sim.runner.Gaps;
 import dev.dcore.sim.runner.RunLimit;
 import dev.dcore.sim.runner.Shrunk;
@@ -42,6 +44,7 @@ import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -251,6 +254,32 @@ public final class RunCommand implements Callable<Integer> {
     return noReuse ? loaded.target().withoutReuse() : loaded.target();
   }
 
+  /// Prints the result of a guided search in which no run failed, and returns the exit code.
+  private int printWithoutFailure(
+      GuidedReport search, TargetPlan plan, String name, Findings findings) throws CommandFailed {
+    Gaps gaps = new Gaps(findings);
+    List<String> warnings = new ArrayList<>(findings.runWarnings());
+    gaps.noSuccessWarning().ifPresent(warning -> warnings.add(warning.text()));
+    warnings.forEach(Warnings::print);
+    JsonObject json =
+        new JsonObject()
+            .with("file", name)
+            .with("unreached", gaps.unreached())
+            .with("unexplored", gaps.unexplored())
+            .with("evidence", EvidenceJson.of(findings.evidence()))
+            .with("warnings", warnings);
+    SimReport result =
+        search
+            .report(plan.subject(), json)
+            .withVerdict(findings.whyVacuous().isEmpty())
+            .append(gaps.text() + new FindingsText(findings).vacuity());
+    shrinking.print(output, result, null, "no run failed");
+    if (report != null) {
+      System.err.println("dcore: " + report + " was not written: no run failed");
+    }
+    return result.exitCode();
+  }
+
   /// Runs a coverage-guided search for a failure (`--guided`), and returns the exit code.
   private int search(SourceFile loaded, TargetPlan plan) throws CommandFailed {
     GuidedReport search;
@@ -270,20 +299,7 @@ public final class RunCommand implements Callable<Integer> {
     String name = loaded.source().name();
     Variant failingVariant = search.status().failure().orElse(null);
     if (failingVariant == null) {
-      findings.runWarnings().forEach(Warnings::print);
-      Gaps gaps = new Gaps(findings);
-      JsonObject json =
-          new JsonObject()
-              .with("file", name)
-              .with("unreached", gaps.unreached())
-              .with("unexplored", gaps.unexplored())
-              .with("warnings", findings.runWarnings());
-      SimReport passed = search.report(plan.subject(), json).append(gaps.text());
-      shrinking.print(output, passed, null, "no run failed");
-      if (report != null) {
-        System.err.println("dcore: " + report + " was not written: no run failed");
-      }
-      return 0;
+      return printWithoutFailure(search, plan, name, findings);
     }
     // Replay the failure. Its forks are the times at which the search reseeded the random choices.
     TargetPlan forked = plan.withForks(failingVariant.forks());

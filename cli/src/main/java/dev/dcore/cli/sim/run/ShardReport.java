@@ -2,12 +2,14 @@ package dev.dcore.cli.sim.run;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.dcore.cli.sim.reports.EvidenceJson;
 import dev.dcore.cli.sim.source.CompiledSource;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.sim.campaign.Origin;
 import dev.dcore.sim.campaign.SeedRunner;
 import dev.dcore.sim.campaign.Shard;
 import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.evidence.Evidence;
 import dev.dcore.sim.runner.Dialect;
 import dev.dcore.sim.runner.Findings;
 import dev.dcore.sim.runner.Restarts;
@@ -18,7 +20,6 @@ import dev.dcore.sim.runner.Totals;
 import dev.dcore.sim.runtime.Preemption;
 import java.io.IOException;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -85,7 +86,7 @@ record ShardReport(
         .with("faultsWanted", findings.subject().faultsWanted())
         .with("faultsNamed", findings.subject().faultsNamed())
         .with("preemption", findings.subject().preemption().name())
-        .with("reached", findings.reached())
+        .with("reached", findings.evidence().reached())
         .with("warnings", findings.runWarnings())
         .with("exemptions", findings.exemptions())
         .with("shortest", shortest(findings));
@@ -166,7 +167,7 @@ record ShardReport(
     }
     shard.texts("warnings").forEach(findings::addWarning);
     shard.textsOrNone("exemptions").forEach(findings::addExemption);
-    findings.addEvents(readFaults(json.object("faults")), readReached(shard.object("reached")));
+    findings.addEvents(readFaults(json.object("faults")), EvidenceJson.read(json));
     for (JsonObject each : json.list("restarts")) {
       findings.add(new Restarts(each.exact("why"), each.number("times"), readSeeds(each)));
     }
@@ -196,14 +197,6 @@ record ShardReport(
     return faults;
   }
 
-  private static Map<String, Boolean> readReached(JsonObject json) throws IOException {
-    Map<String, Boolean> reached = new LinkedHashMap<>();
-    for (String situation : json.keySet()) {
-      reached.put(situation, json.flag(situation));
-    }
-    return reached;
-  }
-
   private static Findings.Example readExample(JsonObject json, long seed) throws IOException {
     String details = json.get("details") == null ? "" : json.exact("details");
     long nanos = Math.round(seconds(json, "virtualSeconds") * 1e9);
@@ -221,7 +214,7 @@ record ShardReport(
             List.of(),
             List.of(),
             json.textsOrNone("events"),
-            Map.of()),
+            new Evidence()),
         json.exact("replay"));
   }
 

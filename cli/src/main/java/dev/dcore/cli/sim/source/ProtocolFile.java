@@ -6,6 +6,7 @@ import dev.dcore.sim.check.CheckResult;
 import dev.dcore.sim.check.Effort;
 import dev.dcore.sim.check.NotCheckable;
 import dev.dcore.sim.check.SearchProgress;
+import dev.dcore.sim.evidence.Evidence;
 import dev.dcore.sim.loading.Delegating;
 import dev.dcore.sim.runner.RunResult;
 import dev.dcore.sim.runner.RunStopped;
@@ -227,6 +228,8 @@ public record ProtocolFile(CompiledSource source, Method simulate) implements So
     if (failure == null) {
       trial.choices().warnIfStale();
     }
+    Evidence evidence = new Evidence();
+    cluster.reached().forEach(evidence::sometimes);
     return new RunResult(
         trial.seed(),
         failure,
@@ -240,7 +243,7 @@ public record ProtocolFile(CompiledSource source, Method simulate) implements So
         List.of(),
         List.of(),
         cluster.lately(),
-        cluster.reached());
+        evidence);
   }
 
   private String describeFailure(Throwable thrown) {

@@ -1,0 +1,45 @@
+package dev.dcore.cli.sim.reports;
+
+import dev.dcore.node.admin.JsonObject;
+import dev.dcore.sim.evidence.Count;
+import dev.dcore.sim.evidence.Evidence;
+import java.io.IOException;
+import java.util.function.BiConsumer;
+
+/// Writes a campaign's [Evidence] as JSON, and reads it from the result of a shard.
+public final class EvidenceJson {
+  private EvidenceJson() {}
+
+  public static JsonObject of(Evidence evidence) {
+    JsonObject json = new JsonObject();
+    for (Count count : Count.values()) {
+      json.put(count.field(), evidence.total(count));
+    }
+    return json.with("calls", evidence.calls()).with("places", evidence.places());
+  }
+
+  /// A result of release 0.5 has only the situations that were reached.
+  public static Evidence read(JsonObject result) throws IOException {
+    Evidence evidence = new Evidence();
+    readFlags(result.object("shard").object("reached"), evidence::sometimes);
+    if (result.containsKey("evidence")) {
+      JsonObject json = result.object("evidence");
+      for (Count count : Count.values()) {
+        evidence.count(count, json.number(count.field()));
+      }
+      readFlags(json.object("calls"), evidence::call);
+      JsonObject places = json.object("places");
+      for (String place : places.keySet()) {
+        readFlags(places.object(place), (fault, struck) -> evidence.place(place, fault, struck));
+      }
+    }
+    return evidence;
+  }
+
+  private static void readFlags(JsonObject json, BiConsumer<String, Boolean> action)
+      throws IOException {
+    for (String name : json.keySet()) {
+      action.accept(name, json.flag(name));
+    }
+  }
+}
