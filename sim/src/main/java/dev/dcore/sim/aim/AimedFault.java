@@ -8,16 +8,16 @@ import java.util.Locale;
 /// What can go wrong at a [Place]. Crashes and pauses strike the caller, unless they name the
 /// server.
 enum AimedFault {
-  LOST_REQUEST(Family.ERROR, 0.4),
+  LOST_REQUEST(Family.ERROR, 0.25),
   LOST_REPLY(Family.ERROR, 1),
-  FAILED_SYNC(Family.ERROR, 0.3),
-  LATE_REQUEST(Family.STALL, 0.5),
-  LATE_REPLY(Family.STALL, 0.5),
+  FAILED_SYNC(Family.ERROR, 0.12),
+  LATE_REQUEST(Family.DELAY, 1),
+  LATE_REPLY(Family.DELAY, 0.7),
   STALLED_REPLY(Family.STALL, 1),
   CRASH_BEFORE(Family.CRASH, 0.4),
   CRASH_AFTER(Family.CRASH, 1),
-  SERVER_CRASH_HALFWAY(Family.CRASH, 0.4),
-  SERVER_CRASH_AFTER(Family.CRASH, 0.6),
+  SERVER_CRASH_HALFWAY(Family.CRASH, 1),
+  SERVER_CRASH_AFTER(Family.CRASH, 0.5),
   PAUSE_BEFORE(Family.ABSENCE, 1),
   PAUSE_AFTER(Family.ABSENCE, 1),
   PARTITION(Family.ABSENCE, 0.5);
@@ -26,10 +26,12 @@ enum AimedFault {
   enum Family {
     /// The caller gets an error at once.
     ERROR(Duration.ofMillis(700), 1),
+    /// Other calls overtake this one.
+    DELAY(Duration.ofSeconds(2), 0.2),
     /// The caller waits until its timeout.
     STALL(Duration.ofSeconds(2), 0.3),
     /// A process restarts, which takes real processor time.
-    CRASH(Duration.ofSeconds(5), 1),
+    CRASH(Duration.ofSeconds(5), 0.8),
     /// A machine is away until its leases expire.
     ABSENCE(Duration.ofSeconds(8), 0.15);
 
@@ -43,10 +45,6 @@ enum AimedFault {
     Family(Duration interval, double firstVisitShare) {
       this.interval = interval;
       this.firstVisitShare = firstVisitShare;
-    }
-
-    boolean stopsMachine() {
-      return this == CRASH || this == ABSENCE;
     }
   }
 

@@ -59,6 +59,8 @@ public final class AimedFaults implements Exchange.Listener {
   private static final List<AimedFault> AT_STATEMENT =
       List.of(PAUSE_AFTER, STALLED_REPLY, LATE_REPLY);
 
+  private static final double MINOR_IMPORTANCE = 0.15;
+
   private final Simulation simulation;
   private final FaultChoice faults;
   private final IpNetwork network;
@@ -107,7 +109,7 @@ public final class AimedFaults implements Exchange.Listener {
         && faults.kinds().isEmpty()
         && faults.strength() != FaultChoice.Strength.HEAVY
         && selection.hasTargets()
-        && injector.headStartElapsed() < 1;
+        && injector.hasHeadStart();
   }
 
   boolean usesDisk(String machine) {
@@ -155,7 +157,7 @@ public final class AimedFaults implements Exchange.Listener {
       if (period != null
           && period.allows(fault)
           && canStrike(machine.index(), fault)
-          && selection.visit(place, fault, period) instanceof Strike strike) {
+          && selection.visit(place, fault, 1, period) instanceof Strike strike) {
         if (fault == FAILED_SYNC) {
           period.failSync(strike, machine);
         } else {
@@ -193,6 +195,7 @@ public final class AimedFaults implements Exchange.Listener {
       int server = connection.serverMachine();
       this.isToDatabase = server != IpNetwork.OUTSIDE && databases.get(server);
       this.place = place("sends", detail, " to ");
+      place.onRequest(connection);
     }
 
     private Place place(String verb, String what, String preposition) {
@@ -204,6 +207,7 @@ public final class AimedFaults implements Exchange.Listener {
     @Override
     public void onCommit() {
       hasCommitted = true;
+      place.leadsToCommit = true;
       place = place("commits", frames.isEmpty() ? detail : "a transaction", " on ");
       offer(AT_COMMIT);
     }
@@ -229,11 +233,27 @@ public final class AimedFaults implements Exchange.Listener {
         if (period != null
             && period.allows(fault)
             && isPossible(fault)
-            && selection.visit(place, fault, period) instanceof Strike strike) {
+            && selection.visit(place, fault, importance(fault), period) instanceof Strike strike) {
           inject(period, strike);
           return;
         }
       }
+    }
+
+    private double importance(AimedFault fault) {
+      if (isToDatabase && !hasCommitted && !place.leadsToCommit) {
+        // Delaying a transaction's commit does all that delaying one of its statements does.
+        return fault.family == AimedFault.Family.DELAY ? MINOR_IMPORTANCE / 5 : MINOR_IMPORTANCE;
+      }
+      return switch (fault) {
+        // A late request matters most if another can overtake it.
+        case LATE_REQUEST -> place.isConcurrent ? 2 : 0.4;
+        // The processes hardly notice what happens to the test's connections.
+        case LOST_REQUEST, LOST_REPLY -> connection.clientMachine() == IpNetwork.OUTSIDE ? 0.4 : 1;
+        // HTTP libraries notice a truncated reply.
+        case SERVER_CRASH_HALFWAY -> Places.isHttp(detail) ? MINOR_IMPORTANCE : 1;
+        default -> 1;
+      };
     }
 
     private boolean isPossible(AimedFault fault) {

@@ -25,7 +25,7 @@ final class Injector {
   /// A supervisor's quick restart. Random crashes provide the long outages.
   private static final Range DOWNTIME = new Range(300, 1_500);
 
-  private static final Range DELAY = new Range(500, 12_000);
+  private static final Range DELAY = new Range(700, 8_000);
 
   /// Long enough for typical leases to expire.
   private static final Range ABSENCE = new Range(4_000, 16_000);
@@ -44,6 +44,8 @@ final class Injector {
   private final long lastNanos;
   private final List<Runnable> repairs = new ArrayList<>();
   private long awayUntilNanos = -1;
+  private long delayedUntilNanos;
+  private boolean hasStalled;
   private boolean healed;
 
   /// The aimed fault that the schedule is injecting at this moment.
@@ -79,9 +81,19 @@ final class Injector {
         / Math.clamp((lastNanos - beginNanos) * 2.0 / 3, 1, HEAD_START_NANOS_MAX);
   }
 
-  /// Whether an aimed fault is keeping a machine away. The others should then be able to take over.
-  boolean isMachineAway() {
-    return now() <= awayUntilNanos;
+  /// The head start does not end once a reply has stalled, because a restart would hide a hang.
+  boolean hasHeadStart() {
+    return hasStalled || headStartElapsed() < 1;
+  }
+
+  /// Whether a similar fault is in progress. While one machine is away, the others must be free to
+  /// take over. While one call is late, the others must be free to overtake it.
+  boolean isBusy(AimedFault.Family family) {
+    return switch (family) {
+      case CRASH, ABSENCE -> now() <= awayUntilNanos;
+      case DELAY, STALL -> now() < delayedUntilNanos;
+      case ERROR -> false;
+    };
   }
 
   // ----------------------------------------------------------------------------------- connections
@@ -98,6 +110,7 @@ final class Injector {
   void delay(Strike strike, Connection connection, String what) {
     long nanos = nanos(strike, DELAY);
     report(strike, Fault.NETWORK, "the " + what + " is delayed", nanos);
+    delayedUntilNanos = now() + nanos;
     connection.discard();
     repairAfter(nanos, connection::forward);
   }
@@ -107,6 +120,7 @@ final class Injector {
   void stall(Strike strike, Connection connection) {
     String words = "the reply stalls halfway, and " + connection + " is dropped silently";
     report(strike, Fault.NETWORK, words, 0);
+    hasStalled = true;
     connection.stallReply();
     repairs.add(connection::reject);
   }
@@ -163,7 +177,7 @@ final class Injector {
   }
 
   private static Fault withPlace(Strike strike, Fault fault) {
-    String words = strike.fault().moment() + " " + strike.place().name() + ", " + fault.words();
+    String words = strike.fault().moment() + " " + strike.place().name + ", " + fault.words();
     return new Fault(fault.victim(), fault.kind(), words, fault.nanos());
   }
 

@@ -57,6 +57,11 @@ final class Places {
         : command.group(command.group(2) != null ? 2 : 3);
   }
 
+  /// Whether a result of [#describe] is an HTTP method and path.
+  static boolean isHttp(String request) {
+    return request.contains(" /");
+  }
+
   /// Masks each word of a path that contains a digit.
   static String withoutIds(String path) {
     return ID.matcher(path).replaceAll("*");

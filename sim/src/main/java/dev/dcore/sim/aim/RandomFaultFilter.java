@@ -8,9 +8,7 @@ import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.sockets.IpNetwork;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,17 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// shown until it can. Seeds that aim give its slot to another kind, and skip outages during the
 /// head start of the aimed faults. Both changes are surprises, so a saved run keeps its faults.
 public final class RandomFaultFilter implements FaultSchedule.Filter {
-  private static final Set<FaultKind> OUTAGES =
-      EnumSet.of(
-          FaultKind.CRASH,
-          FaultKind.POWER_LOSS,
-          FaultKind.POWER_LOSS_OF_ALL,
-          FaultKind.PAUSE,
-          FaultKind.SUSPEND,
-          FaultKind.PARTITION,
-          FaultKind.ONE_WAY_CUT,
-          FaultKind.DEAF_OR_MUTE);
-
   private record Hidden(FaultKind kind, Fault fault, long endNanos) {}
 
   private final Simulation simulation;
@@ -62,8 +49,23 @@ public final class RandomFaultFilter implements FaultSchedule.Filter {
               ? useful.get(slot.choice("by").below(useful.size()))
               : drawn;
     }
-    boolean waits = OUTAGES.contains(kind) && aimed.haveHeadStart();
-    return waits && slot.choice("skipped").chance(1) ? null : kind;
+    return skips(kind, slot) ? null : kind;
+  }
+
+  /// Decides whether a random fault that is about to strike gives way to the aimed ones.
+  ///
+  /// @param draws the draws of that fault
+  public boolean skips(FaultKind kind, Choices draws) {
+    double probability =
+        switch (kind) {
+          case CRASH, POWER_LOSS, POWER_LOSS_OF_ALL, PAUSE, SUSPEND -> 1;
+          case PARTITION, ONE_WAY_CUT, DEAF_OR_MUTE -> 1;
+          // These also stop the program, but no aimed fault takes their place.
+          case LEAVE, DISK_STALLS, DISK_FAILURES, DISK_FULL -> 0.6;
+          case LOSS, DNS_FAILURE, SLOW_DNS -> 0.6;
+          default -> 0;
+        };
+    return aimed.haveHeadStart() && !hasNodes() && draws.choice("skipped").chance(probability);
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.dcore.sim.aim;
 
 import static dev.dcore.sim.aim.AimedFault.Family.ABSENCE;
 import static dev.dcore.sim.aim.AimedFault.Family.CRASH;
+import static dev.dcore.sim.aim.AimedFault.Family.DELAY;
 import static dev.dcore.sim.aim.AimedFault.Family.ERROR;
 import static dev.dcore.sim.aim.AimedFault.Family.STALL;
 
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which visits to a place meet which fault. A run knows neither the places that are still
@@ -36,14 +38,17 @@ final class Selection {
   /// is coprime to that of the preemption strategies, so 20 seeds have every combination.
   private static final List<List<Family>> PREFERENCES =
       List.of(
-          List.of(CRASH, ERROR, STALL, ABSENCE),
-          List.of(STALL, ERROR, ABSENCE, CRASH),
-          List.of(CRASH, ABSENCE, ERROR, STALL),
-          List.of(ERROR, STALL, CRASH, ABSENCE),
-          List.of(ABSENCE, STALL, CRASH, ERROR));
+          List.of(CRASH, ERROR, ABSENCE, STALL, DELAY),
+          List.of(DELAY, ERROR, ABSENCE, CRASH, STALL),
+          List.of(CRASH, ABSENCE, ERROR, DELAY, STALL),
+          List.of(DELAY, STALL, ERROR, CRASH, ABSENCE),
+          List.of(STALL, ABSENCE, CRASH, ERROR, DELAY));
 
   /// How much attention the first and the second family get.
-  private static final List<Double> SHARES = List.of(1.0, 0.5);
+  private static final List<Double> SHARES = List.of(1.0, 0.7);
+
+  /// Errors cost no time, so every seed has some.
+  private static final double MINOR_ERROR_SHARE = 0.6;
 
   /// Irrational fractions of 2^64. Their multiples spread evenly, also if only every fifth is used.
   private static final long FIRST_VISIT_STEP = 0xB93E_4B8B_8CA8_7F37L;
@@ -57,7 +62,7 @@ final class Selection {
   private static final int BACKOFF = 4;
 
   /// How many faults a family may be ahead of its rate, at a place that it has not struck yet.
-  /// Other places get half of that.
+  /// Other places get one less, and a fault that repeats itself gets one.
   private static final int BURST = 4;
 
   /// The probability that an error also strikes the next visit, which is often the retry.
@@ -76,12 +81,13 @@ final class Selection {
     final Choice strikes;
 
     final Choice random;
+    double weight;
     long visits;
     long lastStruckVisit;
     int timesStruck;
 
     Target(Place place, AimedFault fault) {
-      label = place.id() + "/" + fault.toString().replace(' ', '-');
+      label = place.id + "/" + fault.toString().replace(' ', '-');
       strikes = simulation.choices("chaos").of("aim").choice(label);
       random = simulation.choices("aim").choice(label);
     }
@@ -136,41 +142,47 @@ final class Selection {
   }
 
   /// Counts an opportunity for the fault, and returns null unless it strikes.
-  @Nullable Strike visit(Place place, AimedFault fault, Injector period) {
+  ///
+  /// @param importance usually 1; low if the same fault at another place would show the same bugs
+  @Nullable Strike visit(Place place, AimedFault fault, double importance, Injector period) {
     Budget budget = budgets.computeIfAbsent(fault.family, _ -> new Budget());
     Target target =
         targets
-            .computeIfAbsent(place.id(), _ -> new EnumMap<>(AimedFault.class))
+            .computeIfAbsent(place.id, _ -> new EnumMap<>(AimedFault.class))
             .computeIfAbsent(fault, _ -> new Target(place, fault));
     target.visits++;
     if (target.visits == 1) {
-      evidence.place(place.name(), fault.toString(), false);
-    } else if (target.visits == 2) {
-      budget.weight += fault.weight;
+      evidence.place(place.name, fault.toString(), false);
     }
+    double weight = fault.weight * importance;
+    if (target.visits > 1) {
+      budget.weight += weight - (target.visits == 2 ? 0 : target.weight);
+    }
+    target.weight = weight;
     boolean isDue = simulation.log().isRestricted() || isDue(place, fault, target, budget, period);
     if (!target.strikes.chance(isDue ? 1 : 0)) {
       return null;
     }
     target.timesStruck++;
     target.lastStruckVisit = target.visits;
-    budget.struckPlaces.add(place.id());
+    budget.struckPlaces.add(place.id);
     budget.refilledNanos = Math.max(now(), budget.refilledNanos) + fault.family.interval.toNanos();
-    evidence.place(place.name(), fault.toString(), true);
+    evidence.place(place.name, fault.toString(), true);
     return new Strike(place, fault, target.label + "-" + target.visits);
   }
 
   private boolean isDue(
       Place place, AimedFault fault, Target target, Budget budget, Injector period) {
     Family family = fault.family;
-    double share = share(family) * fault.weight * intensity();
-    if (share == 0 || (family.stopsMachine() && period.isMachineAway())) {
+    double share = share(family, period) * intensity();
+    if (share == 0 || period.isBusy(family)) {
       return false;
     }
     double debt =
         Math.max(0, budget.refilledNanos - now()) / (family.interval.toNanos() * intensity());
     if (target.visits == 1) {
-      double chance = Math.min(1, share) * family.firstVisitShare * (isPaced ? 0.5 : 1);
+      double chance =
+          Math.min(1, share * target.weight) * family.firstVisitShare * (isPaced ? 0.5 : 1);
       return target.quantile(FIRST_VISIT_STEP) < chance / StrictMath.pow(2, Math.max(0, debt - 1));
     }
     long waited = target.visits - Math.max(1, target.lastStruckVisit);
@@ -178,30 +190,47 @@ final class Selection {
       return target.random.chance(RETRY_PROBABILITY);
     }
     // With this window, about one fault strikes in each pass through the program's places.
-    double window = Math.max(VISITS_MIN, budget.weight) / share;
+    double window =
+        Math.max(VISITS_MIN / StrictMath.sqrt(target.weight), budget.weight / target.weight)
+            / share;
     double quantile = target.quantile(LATER_VISIT_STEP);
     double dueAfter =
         target.timesStruck == 0
             ? window * quantile
             : window * (0.5 + quantile) * StrictMath.pow(BACKOFF, target.timesStruck - 1);
+    int burst =
+        target.timesStruck > 0 ? 1 : budget.struckPlaces.contains(place.id) ? BURST - 1 : BURST;
     if (waited < dueAfter
-        || debt + 1 > (budget.struckPlaces.contains(place.id()) ? BURST / 2 : BURST)
-        || (isPaced && period.headStartElapsed() < quantile)) {
+        || debt >= burst
+        || (isPaced
+            && family != ERROR
+            && period.headStartElapsed() < Math.min(1, quantile / target.weight))) {
       return false;
     }
     // An overdue fault would otherwise always strike the first visit of a burst.
     return waited < dueAfter + 1 || target.random.chance(0.5);
   }
 
-  private double share(Family family) {
+  private double share(Family family, Injector period) {
     int rank = 0;
     for (Family each : PREFERENCES.get(Math.floorMod(turn, PREFERENCES.size()))) {
       if (each == family) {
         break;
       }
-      rank += budgets.containsKey(each) ? 1 : 0;
+      rank += budgets.containsKey(each) || mayStillCome(each, period) ? 1 : 0;
     }
-    return rank < SHARES.size() ? SHARES.get(rank) : 0;
+    if (family == ERROR) {
+      return rank < SHARES.size() ? 1 : MINOR_ERROR_SHARE;
+    }
+    boolean waitsForFirst = rank > 0 && isPaced && period.headStartElapsed() < 0.5;
+    return rank < SHARES.size() && !waitsForFirst ? SHARES.get(rank) : 0;
+  }
+
+  /// Whether it is too early to conclude that the family cannot affect the program.
+  private boolean mayStillCome(Family family, Injector period) {
+    return period.headStartElapsed() < 0.25
+        && simulation.processes().size() > 1
+        && Stream.of(AimedFault.values()).anyMatch(it -> it.family == family && period.allows(it));
   }
 
   private double intensity() {

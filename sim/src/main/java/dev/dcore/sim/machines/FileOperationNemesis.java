@@ -1,6 +1,7 @@
 package dev.dcore.sim.machines;
 
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.sim.aim.RandomFaultFilter;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultPlan;
 import dev.dcore.sim.chaos.FaultSchedule;
@@ -26,6 +27,7 @@ final class FileOperationNemesis {
 
   private final Simulation simulation;
   private final FaultSchedule schedule;
+  private final RandomFaultFilter filter;
   private final FaultPlan plan;
   private final String label;
   private final List<FaultKind> kinds;
@@ -36,10 +38,15 @@ final class FileOperationNemesis {
 
   /// @param label a prefix, unique within the run, for the names of this injector's random streams
   FileOperationNemesis(
-      Simulation simulation, FaultSchedule schedule, FaultPlan plan, String label) {
+      Simulation simulation,
+      FaultSchedule schedule,
+      RandomFaultFilter filter,
+      FaultPlan plan,
+      String label) {
     this.label = label;
     this.simulation = simulation;
     this.schedule = schedule;
+    this.filter = filter;
     this.plan = plan;
     this.kinds =
         plan.kinds().stream()
@@ -56,7 +63,8 @@ final class FileOperationNemesis {
           attempts == 0 ? FIRST_PROBABILITY : plan.density() * kinds.size() / plan.kinds().size();
       Choices randomChoices = simulation.choices("chaos").of(label + attempts++);
       nextAttemptNanos = now + plan.slotNanos();
-      if (randomChoices.choice("happens").chance(probability)) {
+      if (randomChoices.choice("happens").chance(probability)
+          && !filter.skips(kinds.getFirst(), randomChoices)) {
         pendingFault = randomChoices;
         skipsLeft =
             randomChoices

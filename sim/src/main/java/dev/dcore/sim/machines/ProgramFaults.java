@@ -146,17 +146,17 @@ public final class ProgramFaults implements Observer {
 
   private void beginAt(Pace pace) {
     Choices nemesisChoices = simulation.choices("ambush");
-    if (drawsThreadNemesis(nemesisChoices)) {
+    if (drawsThreadNemesis(nemesisChoices, THREAD_NEMESIS_PROBABILITY)) {
       armThreadNemesis(pace, nemesisChoices);
     } else {
       begin(pace);
     }
   }
 
-  private boolean drawsThreadNemesis(Choices choices) {
+  private boolean drawsThreadNemesis(Choices choices, double probability) {
     return faults.strength() == FaultChoice.Strength.MIXED
         && !threadNemesisKinds().isEmpty()
-        && choices.choice("happens").chance(THREAD_NEMESIS_PROBABILITY);
+        && choices.choice("happens").chance(probability);
   }
 
   private List<FaultKind> threadNemesisKinds() {
@@ -179,10 +179,10 @@ public final class ProgramFaults implements Observer {
     begin(new Pace(slot, slots), slotsUsed);
     slotsUsed += slots;
     Choices nemesisChoices = simulation.choices("ambush").of("period-" + schedules.size());
-    if (aimed.areEnabled() && drawsThreadNemesis(nemesisChoices)) {
-      // Its fault is long, so it leaves the first half of the time to the aimed faults.
+    if (aimed.areEnabled() && drawsThreadNemesis(nemesisChoices, THREAD_NEMESIS_PROBABILITY / 2)) {
+      // Its fault is long, so it leaves two thirds of the time to the aimed faults.
       long nanos = slots * slot.toNanos();
-      long afterNanos = nemesisChoices.choice("after").between(nanos / 2, nanos - 1);
+      long afterNanos = nemesisChoices.choice("after").between(nanos * 2 / 3, nanos - 1);
       armThreadNemesis(
           schedules.getLast(), simulation.queue().nowNanos() + afterNanos, nemesisChoices);
     }
@@ -232,10 +232,17 @@ public final class ProgramFaults implements Observer {
     schedule.filter(filter);
     aimed.begin(schedule, lastNanos);
     fileNemesis =
-        new FileOperationNemesis(simulation, schedule, plan, "file-" + schedules.size() + "-");
+        new FileOperationNemesis(
+            simulation, schedule, filter, plan, "file-" + schedules.size() + "-");
     socketNemesis =
         new SocketNemesis(
-            simulation, network, schedule, plan, "socket-" + schedules.size() + "-", lastNanos);
+            simulation,
+            network,
+            schedule,
+            filter,
+            plan,
+            "socket-" + schedules.size() + "-",
+            lastNanos);
     armSocketNemesis();
     schedules.add(schedule);
     current = schedule;

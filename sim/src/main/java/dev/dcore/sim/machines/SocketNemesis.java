@@ -6,6 +6,7 @@ import static dev.dcore.sim.chaos.FaultKind.IDLE_DROP;
 import static dev.dcore.sim.chaos.FaultKind.SLOW_DNS;
 
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.sim.aim.RandomFaultFilter;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultPlan;
@@ -57,6 +58,7 @@ final class SocketNemesis {
   private final Simulation simulation;
   private final IpNetwork network;
   private final FaultSchedule schedule;
+  private final RandomFaultFilter filter;
   private final FaultPlan plan;
   private final String label;
   private final long lastNanos;
@@ -89,12 +91,14 @@ final class SocketNemesis {
       Simulation simulation,
       IpNetwork network,
       FaultSchedule schedule,
+      RandomFaultFilter filter,
       FaultPlan plan,
       String label,
       long lastNanos) {
     this.simulation = simulation;
     this.network = network;
     this.schedule = schedule;
+    this.filter = filter;
     this.plan = plan;
     this.label = label;
     this.lastNanos = lastNanos;
@@ -226,7 +230,7 @@ final class SocketNemesis {
     String name = simulation.processes().get(machine).name();
     for (FaultKind kind : List.of(DNS_FAILURE, SLOW_DNS)) {
       String faultName = nameOf(kind) + "-" + name;
-      if (mayBegin(kind) && decidesToInject(faultName)) {
+      if (mayBegin(kind) && decidesToInject(faultName) && !filter.skips(kind, draws(faultName))) {
         Choices draws = draws(faultName);
         boolean fails = kind == DNS_FAILURE;
         long nanos = draws.choice("duration").between(SECOND_NANOS, plan.durationMaxNanos());

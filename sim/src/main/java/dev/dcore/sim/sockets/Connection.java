@@ -68,6 +68,10 @@ public final class Connection {
     return serverPort() >= IpNetwork.EPHEMERAL_FIRST;
   }
 
+  public boolean isOpen() {
+    return isIntact() && !client.isClosed();
+  }
+
   /// Whether the process that opened the connection still exists.
   public boolean isClientAlive() {
     return !client.owner.hasEnded();

@@ -233,6 +233,10 @@ final class TcpEnd {
     return established;
   }
 
+  boolean isClosed() {
+    return closed;
+  }
+
   boolean isBroken() {
     return failure != null;
   }
