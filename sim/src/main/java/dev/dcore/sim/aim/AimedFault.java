@@ -8,9 +8,8 @@ import java.util.Locale;
 /// What can go wrong at a [Place]. Crashes and pauses strike the caller, unless they name the
 /// server.
 enum AimedFault {
-  LOST_REQUEST(Family.ERROR, 0.25),
+  LOST_REQUEST(Family.ERROR, 0.2),
   LOST_REPLY(Family.ERROR, 1),
-  FAILED_SYNC(Family.ERROR, 0.12),
   LATE_REQUEST(Family.DELAY, 1),
   LATE_REPLY(Family.DELAY, 0.7),
   STALLED_REPLY(Family.STALL, 1),
@@ -18,6 +17,8 @@ enum AimedFault {
   CRASH_AFTER(Family.CRASH, 1),
   SERVER_CRASH_HALFWAY(Family.CRASH, 1),
   SERVER_CRASH_AFTER(Family.CRASH, 0.5),
+  /// Many programs halt after it. The others lose data only if the power fails too.
+  FAILED_SYNC(Family.CRASH, 0.25),
   PAUSE_BEFORE(Family.ABSENCE, 1),
   PAUSE_AFTER(Family.ABSENCE, 1),
   PARTITION(Family.ABSENCE, 0.5);

@@ -61,8 +61,8 @@ public final class RandomFaultFilter implements FaultSchedule.Filter {
           case CRASH, POWER_LOSS, POWER_LOSS_OF_ALL, PAUSE, SUSPEND -> 1;
           case PARTITION, ONE_WAY_CUT, DEAF_OR_MUTE -> 1;
           // These also stop the program, but no aimed fault takes their place.
-          case LEAVE, DISK_STALLS, DISK_FAILURES, DISK_FULL -> 0.6;
-          case LOSS, DNS_FAILURE, SLOW_DNS -> 0.6;
+          case LEAVE, DISK_STALLS, DISK_FAILURES, DISK_FULL -> 0.7;
+          case LOSS, DNS_FAILURE, SLOW_DNS -> 0.7;
           default -> 0;
         };
     return aimed.haveHeadStart() && !hasNodes() && draws.choice("skipped").chance(probability);

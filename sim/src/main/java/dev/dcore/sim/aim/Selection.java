@@ -48,7 +48,7 @@ final class Selection {
   private static final List<Double> SHARES = List.of(1.0, 0.7);
 
   /// Errors cost no time, so every seed has some.
-  private static final double MINOR_ERROR_SHARE = 0.6;
+  private static final double MINOR_ERROR_SHARE = 0.7;
 
   /// Irrational fractions of 2^64. Their multiples spread evenly, also if only every fifth is used.
   private static final long FIRST_VISIT_STEP = 0xB93E_4B8B_8CA8_7F37L;
@@ -67,6 +67,10 @@ final class Selection {
 
   /// The probability that an error also strikes the next visit, which is often the retry.
   private static final double RETRY_PROBABILITY = 0.2;
+
+  /// A lost reply shows a bug only if the retry succeeds. For this long, no other fault strikes its
+  /// place, and no minor fault strikes anywhere.
+  private static final long RETRY_NANOS = 200_000_000;
 
   /// A fault that strikes now.
   ///
@@ -124,6 +128,9 @@ final class Selection {
   /// Has the families that have had an opportunity to strike.
   private final Map<Family, Budget> budgets = new EnumMap<>(Family.class);
 
+  private @Nullable Place retriedPlace;
+  private long retryEndNanos;
+
   Selection(Simulation simulation, Strength strength, Evidence evidence) {
     this.simulation = simulation;
     this.strength = strength;
@@ -163,6 +170,10 @@ final class Selection {
     if (!target.strikes.chance(isDue ? 1 : 0)) {
       return null;
     }
+    if (fault == AimedFault.LOST_REPLY) {
+      retriedPlace = place;
+      retryEndNanos = now() + RETRY_NANOS;
+    }
     target.timesStruck++;
     target.lastStruckVisit = target.visits;
     budget.struckPlaces.add(place.id);
@@ -178,6 +189,13 @@ final class Selection {
     if (share == 0 || period.isBusy(family)) {
       return false;
     }
+    long waited = target.visits - Math.max(1, target.lastStruckVisit);
+    if (family == ERROR && target.timesStruck == 1 && waited == 1) {
+      return target.random.chance(RETRY_PROBABILITY);
+    }
+    if (now() < retryEndNanos && (place.equals(retriedPlace) || target.weight < 1)) {
+      return false;
+    }
     double debt =
         Math.max(0, budget.refilledNanos - now()) / (family.interval.toNanos() * intensity());
     if (target.visits == 1) {
@@ -185,14 +203,8 @@ final class Selection {
           Math.min(1, share * target.weight) * family.firstVisitShare * (isPaced ? 0.5 : 1);
       return target.quantile(FIRST_VISIT_STEP) < chance / StrictMath.pow(2, Math.max(0, debt - 1));
     }
-    long waited = target.visits - Math.max(1, target.lastStruckVisit);
-    if (family == ERROR && target.timesStruck == 1 && waited == 1) {
-      return target.random.chance(RETRY_PROBABILITY);
-    }
     // With this window, about one fault strikes in each pass through the program's places.
-    double window =
-        Math.max(VISITS_MIN / StrictMath.sqrt(target.weight), budget.weight / target.weight)
-            / share;
+    double window = Math.max(VISITS_MIN, budget.weight) / (share * target.weight);
     double quantile = target.quantile(LATER_VISIT_STEP);
     double dueAfter =
         target.timesStruck == 0
