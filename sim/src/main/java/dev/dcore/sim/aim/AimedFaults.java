@@ -151,7 +151,7 @@ public final class AimedFaults implements Exchange.Listener {
       List<StackTraceElement> frames,
       List<AimedFault> candidates) {
     String action = Places.role(machine.name()) + " " + verb;
-    Place place = places.of(action, Places.withoutIds(file), "", frames);
+    Place place = places.of(action, Places.describeFile(file), "", frames);
     Injector period = injector;
     for (AimedFault fault : candidates) {
       if (period != null

@@ -62,8 +62,13 @@ final class Places {
     return request.contains(" /");
   }
 
+  /// Omits the directory, which may differ between the computers that replay a seed.
+  static String describeFile(String path) {
+    return withoutIds(path.substring(Math.max(path.lastIndexOf('/'), path.lastIndexOf('\\')) + 1));
+  }
+
   /// Masks each word of a path that contains a digit.
-  static String withoutIds(String path) {
+  private static String withoutIds(String path) {
     return ID.matcher(path).replaceAll("*");
   }
 

@@ -190,12 +190,13 @@ final class OpenFile {
   }
 
   private void sync(Sync sync) throws IOException {
-    calls.onStep(DiskUser.Step.BEFORE_SYNC, Keys.name(key));
+    String name = file == null ? "a directory" : Keys.name(key);
+    calls.onStep(DiskUser.Step.BEFORE_SYNC, name);
     boolean mayFail = calls.beforeSync(disk);
     try {
       sync.run(mayFail);
       calls.note("syncs " + metadata.describe(key), false);
-      calls.onStep(DiskUser.Step.AFTER_SYNC, Keys.name(key));
+      calls.onStep(DiskUser.Step.AFTER_SYNC, name);
     } catch (IOException e) {
       calls.note("cannot sync " + metadata.describe(key), true);
       throw e;
