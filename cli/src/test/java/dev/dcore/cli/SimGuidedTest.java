@@ -146,6 +146,7 @@ final class SimGuidedTest {
 
     Ended ended = sim("run", file, "--faults=none", "--guided", "--runs=3");
 
+    assertEquals(1, ended.exitCode());
     assertTrue(ended.out().contains("3 skipped runs"), ended.out() + ended.err());
   }
 }

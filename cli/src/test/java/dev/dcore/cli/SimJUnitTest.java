@@ -41,6 +41,18 @@ final class SimJUnitTest {
   }
 
   @Test
+  void theClockTicksInASimulatedTestButNotInASeedsMethod() throws Exception {
+    String test =
+        """
+        @SimulatedTest void ticks() { exact(0); }
+        @Seeds(3) void exact(long seed) { assert new java.util.Date().equals(new java.util.Date()); }
+        """;
+
+    assertSays(1, "runs fail.*until the clock ticks", run(test, "#ticks", JUNIT));
+    assertSays(0, "all 20 runs pass", run(test, "#exact", JUNIT));
+  }
+
+  @Test
   void oneOfSeveralTestsIsChosenByName() throws Exception {
     String test =
         """

@@ -610,6 +610,7 @@ final class SimProgramTest {
         """;
 
     assertPrints(0, ".*: 2 of 3 runs pass, 1 skipped by assumptions, .*", run(program, "--runs=3"));
+    assertPrints(1, ".*because assumptions skipped every seed.*", run(program, "--seed=2"));
   }
 
   @Test

@@ -22,6 +22,7 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -66,6 +67,18 @@ final class SimulatedPostgresTest {
           }
         });
     return values;
+  }
+
+  @Test
+  void theServerHasTheDateThatTheTestSets() {
+    for (String date : List.of("1999-12-31", "2040-02-29")) {
+      Simulated.run(
+          1,
+          () -> {
+            Simulated.startAt(Instant.parse(date + "T12:00:00Z"));
+            assertEquals(date, Sql.ask(Sql.connect(Sql.start()), "select current_date"));
+          });
+    }
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.sim.campaign.Origin;
 import dev.dcore.sim.campaign.SeedProperties;
 import dev.dcore.sim.campaign.Warnings;
+import dev.dcore.sim.machines.World;
 import dev.dcore.sim.runner.ReplayCommand;
 import dev.dcore.sim.threads.Carrier;
 import java.io.OutputStream;
@@ -50,6 +51,7 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
         parameters.length == 1 && (parameters[0] == long.class || parameters[0] == Run.class);
     require(validSignature, method, "one parameter, a long or a Run");
     if (Carrier.current() != null) {
+      World.current().keepTestClockExact();
       return Stream.of(new CurrentSeed());
     }
     SeedProperties properties = SeedProperties.ofSystem();

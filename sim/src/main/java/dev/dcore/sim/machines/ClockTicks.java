@@ -25,12 +25,18 @@ final class ClockTicks {
   /// The turn in which the process last read the clock.
   private long lastTurn = -1;
 
+  private boolean disabled;
+
   /// @param name the name of the process's random streams, unique within the run
   ClockTicks(Incarnation process, String name) {
     this.process = process;
     this.world = process.world;
     Choices ticks = world.simulation().choices("world").of(name).of("clock-ticks");
     this.sites = new IntTable<>(id -> new Site(id, ticks.choice(Integer.toUnsignedString(id))));
+  }
+
+  void disable() {
+    disabled = true;
   }
 
   /// Implements [dev.dcore.sim.threads.Home#clockTickNanos].
@@ -59,6 +65,7 @@ final class ClockTicks {
   /// A plain `main` has no JVM of its own, and may rely on exact virtual durations.
   private boolean areEnabled() {
     return process.jvm != null
+        && !disabled
         && Math.floorMod(world.simulation().seed(), SEEDS_PER_QUIET_SEED) != 1
         && world.preemption() != Preemption.NONE
         && world.programFaults().mayDisturbClocks();

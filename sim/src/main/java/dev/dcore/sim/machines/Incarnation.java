@@ -65,6 +65,7 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   final SimPlatform platform;
   final Timers timers;
   final Processor processor;
+  final ClockTicks ticks;
 
   /// The simulated JVM of a standalone program or a [TestProcess]. It is null for any other `main`,
   /// and for the nodes that `main` starts.
@@ -75,7 +76,7 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   private final JdkStatics statics = new JdkStatics();
   private final Preemptions preemptions;
   private final SpuriousWakeUps wakeUps;
-  private final ClockTicks ticks;
+
   private final OpenDescriptors descriptors = new OpenDescriptors();
   private final SimClock clock;
   private final long originNanos;

@@ -15,6 +15,7 @@ import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.sockets.Host;
 import dev.dcore.sim.story.ApplicationFailure;
 import dev.dcore.sim.story.DiskActivity;
+import dev.dcore.sim.story.Unexplored;
 import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.jvm.Jvm;
 import java.io.IOException;
@@ -185,6 +186,8 @@ public final class ProcessMachine extends Machine {
     if (incarnation != null && host.moves()) {
       world.network().move(host);
       world.onLine(process, "gets the address " + address().getHostAddress(), false);
+    } else if (incarnation != null) {
+      simulation.observer().noted(new Unexplored("new addresses after restarts"));
     }
     Incarnation started = new Incarnation(world, this, incarnationName(), process.clock());
     incarnation = started;

@@ -281,6 +281,11 @@ public final class World {
     onLine(null, "sets the date to " + date, true);
   }
 
+  /// Keeps the test's own clock from ticking between two reads, as in a plain `main`.
+  public void keepTestClockExact() {
+    main.ticks.disable();
+  }
+
   /// Sets the heap limit of nodes that start from now on.
   public void memory(long bytes) {
     memoryBytes = bytes;

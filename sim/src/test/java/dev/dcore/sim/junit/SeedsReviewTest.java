@@ -91,6 +91,19 @@ class SeedsReviewTest {
   }
 
   @Test
+  void oneSeedMustReachASituation() {
+    assertContains(
+        "  reached: a retry",
+        review(
+            new Object(),
+            seed -> Simulated.run(seed, () -> Simulated.sometimes("a retry", seed == 3))));
+    Simulated.Program never = () -> Simulated.sometimes("a retry", false);
+    assertContains(
+        "no seed reached \"a retry\"",
+        assertThrows(AssertionError.class, () -> reviewRuns(new Object(), never)).toString());
+  }
+
+  @Test
   void aSharedFixtureIsNamed() {
     assertContains(
         "@BeforeEach runs only once.*@SimulatedTest", reviewRuns(new WithSetUp(), () -> {}));

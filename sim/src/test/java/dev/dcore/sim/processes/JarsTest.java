@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -169,6 +170,37 @@ final class JarsTest {
               Simulated.machine("one").startJar(jar.toString(), questions).awaitExit();
             }));
     return answers;
+  }
+
+  static final class Asserting {
+    void main(String[] arguments) {
+      assert arguments.length > 0 : "the books differ";
+    }
+  }
+
+  @Test
+  void assertionsThatAreOffGetAWarningWhoseAdviceWorks() throws IOException {
+    Path jar =
+        save(
+            "a.jar",
+            jar(
+                "Main-Class: " + Asserting.class.getName() + "\n",
+                code("", Asserting.class),
+                code("", JarsTest.class)));
+    for (String options : List.of("", "-Xmx1g -ea", "")) {
+      Simulated.Outcome end =
+          Trials.calmly(
+              _ -> {
+                Simulated.machine("one")
+                    .environment("JAVA_TOOL_OPTIONS", options)
+                    .startJar(jar.toString())
+                    .awaitExit();
+                throw new AssertionError(World.current().warnings());
+              });
+      assertTrue(
+          end.why().contains(options.isEmpty() ? "assertions are off" : "the books differ"),
+          end.why());
+    }
   }
 
   @Test

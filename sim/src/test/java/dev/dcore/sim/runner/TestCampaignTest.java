@@ -107,6 +107,17 @@ class TestCampaignTest {
   }
 
   @Test
+  void aMissedSituationFailsTheTestButNotAShardOrAReplay() {
+    Simulated.Program program = () -> Simulated.sometimes("a retry", false);
+    String report = assertThrows(AssertionError.class, () -> run(4, program)).getMessage();
+    assertTrue(report.contains("never reached: a retry"), report);
+    properties.setProperty("dcore.seeds.shard", "1/2");
+    assertEquals(Optional.empty(), run(4, program));
+    properties.setProperty("dcore.seed", "2");
+    assertEquals(Optional.empty(), run(4, program));
+  }
+
+  @Test
   void anUnknownPropertyIsAnError() {
     properties.setProperty("dcore.seeds.count", "5");
 

@@ -1,0 +1,127 @@
+package dev.dcore.cli;
+
+import static dev.dcore.cli.SimCommandTest.sim;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.cli.Dcore.Ended;
+import dev.dcore.cli.sim.reports.EvidenceJson;
+import dev.dcore.node.admin.JsonObject;
+import dev.dcore.sim.evidence.Count;
+import dev.dcore.sim.evidence.Evidence;
+import dev.dcore.sim.evidence.EvidenceText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What a passing campaign says that it has tested, as a whole and in shards.
+@Tag("slow")
+final class SimEvidenceTest {
+  private static final String SHOP =
+      """
+      import com.sun.net.httpserver.HttpServer;
+      import dev.dcore.sim.program.Simulated;
+      import java.net.*;
+      class Shop {
+        static class Server {
+          void main() throws Exception {
+            HttpServer.create(new InetSocketAddress(80), 0, "/", call -> {
+              int status = Integer.parseInt(call.getRequestURI().getQuery());
+              Simulated.sometimes("an order is taken", status == 201);
+              if (status > 0) call.sendResponseHeaders(status, -1);
+              call.close();
+            }).start();
+          }
+        }
+        void send(String method, int port, long status) {
+          try (Socket socket = new Socket("shop", port)) {
+            socket.getOutputStream().write((method + " /?" + status + " HTTP/1.0\\r\\n\\r\\n").getBytes());
+            socket.getInputStream().readAllBytes();
+          } catch (java.io.IOException e) {}
+        }
+        @dev.dcore.sim.junit.Seeds(1)
+        void run(long seed) throws Exception {
+          Simulated.machine("shop").start(Server.class).awaitPort(80);
+          send("POST", 80, seed == 1 ? 201 : 500);
+          send("GET", 80, 404);
+          send("GET", 80, 0);
+          send("GET", 81, 200);
+        }
+      }
+      """;
+
+  @TempDir private Path directory;
+
+  private Ended run(String... options) throws IOException {
+    Path file = Files.writeString(directory.resolve("Shop.java"), SHOP);
+    return sim(
+        Stream.concat(Stream.of("run", file.toString(), "--faults=none"), Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  /// Runs two seeds as a shard each, which must pass, and merges them.
+  private Ended merge(String firstSeed) throws IOException {
+    List<String> words = new ArrayList<>(List.of("merge"));
+    for (int i = 0; i < 2; i++) {
+      Ended shard = run(firstSeed, "--runs=2", "--json", "--shard=" + i + "/2").succeeded();
+      words.add(Files.writeString(directory.resolve(i + ".json"), shard.out()).toString());
+    }
+    return sim(words.toArray(String[]::new));
+  }
+
+  @Test
+  void aPassCountsItsRequests() throws IOException {
+    String expected =
+        """
+          HTTP requests: 1 succeeded, 2 got 4xx, 1 got 5xx, 2 unanswered
+          never succeeded: GET to shop; connecting to shop:81
+          reached: an order is taken
+        """;
+    for (Ended ended : List.of(run("--runs=2"), merge("--seed=1"))) {
+      assertTrue(ended.succeeded().out().contains(expected), ended.out());
+      assertFalse(ended.err().contains("no request"), ended.err());
+    }
+  }
+
+  @Test
+  void onlyAWholeCampaignMustReachASituation() throws IOException {
+    run("--seed=2").is(0, "no request succeeded");
+    for (Ended ended :
+        List.of(
+            run("--seed=2", "--runs=2"),
+            run("--seed=2", "--runs=2", "--guided"),
+            merge("--seed=2"))) {
+      ended.says(1, "no request succeeded");
+      assertTrue(ended.out().contains("no seed reached \"an order is taken\""), ended.out());
+    }
+  }
+
+  @Test
+  void placesAndTransactionsOfShardsAddUp() throws IOException {
+    Evidence merged = new Evidence();
+    for (String struck : List.of("lost reply", "crash")) {
+      Evidence shard = new Evidence();
+      shard.count(Count.COMMITS, 600);
+      for (String fault : List.of("lost reply", "crash")) {
+        shard.place("a commit", fault, fault.equals(struck));
+      }
+      shard.place("a sync", "pause", false);
+      JsonObject result = JsonObject.parse("{\"shard\": {\"reached\": {}}}");
+      merged.add(EvidenceJson.read(result.with("evidence", EvidenceJson.of(shard))));
+    }
+    assertEquals(
+        """
+          transactions: 1,200 committed, 0 rolled back, 0 overlapped another
+          places that met every fault: 1 of 2
+            a sync has not met: pause
+        """,
+        EvidenceText.of(merged));
+  }
+}
