@@ -52,8 +52,8 @@ public final class SimulatedPostgres {
     return this;
   }
 
-  /// Starts the server on its machine, and waits until it listens on port 5432. Call this again
-  /// after stopping or killing the machine, and the server recovers its data.
+  /// Starts the server on its machine, and waits until it accepts sessions on port 5432. Call this
+  /// again after stopping or killing the machine, and the server recovers its data.
   ///
   /// @throws IllegalStateException if PostgreSQL or the C compiler is missing, a script fails, or
   ///   the machine is already running a process
@@ -63,7 +63,7 @@ public final class SimulatedPostgres {
   }
 
   /// Returns the JDBC URL. It connects to the database `test` as the user `test`, who owns that
-  /// database. Any password is accepted.
+  /// database. Any password is accepted. Append `&user=postgres` to connect as a superuser.
   public String jdbcUrl() {
     return "jdbc:postgresql://" + machine.name() + ":" + Database.PORT + "/test?user=test";
   }

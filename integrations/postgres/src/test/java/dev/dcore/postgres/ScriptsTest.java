@@ -42,7 +42,7 @@ final class ScriptsTest {
           assertEquals("Zürich", Sql.ask(one, "delete from city returning name"));
           assertEquals("120", Sql.ask(one, "show max_connections"));
           assertEquals(
-              "f", Sql.ask(one, "select rolsuper from pg_roles where rolname = 'postgres'"));
+              "f", Sql.ask(one, "select rolsuper from pg_roles where rolname = 'test'"));
         });
   }
 

@@ -1,6 +1,7 @@
 package dev.dcore.sim.machines;
 
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.evidence.Count;
 import dev.dcore.sim.sockets.Connection;
 import dev.dcore.sim.story.Unexplored;
@@ -64,6 +65,17 @@ public final class RealServer {
       world.carrier().freezeCaller();
       throw new IllegalStateException(cause);
     }
+  }
+
+  /// Ends the run with a failure.
+  public void fail(String message) {
+    world.carrier().fail(machine.process + ": " + ShownText.of(message));
+    world.carrier().freezeCaller();
+  }
+
+  /// Whether random faults are being injected.
+  public boolean faultsAreActive() {
+    return world.programFaults().areActive();
   }
 
   /// Registers a resource to be closed when the run ends; see [RealThread#atEnd].

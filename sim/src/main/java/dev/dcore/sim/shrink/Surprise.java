@@ -21,6 +21,8 @@ final class Surprise {
   private static final Pattern THREAD_ORDER = Pattern.compile("world/([^/]+)(?:/life-\\d+)?/turn");
   private static final Pattern POOL = Pattern.compile("world/([^/]+)(?:/life-\\d+)?/common-pool");
   private static final Pattern WALL_CLOCK = Pattern.compile("world/([^/]+)/wall-clock");
+  private static final Pattern SERVER =
+      Pattern.compile("world/([^/]+)/server/(?:session-(\\d+)/)?(\\w+)");
   private static final String PACE = "chaos/swarm/pace";
   private static final List<String> FAULT_PREFIXES =
       List.of("chaos/", "ambush/", "leader-ambush/", "tail-ambush/", "operator/");
@@ -73,6 +75,18 @@ final class Surprise {
     if (clock.matches()) {
       return String.format(
           Locale.ROOT, "the wall clock of %s is %.3f ms ahead", clock.group(1), millis);
+    }
+    Matcher server = SERVER.matcher(label);
+    if (server.matches()) {
+      String session = "session #" + server.group(2) + " of " + server.group(1);
+      return switch (server.group(3)) {
+        case "rows" -> session + " yields between the rows of a statement";
+        case "slow" -> session + " is slow";
+        case "delay" -> describeDelay(session + " continues", millis * 1_000);
+        case "transition" ->
+            describeDelay(server.group(1) + " finishes starting or stopping", millis);
+        default -> describeRawValue(draw);
+      };
     }
     return switch (label) {
       case PACE -> "the faults begin early, and in quick succession";

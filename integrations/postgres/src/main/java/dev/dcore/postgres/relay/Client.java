@@ -2,7 +2,7 @@ package dev.dcore.postgres.relay;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.SocketAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -18,7 +18,8 @@ final class Client {
   private static final int BUFFERED_BYTES_MAX = 1 << 20;
 
   final Messages input = new Messages();
-  final SocketAddress address;
+  final InetSocketAddress address;
+  final InetSocketAddress serverAddress;
   private final SocketChannel socket;
   private final SelectionKey key;
   private final ByteBuffer chunk = ByteBuffer.allocate(1 << 14);
@@ -28,7 +29,8 @@ final class Client {
 
   Client(SocketChannel socket, Selector selector) throws IOException {
     this.socket = socket;
-    this.address = socket.getRemoteAddress();
+    this.address = (InetSocketAddress) socket.getRemoteAddress();
+    this.serverAddress = (InetSocketAddress) socket.getLocalAddress();
     this.key = socket.configureBlocking(false).register(selector, SelectionKey.OP_READ);
   }
 

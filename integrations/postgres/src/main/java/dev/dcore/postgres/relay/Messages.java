@@ -50,6 +50,16 @@ final class Messages {
         + (length < 4 || length > (hasTypeByte ? BYTES_MAX : STARTUP_BYTES_MAX) ? 4 : length);
   }
 
+  /// Returns an ErrorResponse that ends a connection.
+  static byte[] fatal(String sqlState, String text) {
+    byte[] body = ("SFATAL\0VFATAL\0C" + sqlState + "\0M" + text + "\0\0").getBytes(UTF_8);
+    return ByteBuffer.allocate(5 + body.length)
+        .put((byte) 'E')
+        .putInt(4 + body.length)
+        .put(body)
+        .array();
+  }
+
   /// Reads a string that ends with a zero byte.
   static String string(ByteBuffer body) {
     int start = body.position();

@@ -8,9 +8,10 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import jdk.net.ExtendedSocketOptions;
 
@@ -18,8 +19,11 @@ import jdk.net.ExtendedSocketOptions;
 /// between simulated clients and real PostgreSQL backend processes. The sessions take turns, so
 /// only one [Session] runs at a time. A runnable session gets its turn after a random delay, which
 /// means that the simulation's seed decides every race between sessions.
+///
+/// TERM causes PostgreSQL's fast shutdown, as stopping its container or systemd unit does.
 final class Relay {
   private static final int BACKLOG = 200;
+  private static final int SIGTERM = 15;
 
   // TCP keepalive settings that detect a dead client in 30 seconds. With Linux's defaults, a client
   // that has lost power would keep its locks for two hours.
@@ -37,37 +41,82 @@ final class Relay {
   /// created, because PostgreSQL treats a time of 0 as unset.
   private final long originNanos = System.nanoTime() - 1_000_000_000;
 
+  private final Semaphore stopped = new Semaphore(0);
+  private volatile boolean stopping;
+
   Relay(Database database) throws IOException {
     this.database = database;
   }
 
   void run() throws IOException {
-    Instant now = Instant.now();
-    var _ =
-        database.realServer.call(
-            () -> {
-              database.cluster().restart(now);
-              return true;
-            });
+    try {
+      Runtime.getRuntime().addShutdownHook(new Thread(this::onTerm, "fast shutdown"));
+    } catch (IllegalStateException _) {
+      return; // TERM has arrived already.
+    }
+    database.recover();
     ServerSocketChannel listener = ServerSocketChannel.open();
     listener.setOption(StandardSocketOptions.SO_REUSEADDR, true);
     listener.bind(new InetSocketAddress(Database.PORT), BACKLOG);
     listener.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
-    while (true) {
-      Session next = null;
-      for (Session each : sessions.values()) {
-        each.schedule(nowMicros());
-        next = next == null || each.dueMicros() < next.dueMicros() ? each : next;
-      }
-      if (next != null && next.dueMicros() <= nowMicros()) {
-        next.takeTurn(nowMicros());
-      } else {
-        await(next == null ? Long.MAX_VALUE : next.dueMicros());
-        accept(listener);
-        sessions.values().forEach(each -> each.client.transfer(selector.selectedKeys()));
-        selector.selectedKeys().clear();
-      }
-      sessions.values().removeIf(Session::hasEnded);
+    while (!stopping) {
+      step(listener, Long.MAX_VALUE);
+    }
+    sessions.values().forEach(each -> each.onSignal(SIGTERM));
+    while (sessions.values().stream().anyMatch(Session::hasBackend)) {
+      step(listener, Long.MAX_VALUE);
+    }
+    long endMicros = nowMicros() + database.drawTransitionNanos() / 1_000;
+    while (nowMicros() < endMicros) {
+      step(listener, endMicros);
+    }
+    database.shutDown();
+    stopped.release();
+  }
+
+  private void onTerm() {
+    stopping = true;
+    selector.wakeup();
+    stopped.acquireUninterruptibly();
+  }
+
+  /// Runs the next turn, or waits for it until the limit. It serves the sockets in both cases, or a
+  /// busy backend could not be cancelled.
+  private void step(ServerSocketChannel listener, long limitMicros) throws IOException {
+    long nowMicros = nowMicros();
+    Session next = null;
+    for (Session each : sessions.values()) {
+      each.schedule(nowMicros);
+      next = next == null || each.dueMicros() < next.dueMicros() ? each : next;
+    }
+    if (next != null && next.dueMicros() <= nowMicros) {
+      next.takeTurn();
+      selector.selectNow();
+    } else {
+      await(next == null ? limitMicros : Math.min(limitMicros, next.dueMicros()));
+    }
+    accept(listener);
+    sessions.values().forEach(each -> each.client.transfer(selector.selectedKeys()));
+    selector.selectedKeys().clear();
+    sessions.values().removeIf(Session::hasEnded);
+  }
+
+  /// Returns why the server rejects new sessions, if it does.
+  Optional<String> rejection() {
+    if (stopping) {
+      return Optional.of("the database system is shutting down");
+    }
+    return database.isStartingUp()
+        ? Optional.of("the database system is starting up")
+        : Optional.empty();
+  }
+
+  /// Lets the time of a backend's work pass. Nothing else runs meanwhile, so nobody sees a
+  /// timestamp from the future.
+  void spend(long micros) {
+    long endNanos = System.nanoTime() + micros * 1_000;
+    for (long left = micros * 1_000; left > 0; left = endNanos - System.nanoTime()) {
+      LockSupport.parkNanos(left);
     }
   }
 
@@ -88,19 +137,19 @@ final class Relay {
       socket.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, KEEPALIVE_INTERVAL_SECONDS);
       socket.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, KEEPALIVE_PROBES);
       socket.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
-      Session session = new Session(database, new Client(socket, selector), this::deliver);
+      Session session = new Session(database, new Client(socket, selector), this);
       sessions.put(session.pid, session);
     }
   }
 
-  private void deliver(Backend.Signal signal) {
+  void deliver(Backend.Signal signal) {
     Session target = sessions.get(signal.pid());
     if (target != null) {
       target.onSignal(signal.number());
     }
   }
 
-  private long nowMicros() {
+  long nowMicros() {
     return (System.nanoTime() - originNanos) / 1_000;
   }
 }

@@ -8,14 +8,14 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One connection between a simulated client and a real PostgreSQL backend process. The backend
 /// runs only when [Relay] schedules this session; each such run is called a *turn*.
 ///
 /// As in any PostgreSQL server, the backend notices a disconnect only when it next reads from the
-/// client. So a statement that is waiting for a lock may still commit after its client is gone.
+/// client, unless `client_connection_check_interval` is set. So a statement that is waiting for a
+/// lock may still commit after its client is gone.
 final class Session {
   // Request codes that a client may send instead of a startup message, to cancel a statement or to
   // ask for encryption. These requests do not start a backend.
@@ -33,14 +33,20 @@ final class Session {
   private static final long SLOW_STEP_MICROS_MAX = 5_000;
   private static final double SLOW_STEP_PROBABILITY = 0.05;
 
+  /// The share of statements that other sessions can overtake between rows.
+  private static final double ROW_YIELD_PROBABILITY = 0.5;
+
   final int pid;
   final Client client;
   private final Database database;
-  private final Consumer<Backend.Signal> signalRouter;
+  private final Relay relay;
   private final Transcript transcript;
   private final long seed;
   private final Choice slow;
   private final Choice delay;
+  private final Choice rows;
+  private final WorkLimit workLimit;
+  private int statementCount;
 
   /// Null until the client has sent its startup message.
   private @Nullable Backend backend;
@@ -59,20 +65,21 @@ final class Session {
   /// Whether the backend has committed a write since its last reply.
   private boolean unreportedCommit;
 
-  Session(Database database, Client client, Consumer<Backend.Signal> signalRouter) {
+  Session(Database database, Client client, Relay relay) {
     int number = database.nextSession();
     this.pid = Backend.PID_BASE + number;
     this.database = database;
     this.client = client;
-    this.signalRouter = signalRouter;
+    this.relay = relay;
     this.transcript =
         new Transcript(
-            line -> database.realServer.show(host + " #" + number + ": " + line),
-            database.realServer::warn);
+            line -> database.realServer.show(host + " #" + number + ": " + line), database::review);
+    this.workLimit = new WorkLimit(database.realServer, transcript::runningSql);
     Choices sessionChoices = database.realServer.choices().of("session-" + number);
     this.seed = sessionChoices.choice("random").bits() + number;
     this.slow = sessionChoices.choice("slow");
     this.delay = sessionChoices.choice("delay");
+    this.rows = sessionChoices.choice("rows");
   }
 
   void onSignal(int number) {
@@ -100,57 +107,85 @@ final class Session {
     return nextTurnMicros != NEVER ? nextTurnMicros : deadlineMicros;
   }
 
+  boolean hasBackend() {
+    return backend != null && state != State.EXITED;
+  }
+
   /// Whether the backend has exited and all output is sent. If so, this also closes the socket.
   boolean hasEnded() {
     return state == State.EXITED && client.tryClose();
   }
 
-  void takeTurn(long nowMicros) {
+  void takeTurn() {
     nextTurnMicros = NEVER;
     if (backend != null) {
-      run(backend, nextStatement(), nowMicros);
+      runNextStatement(backend);
     } else if (hasInput()) {
-      onStartup(client.input.next(false), nowMicros);
+      onStartup(client.input.next(false));
     } else {
       state = State.EXITED;
     }
   }
 
-  private void onStartup(byte[] message, long nowMicros) {
+  private void onStartup(byte[] message) {
     // The message starts with three ints: length, request code and, for CANCEL, the target's pid.
     ByteBuffer words = ByteBuffer.wrap(Arrays.copyOf(message, 12));
     switch (words.getInt(4)) {
       // Decline the client's request for encryption.
       case TLS, GSS -> client.send(new byte[] {'N'});
       case CANCEL -> {
-        signalRouter.accept(new Backend.Signal(words.getInt(8), SIGINT));
+        relay.deliver(new Backend.Signal(words.getInt(8), SIGINT));
         state = State.EXITED;
       }
       default -> {
         host = database.realServer.hostOf(client.address);
-        backend = database.realServer.call(() -> database.cluster().connect(pid, seed));
-        run(backend, message, nowMicros);
+        relay.rejection().ifPresentOrElse(this::reject, () -> connect(message));
       }
     }
   }
 
-  /// Takes the client's messages up to and including the next Execute, Query or Sync. Passing one
-  /// statement at a time lets the transcript know which one is running.
-  private byte[] nextStatement() {
+  private void reject(String reason) {
+    byte[] error = Messages.fatal("57P03", reason);
+    transcript.onOutput(error);
+    client.send(error);
+    state = State.EXITED;
+  }
+
+  private void connect(byte[] startup) {
+    var identity = new Backend.Identity(pid, seed, client.serverAddress, client.address);
+    backend = database.realServer.call(() -> database.cluster().connect(identity));
+    run(backend, startup, 0);
+  }
+
+  /// Runs a turn with the client's messages up to and including the next Execute, Query or Sync.
+  /// Passing one statement at a time lets the transcript know which one is running.
+  private void runNextStatement(Backend running) {
     var bytes = new ByteArrayOutputStream();
-    while (hasInput()) {
+    byte type = 0;
+    while (type != 'E' && type != 'Q' && type != 'S' && hasInput()) {
       byte[] message = client.input.next(true);
       transcript.onRequest(message);
       bytes.writeBytes(message);
-      if (message[0] == 'E' || message[0] == 'Q' || message[0] == 'S') {
-        break;
-      }
+      type = message[0];
     }
-    return bytes.toByteArray();
+    long rowSeed = 0;
+    if (type == 'E' || type == 'Q') {
+      statementCount++;
+      rowSeed = rows.chance(ROW_YIELD_PROBABILITY) ? seed + statementCount : 0;
+    }
+    run(running, bytes.toByteArray(), rowSeed);
   }
 
-  private void run(Backend running, byte[] input, long nowMicros) {
-    var turn = new Backend.Turn(Instant.now(), nowMicros, signals, input, isAtEndOfInput());
+  private void run(Backend running, byte[] input, long rowSeed) {
+    var turn =
+        new Backend.Turn(
+            Instant.now(),
+            relay.nowMicros(),
+            signals,
+            input,
+            rowSeed,
+            client.isDisconnected(),
+            isAtEndOfInput());
     Backend.Result result = database.realServer.call(() -> running.run(turn));
     transcript.onOutput(result.output());
     if (result.state() == State.LOCKED && state != State.LOCKED) {
@@ -158,16 +193,29 @@ final class Session {
     } else if (result.state() == State.EXITED) {
       transcript.onExit();
     }
+    result.boundaries().forEach(each -> database.transactions.on(pid, each));
+    relay.spend(result.workMicros());
     signals = 0;
-    state = result.state();
-    deadlineMicros = result.deadlineMicros();
-    result.signals().forEach(signalRouter);
+    waitAfter(result);
+    result.signals().forEach(relay::deliver);
     unreportedCommit |= result.committed();
     if (result.output().length > 0) {
       database.realServer.beforeReply(client.address, result.output(), unreportedCommit);
       unreportedCommit = false;
     }
     client.send(result.output());
+  }
+
+  private void waitAfter(Backend.Result result) {
+    state = result.state();
+    deadlineMicros = result.deadlineMicros();
+    long pauseMicros = workLimit.pauseMicrosAfter(result);
+    if (pauseMicros > 0) {
+      state = State.SLEEPING;
+      deadlineMicros = Math.min(deadlineMicros, relay.nowMicros() + pauseMicros);
+    } else if (state == State.WORKING) {
+      nextTurnMicros = relay.nowMicros();
+    }
   }
 
   private boolean hasInput() {

@@ -7,8 +7,8 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -17,23 +17,23 @@ import org.jspecify.annotations.Nullable;
 final class Transcript {
   private static final int SQL_CHARACTERS_MAX = 300;
 
-  /// Matches the system views and functions whose results differ between runs. They expose details
-  /// of the real server, such as its background processes, files and memory.
-  private static final Pattern UNREPEATABLE =
-      Pattern.compile(
-          "(?i)\\bpg_(?:stat(?:io)?_|control_|current_wal_|backend_memory_|database_size)\\w*");
-
   private static final Pattern SPACE = Pattern.compile("\\s+");
   private static final int[] NONE = {};
 
   /// A statement, with the types of its parameters and columns.
   private static final class Statement {
+    final String source;
+
+    /// The source, abbreviated to one line.
     final String sql;
-    final int[] parameters;
+
+    int[] parameters;
     int[] columns = NONE;
 
-    Statement(String sql, int[] parameters) {
-      this.sql = sql;
+    Statement(String source, int[] parameters) {
+      this.source = source;
+      this.sql =
+          Values.shortened(SPACE.matcher(source).replaceAll(" ").strip(), SQL_CHARACTERS_MAX);
       this.parameters = parameters;
     }
   }
@@ -61,7 +61,15 @@ final class Transcript {
   /// lock".
   private final Consumer<String> lines;
 
-  private final Consumer<String> warnings;
+  /// Receives the SQL and the command tag of each statement that succeeds.
+  private final BiConsumer<String, String> successes;
+
+  /// The statements whose types the client has asked for.
+  private final Deque<Statement> undescribed = new ArrayDeque<>();
+
+  /// The statement whose parameters the server's previous message has described.
+  private @Nullable Statement described;
+
   private final Map<String, Statement> statements = new TreeMap<>();
   private final Map<String, Portal> portals = new TreeMap<>();
   private final Deque<Request> requests = new ArrayDeque<>();
@@ -69,26 +77,28 @@ final class Transcript {
   private @Nullable String firstRow;
   private boolean inTransaction;
 
-  Transcript(Consumer<String> lines, Consumer<String> warnings) {
+  Transcript(Consumer<String> lines, BiConsumer<String, String> successes) {
     this.lines = lines;
-    this.warnings = warnings;
+    this.successes = successes;
   }
 
-  /// Records a message from the client. The types are P (Parse), B (Bind), C (Close), E (Execute),
-  /// S (Sync), F (FunctionCall) and Q (Query).
+  /// Records a message from the client. The types are P (Parse), B (Bind), D (Describe), C (Close),
+  /// E (Execute), S (Sync), F (FunctionCall) and Q (Query).
   void onRequest(byte[] message) {
     ByteBuffer body = ByteBuffer.wrap(message).position(5);
     byte type = message[0];
     try {
       switch (type) {
         case 'P' ->
-            statements.put(Messages.string(body), new Statement(sql(body), Values.types(body)));
+            statements.put(
+                Messages.string(body), new Statement(Messages.string(body), Values.types(body)));
         case 'B' -> onBind(body);
+        case 'D' -> onDescribe(body);
         case 'C' -> (body.get() == 'S' ? statements : portals).remove(Messages.string(body));
         case 'E' -> requests.add(new Request(type, portals.get(Messages.string(body))));
         case 'S', 'F' -> requests.add(new Request(type, null));
         case 'Q' -> {
-          Statement query = new Statement(sql(body), NONE);
+          Statement query = new Statement(Messages.string(body), NONE);
           requests.add(new Request(type, new Portal(query, query.sql, NONE)));
         }
         default -> {}
@@ -98,16 +108,16 @@ final class Transcript {
     }
   }
 
-  private String sql(ByteBuffer body) {
-    String sql = Messages.string(body);
-    Matcher matcher = UNREPEATABLE.matcher(sql);
-    if (matcher.find()) {
-      warnings.accept(
-          matcher.group()
-              + " describes the real PostgreSQL server, so a run"
-              + " that reads it may not be repeatable");
+  private void onDescribe(ByteBuffer body) {
+    Statement statement = body.get() == 'S' ? statements.get(Messages.string(body)) : null;
+    if (statement != null) {
+      undescribed.add(statement);
     }
-    return Values.shortened(SPACE.matcher(sql).replaceAll(" ").strip(), SQL_CHARACTERS_MAX);
+  }
+
+  String runningSql() {
+    Request last = requests.peekLast();
+    return last == null || last.portal == null ? "COMMIT" : last.portal.statement.sql;
   }
 
   private void onBind(ByteBuffer body) {
@@ -134,15 +144,22 @@ final class Transcript {
     }
   }
 
-  /// Handles a message from the server. The types are T (RowDescription), D (DataRow), C
-  /// (CommandComplete), s (PortalSuspended), I (EmptyQueryResponse), E (ErrorResponse), A
-  /// (NotificationResponse) and Z (ReadyForQuery).
+  /// Handles a message from the server. The types are t (ParameterDescription), T (RowDescription),
+  /// D (DataRow), C (CommandComplete), s (PortalSuspended), I (EmptyQueryResponse), E
+  /// (ErrorResponse), A (NotificationResponse) and Z (ReadyForQuery).
   private void onReply(byte type, ByteBuffer body) {
     Portal portal = requests.isEmpty() ? null : requests.element().portal;
+    Statement statement = described != null || portal == null ? described : portal.statement;
+    described = type == 't' ? undescribed.poll() : null;
     switch (type) {
+      case 't' -> {
+        if (described != null) {
+          described.parameters = Values.types(body);
+        }
+      }
       case 'T' -> {
-        if (portal != null) {
-          portal.statement.columns = Values.columns(body);
+        if (statement != null) {
+          statement.columns = Values.columns(body);
         }
       }
       case 'D' -> {
@@ -162,6 +179,7 @@ final class Transcript {
                   + Values.quoted(Messages.string(body)));
       case 'Z' -> {
         inTransaction = body.get() != 'I';
+        undescribed.clear();
         while (!requests.isEmpty() && requests.remove().type == 'E') {
           // After an error, the server skips all requests up to the Sync.
         }
@@ -179,6 +197,9 @@ final class Transcript {
     } else if (!result.isEmpty() && (failed || !request.logged)) {
       String text = request.portal.text;
       lines.accept(text.equalsIgnoreCase(outcome) ? text : text + " -> " + outcome);
+    }
+    if (request != null && request.portal != null && !failed) {
+      successes.accept(request.portal.statement.source, result);
     }
     if (request != null && request.type == 'E') {
       requests.remove();

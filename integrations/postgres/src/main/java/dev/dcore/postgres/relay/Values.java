@@ -2,15 +2,9 @@ package dev.dcore.postgres.relay;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.nio.ByteBuffer;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.StringJoiner;
-import java.util.UUID;
 import java.util.regex.Pattern;
 
 /// Formats the arguments and rows in PostgreSQL's messages as short text, for [Transcript].
@@ -21,23 +15,11 @@ final class Values {
   private static final int LAST_VALUES = 4;
   private static final int CHARACTERS_MAX = 48;
 
-  // The object ids of types that drivers send in binary.
-  private static final int INT8 = 20;
-  private static final int INT2 = 21;
-  private static final int INT4 = 23;
-  private static final int FLOAT4 = 700;
-  private static final int FLOAT8 = 701;
-  private static final int TIMESTAMP = 1114;
-  private static final int TIMESTAMPTZ = 1184;
-  private static final int NUMERIC = 1700;
-  private static final int UUID_TYPE = 2950;
-
-  private static final Instant EPOCH = Instant.parse("2000-01-01T00:00:00Z");
   private static final Pattern NUMBER = Pattern.compile("-?\\d{1,20}(\\.\\d{1,20})?");
 
   private Values() {}
 
-  /// Reads the parameter types of a Parse message.
+  /// Reads the parameter types of a Parse or ParameterDescription message.
   static int[] types(ByteBuffer body) {
     int[] types = new int[body.getChar()];
     Arrays.setAll(types, _ -> body.getInt());
@@ -80,52 +62,12 @@ final class Values {
       } else if (length < 0) {
         text.add("null");
       } else if (formats.length > 0 && formats[Math.min(i, formats.length - 1)] != 0) {
-        text.add(shortened(binary(value, i < types.length ? types[i] : 0), CHARACTERS_MAX));
+        text.add(quoted(BinaryValue.text(value, i < types.length ? types[i] : 0)));
       } else {
         text.add(quoted(new String(value.array(), value.arrayOffset(), length, UTF_8)));
       }
     }
     return text.toString();
-  }
-
-  private static String binary(ByteBuffer value, int type) {
-    return switch (type) {
-      case INT2 -> Short.toString(value.getShort());
-      case INT4 -> Integer.toString(value.getInt());
-      case INT8 -> Long.toString(value.getLong());
-      case FLOAT4 -> Float.toString(value.getFloat());
-      case FLOAT8 -> Double.toString(value.getDouble());
-      case TIMESTAMP, TIMESTAMPTZ ->
-          quoted(EPOCH.plus(value.getLong(), ChronoUnit.MICROS).toString());
-      case NUMERIC -> numeric(value);
-      case UUID_TYPE -> quoted(new UUID(value.getLong(), value.getLong()).toString());
-      default ->
-          "\\x"
-              + HexFormat.of()
-                  .formatHex(
-                      value.array(), value.arrayOffset(), value.arrayOffset() + value.remaining());
-    };
-  }
-
-  /// Formats a binary NUMERIC. Its header has four 16-bit fields: digit count, weight of the first
-  /// digit, sign and scale. The digits follow, in base 10,000.
-  private static String numeric(ByteBuffer value) {
-    int digits = value.getChar();
-    int weight = value.getShort();
-    int sign = value.getChar();
-    int scale = value.getChar();
-    BigDecimal sum = BigDecimal.ZERO;
-    for (int i = 0; i < digits; i++) {
-      sum = sum.add(BigDecimal.valueOf(value.getShort(), 4 * (i - weight)));
-    }
-    String magnitude = sum.setScale(scale, RoundingMode.DOWN).toPlainString();
-    return switch (sign) {
-      case 0 -> magnitude;
-      case 0x4000 -> "-" + magnitude;
-      case 0xd000 -> "Infinity";
-      case 0xf000 -> "-Infinity";
-      default -> "NaN";
-    };
   }
 
   static String quoted(String text) {

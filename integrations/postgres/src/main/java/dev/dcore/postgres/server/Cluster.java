@@ -7,10 +7,12 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The PostgreSQL data directory of one simulation run, and the server that runs on it. PostgreSQL
@@ -40,10 +42,10 @@ public final class Cluster {
   /// server.
   ///
   /// @throws IllegalStateException if a program is missing or a script fails
-  public static Cluster of(List<Script> scripts) throws InterruptedException {
+  public static Cluster of(List<Script> scripts, Instant now) throws InterruptedException {
     try {
       Templates templates = Templates.ofJvm();
-      return new Cluster(templates, templates.copy(scripts));
+      return new Cluster(templates, templates.copy(scripts, now));
     } catch (IOException e) {
       throw new IllegalStateException("PostgreSQL cannot start: " + e.getMessage(), e);
     }
@@ -55,12 +57,19 @@ public final class Cluster {
     server = Postmaster.start(templates.programs, templates.workspace, data, now, true);
   }
 
+  /// Stops the server with a checkpoint. All backends must have exited.
+  public void shutDown() throws InterruptedException {
+    Objects.requireNonNull(server).shutDown();
+  }
+
+  /// Whether a script has chosen a value for this setting, with `ALTER SYSTEM`.
+  public boolean isSetByScript(String setting) throws IOException {
+    return Files.readString(data.resolve("postgresql.auto.conf")).contains(setting + " =");
+  }
+
   /// Opens a connection, and returns the backend (the server process) that handles it. The backend
   /// does not run until the simulation lets it.
-  ///
-  /// @param pid the backend's simulated process id
-  /// @param seed the seed for the backend's random numbers
-  public Backend connect(int pid, long seed) throws IOException {
+  public Backend connect(Backend.Identity identity) throws IOException {
     backends.removeIf(each -> !each.isOpen());
     SocketChannel client =
         SocketChannel.open(UnixDomainSocketAddress.of(data.resolve(".s.PGSQL.5432")));
@@ -70,7 +79,7 @@ public final class Cluster {
       client.close();
       throw new IOException("the server did not start a backend");
     }
-    Backend backend = new Backend(pid, seed, client, controlChannel, this::hasBackend);
+    Backend backend = new Backend(identity, client, controlChannel, this::hasBackend);
     backends.add(backend);
     return backend;
   }

@@ -50,7 +50,8 @@ final class Postmaster {
             "LD_PRELOAD=../" + LIBRARY,
             programs.path("postgres"),
             "-D",
-            data.toString());
+            // A superuser can read this path, so it must be the same in every run.
+            "/proc/self/cwd");
     command
         .environment()
         .put("DCORE_TIME", Long.toString(ChronoUnit.MICROS.between(Instant.EPOCH, now)));

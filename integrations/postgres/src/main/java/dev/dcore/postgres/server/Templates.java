@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,11 +30,11 @@ final class Templates {
   /// may generate a different script for each seed.
   private static final int TEMPLATES_MAX = 16;
 
-  /// The time at which scripts run: one day before the start of every simulated run.
-  private static final Instant SCRIPT_TIME = Instant.parse("2025-12-31T00:00:00Z");
+  /// What a template is made from.
+  private record Recipe(List<Script> scripts, Instant time) {}
 
   /// Creates the user and database `test`. The user also gets the role `postgres`, because most
-  /// dumps name that role as the owner of their objects.
+  /// dumps name that role as the owner of their objects. `rights.c` relies on the order.
   private static final String SETUP =
       "create user test superuser; create user postgres superuser role test; create database test owner test";
 
@@ -53,15 +54,15 @@ final class Templates {
   final Workspace workspace;
   private final Path emptyTemplate;
 
-  /// Maps each list of scripts to its template, least recently used first.
-  private final Map<List<Script>, Path> templates = new LinkedHashMap<>(TEMPLATES_MAX, 1, true);
+  /// The templates, least recently used first.
+  private final Map<Recipe, Path> templates = new LinkedHashMap<>(TEMPLATES_MAX, 1, true);
 
   /// Returns the cache that is shared by the whole JVM, and creates it on first use.
   static synchronized Templates ofJvm() throws IOException, InterruptedException {
     if (instance == null) {
       Programs programs =
           Programs.find(System.getProperty("os.name"), System.getenv(), Programs.DEBIAN);
-      Workspace workspace = new Workspace();
+      Workspace workspace = new Workspace(Workspace.NOBODY);
       try {
         instance = new Templates(programs, workspace);
       } catch (IOException | InterruptedException e) {
@@ -72,8 +73,7 @@ final class Templates {
     return instance;
   }
 
-  private Templates(Programs programs, Workspace workspace)
-      throws IOException, InterruptedException {
+  Templates(Programs programs, Workspace workspace) throws IOException, InterruptedException {
     this.programs = programs;
     this.workspace = workspace;
     if (!workspace.isReachable(programs.bin())) {
@@ -82,12 +82,16 @@ final class Templates {
               + programs.bin()
               + ": install PostgreSQL in a public directory such as /opt");
     }
-    compile();
+    Files.writeString(workspace.resolve("lockstep.h"), resource("lockstep.h"));
+    compile(Postmaster.LIBRARY, "lockstep.c", "statements.c", "rights.c");
+    compile("passwd.so", "passwd.c");
     emptyTemplate = workspace.newDirectory();
     var _ =
         workspace.run(
             workspace.asServer(
                 emptyTemplate,
+                "env",
+                "LD_PRELOAD=../passwd.so",
                 programs.path("initdb"),
                 "--pgdata=" + emptyTemplate,
                 "--username=dcore",
@@ -107,20 +111,17 @@ final class Templates {
         emptyTemplate.resolve("postgresql.conf"), resource("postgresql.conf") + extraSettings);
   }
 
-  private void compile() throws IOException, InterruptedException {
-    Path source = Files.writeString(workspace.resolve("lockstep.c"), resource("lockstep.c"));
-    Path library = workspace.resolve(Postmaster.LIBRARY);
+  private void compile(String name, String... sources) throws IOException, InterruptedException {
+    Path library = workspace.resolve(name);
+    ProcessBuilder compiler =
+        Workspace.command(
+            programs.compiler().toString(), "-shared", "-fPIC", "-o", library.toString());
+    for (String each : sources) {
+      compiler.command().add(Files.writeString(workspace.resolve(each), resource(each)).toString());
+    }
+    compiler.command().add("-ldl");
     try {
-      var _ =
-          workspace.run(
-              Workspace.command(
-                  programs.compiler().toString(),
-                  "-shared",
-                  "-fPIC",
-                  "-o",
-                  library.toString(),
-                  source.toString(),
-                  "-ldl"));
+      var _ = workspace.run(compiler);
     } catch (IOException e) {
       throw new IOException(
           "the C compiler needs glibc's headers, as in Debian's package libc6-dev: "
@@ -130,18 +131,23 @@ final class Templates {
     workspace.restrictToServerUser(library);
   }
 
-  /// Returns a new data directory with the result of these scripts.
-  synchronized Path copy(List<Script> scripts) throws IOException, InterruptedException {
-    Path template = templates.get(scripts);
+  /// Returns a new data directory with the result of these scripts. They run at midnight on the day
+  /// before `now`, so that the seeds of a test share a template.
+  synchronized Path copy(List<Script> scripts, Instant now)
+      throws IOException, InterruptedException {
+    Recipe recipe =
+        new Recipe(
+            List.copyOf(scripts), now.truncatedTo(ChronoUnit.DAYS).minus(1, ChronoUnit.DAYS));
+    Path template = templates.get(recipe);
     if (template == null) {
       template = workspace.copy(emptyTemplate);
       try {
-        prepare(template, scripts);
+        prepare(template, recipe);
       } catch (IOException e) {
         Workspace.delete(template);
         throw e;
       }
-      templates.put(List.copyOf(scripts), template);
+      templates.put(recipe, template);
       if (templates.size() > TEMPLATES_MAX) {
         var oldest = templates.values().iterator();
         Workspace.delete(oldest.next());
@@ -151,12 +157,12 @@ final class Templates {
     return workspace.copy(template);
   }
 
-  private void prepare(Path data, List<Script> scripts) throws IOException, InterruptedException {
+  private void prepare(Path data, Recipe recipe) throws IOException, InterruptedException {
     Postmaster server =
-        Postmaster.start(programs, workspace, data, SCRIPT_TIME, /* gated= */ false);
+        Postmaster.start(programs, workspace, data, recipe.time, /* gated= */ false);
     try {
       psql(data, "dcore", "postgres", new Script(null, SETUP));
-      for (Script each : scripts) {
+      for (Script each : recipe.scripts) {
         psql(data, "test", "test", each);
       }
       psql(data, "dcore", "test", new Script(null, resource("seal.sql")));

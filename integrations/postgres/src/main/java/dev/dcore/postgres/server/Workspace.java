@@ -20,7 +20,7 @@ final class Workspace {
 
   /// The uid of `nobody`. If this JVM runs as root, the server runs as this user, because
   /// PostgreSQL refuses to run as root.
-  private static final int NOBODY = 65_534;
+  static final int NOBODY = 65_534;
 
   /// The server's gid when it runs as `nobody`. Only this group may enter the directory. It is a
   /// reserved group with no members, which keeps out other processes that run as `nobody`.
@@ -37,10 +37,13 @@ final class Workspace {
 
   private final Path directory;
   private final boolean runsAsRoot;
+  private final int serverUid;
   private final Process watchdog;
   private int directoryCount;
 
-  Workspace() throws IOException {
+  /// Creates the directory. If this JVM runs as root, the server gets the given uid.
+  Workspace(int serverUid) throws IOException {
+    this.serverUid = serverUid;
     String temporary = System.getProperty("java.io.tmpdir");
     runsAsRoot = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
     boolean usable =
@@ -86,7 +89,7 @@ final class Workspace {
   void restrictToServerUser(Path file) throws IOException {
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
     if (runsAsRoot) {
-      Files.setAttribute(file, "unix:uid", NOBODY);
+      Files.setAttribute(file, "unix:uid", serverUid);
     }
   }
 
@@ -116,7 +119,8 @@ final class Workspace {
     if (runsAsRoot) {
       builder
           .command()
-          .addAll(0, List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + GROUP, "--clear-groups"));
+          .addAll(
+              0, List.of("setpriv", "--reuid=" + serverUid, "--regid=" + GROUP, "--clear-groups"));
     }
     return builder;
   }

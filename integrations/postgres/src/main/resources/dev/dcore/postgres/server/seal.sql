@@ -2,7 +2,6 @@
 update pg_database set datistemplate = false;
 drop database template0;
 drop database template1;
-drop database postgres;
 
 -- ALTER SYSTEM could open a real port, start background work, or divert the log.
 \set VERBOSITY terse
@@ -20,10 +19,10 @@ begin
   end if;
 end $$;
 
--- These rights reach real files, programs and the checkpointer, which are outside the simulation.
-select format('alter role %I nosuperuser nocreatedb noreplication', rolname)
-from pg_roles where rolname <> current_user and rolname !~ '^pg_' order by rolname \gexec
-delete from pg_auth_members where roleid::regrole::text ~ '^pg_(checkpoint|.*_server_.*)$';
+-- Grants and row security must apply to the user test, but migrations need these rights.
+alter role test nosuperuser createrole;
+select 'grant set on parameter session_replication_role to test'
+where current_setting('server_version_num')::int >= 150000 \gexec
 alter role current_user nologin;
 
 do $$ begin

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.kernel.testing.Patience;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -21,14 +23,18 @@ final class KilledJvmTest {
   /// Has one backend that waits for its turn, and one that computes forever.
   static final class Victim {
     public static void main(String[] arguments) throws Exception {
-      Cluster cluster = Cluster.of(List.of());
+      Cluster cluster = Cluster.of(List.of(), Instant.now());
       cluster.restart(Instant.now());
-      var _ = cluster.connect(Backend.PID_BASE + 1, 1);
-      Backend busy = cluster.connect(Backend.PID_BASE + 2, 2);
+      var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+      var _ = cluster.connect(new Backend.Identity(Backend.PID_BASE + 1, 1, address, address));
+      Backend busy =
+          cluster.connect(new Backend.Identity(Backend.PID_BASE + 2, 2, address, address));
       String input =
           "\0\0\0\23\0\3\0\0user\0test\0\0" + "Q\0\0\0\46do $$ begin loop end loop; end $$\0";
       System.out.println(Templates.ofJvm().workspace.resolve(""));
-      var _ = busy.run(new Backend.Turn(Instant.now(), 1, 0, input.getBytes(UTF_8), false));
+      var _ =
+          busy.run(new Backend.Turn(Instant.now(), 1, 0, input.getBytes(UTF_8), 0, false, false));
+      Thread.sleep(Patience.PATIENCE);
     }
   }
 

@@ -1,0 +1,69 @@
+package dev.dcore.postgres.relay;
+
+import dev.dcore.postgres.server.Backend;
+import dev.dcore.sim.machines.RealServer;
+import java.util.function.Supplier;
+
+/// Ends a session's endless statements. Work costs about as much real time as virtual time, so a
+/// statement that exceeds the limit is throttled. That lets a long timeout or a cancellation arrive
+/// cheaply. If neither does, the run fails.
+final class WorkLimit {
+  /// Enough for 500 million rows to pass a plan's nodes, or for 1.6 GB of temporary files.
+  private static final long WORK_MICROS_MAX = 20_000_000;
+
+  /// The pause after each turn of a throttled statement.
+  private static final long PAUSE_MICROS = 1_000_000;
+
+  /// Ten minutes, which is longer than clients' usual timeouts.
+  private static final int PAUSES_MAX = 600;
+
+  private final RealServer realServer;
+  private final Supplier<String> statement;
+  private long workMicros;
+  private int pauses;
+
+  WorkLimit(RealServer realServer, Supplier<String> statement) {
+    this.realServer = realServer;
+    this.statement = statement;
+  }
+
+  /// Accounts for a turn, and returns how long the backend must pause before it continues to work.
+  long pauseMicrosAfter(Backend.Result turn) {
+    workMicros += turn.workMicros();
+    return switch (turn.state()) {
+      case READING, SLEEPING, EXITED -> {
+        workMicros = 0;
+        pauses = 0;
+        yield 0;
+      }
+      case LOCKED -> 0;
+      case RUNNABLE, WORKING -> workMicros > WORK_MICROS_MAX ? throttle(turn) : 0;
+      case SPINNING -> onSpinning();
+    };
+  }
+
+  private long throttle(Backend.Result turn) {
+    realServer.warn("a statement seems endless, and is slowed down: " + statement.get());
+    if (++pauses > PAUSES_MAX && turn.deadlineMicros() == Long.MAX_VALUE) {
+      fail();
+    }
+    return PAUSE_MICROS;
+  }
+
+  /// Each such turn takes seconds of real time, so a backend that spins cannot be throttled. Its
+  /// pauses double instead.
+  private long onSpinning() {
+    realServer.warn(
+        "a statement computes for seconds within one row, so the run may not be repeatable: "
+            + statement.get());
+    if (pauses > PAUSES_MAX) {
+      fail();
+    }
+    pauses = Math.max(2, 2 * pauses);
+    return pauses * PAUSE_MICROS;
+  }
+
+  private void fail() {
+    realServer.fail("a statement does not end, and nothing cancels it: " + statement.get());
+  }
+}
