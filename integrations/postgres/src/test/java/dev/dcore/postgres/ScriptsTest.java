@@ -41,8 +41,7 @@ final class ScriptsTest {
           Connection one = Sql.connect(db.sql("alter system set max_connections = 120").start());
           assertEquals("Zürich", Sql.ask(one, "delete from city returning name"));
           assertEquals("120", Sql.ask(one, "show max_connections"));
-          assertEquals(
-              "f", Sql.ask(one, "select rolsuper from pg_roles where rolname = 'test'"));
+          assertEquals("f", Sql.ask(one, "select rolsuper from pg_roles where rolname = 'test'"));
         });
   }
 

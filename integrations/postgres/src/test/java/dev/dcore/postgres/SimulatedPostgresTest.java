@@ -13,6 +13,7 @@ import dev.dcore.sim.service.Trial;
 import java.io.IOException;
 import java.io.StringReader;
 import java.math.BigDecimal;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -258,6 +259,21 @@ final class SimulatedPostgresTest {
       assertTrue(excerpt.contains(line), excerpt);
     }
     assertFalse(excerpt.contains("\033"), excerpt);
+  }
+
+  @Test
+  void theServerKnowsTheSimulatedAddresses() {
+    Simulated.run(
+        1,
+        () -> {
+          Connection one = Sql.connect(Sql.start());
+          assertEquals(
+              InetAddress.getLocalHost().getHostAddress(),
+              Sql.ask(one, "select inet_client_addr()"));
+          assertEquals(
+              InetAddress.getByName("db").getHostAddress() + ":5432",
+              Sql.ask(one, "select host(inet_server_addr()) || ':' || inet_server_port()"));
+        });
   }
 
   @Test

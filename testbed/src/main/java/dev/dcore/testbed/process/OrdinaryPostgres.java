@@ -27,12 +27,20 @@ public final class OrdinaryPostgres implements AutoCloseable {
   private final OnExit onExit;
 
   private OrdinaryPostgres(int port) throws IOException {
-    try (Stream<Path> releases = Files.list(RELEASES)) {
-      this.programs = releases.max(Comparator.naturalOrder()).orElseThrow().resolve("bin");
-    }
+    this.programs = findPrograms();
     this.directory = Files.createTempDirectory("ordinary-postgres");
     this.port = port;
     this.onExit = new OnExit(this::remove);
+  }
+
+  private static Path findPrograms() throws IOException {
+    String chosen = System.getenv("DCORE_POSTGRES_BIN");
+    if (chosen != null) {
+      return Path.of(chosen);
+    }
+    try (Stream<Path> releases = Files.list(RELEASES)) {
+      return releases.max(Comparator.naturalOrder()).orElseThrow().resolve("bin");
+    }
   }
 
   /// Starts a server, and waits until it accepts connections.
@@ -46,6 +54,11 @@ public final class OrdinaryPostgres implements AutoCloseable {
     String log = server.directory.resolve("log").toString();
     server.run("pg_ctl", "start", "-l", log, "-o", "-F -k '' -h 127.0.0.1 -p " + port);
     return server;
+  }
+
+  /// Restarts the server, with the shutdown mode `fast` or `immediate`.
+  public void restart(String mode) throws TestbedFailed {
+    run("pg_ctl", "restart", "--mode=" + mode, "-l", directory.resolve("log").toString());
   }
 
   public String jdbcUrl() {

@@ -25,6 +25,7 @@ enum {
   YIELD_EVERY = 32, /* A trigger may run a statement for each of many rows. */
   STEP_NANOS = 40,  /* The pace of a fast server, so that no timeout expires too early. */
   STATEMENT_NANOS = 4000,
+  FIRST_ROWS = 8,   /* These all yield, because tests have small tables. */
   READ_SPREAD = 8,  /* The order of reads seldom matters, so they yield less often. */
   WRITE_SPREAD = 1
 };
@@ -52,7 +53,8 @@ void begin_request(uint64_t row_seed) {
 /* The gaps are random, so any row can be chosen. They grow, so n rows cost O(log n) turns. */
 static bool is_due(Rows *rows, int spread) {
   if (++rows->count < rows->due) return false;
-  rows->due += 1 + next_random(&row_random) % (rows->count * spread);
+  rows->due++;
+  if (rows->count >= FIRST_ROWS) rows->due += next_random(&row_random) % (rows->count * spread);
   return true;
 }
 
