@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 final class DescriptorsTest {
   static final class Opener {
+    @SuppressWarnings("StreamResourceLeak") // The loop closes it.
     void main() throws IOException {
       var system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
       Trials.say(system.getOpenFileDescriptorCount());
