@@ -44,8 +44,7 @@ void begin_request(uint64_t row_seed) {
   statements = 0;
   row_random = row_seed;
   last_record = XactLastRecEnd;
-  reads = (Rows) {0, 2};
-  writes = (Rows) {0, 1};
+  reads = writes = (Rows) {0, 1};
 }
 
 /* ----------------------------------------------------------------------------------------- rows */
