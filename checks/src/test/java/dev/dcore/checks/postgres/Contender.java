@@ -62,7 +62,7 @@ final class Contender {
 
   private void contend(Statement statement) throws SQLException {
     int row = random.nextInt(2);
-    switch (random.nextInt(10)) {
+    switch (random.nextInt(12)) {
       case 0 -> statement.execute("BEGIN; SET LOCAL lock_timeout = 30; TABLE pair FOR UPDATE");
       case 1 -> statement.execute("BEGIN; SET LOCAL statement_timeout = 90; SELECT pg_sleep(1)");
       case 2 -> {
@@ -83,6 +83,10 @@ final class Contender {
         think(300);
         statement.execute("UPDATE pair SET v = 0 WHERE k = " + row);
       }
+      case 6 -> statement.execute("BEGIN; INSERT INTO log SELECT FROM generate_series(1, 2000)");
+      case 7 ->
+          statement.execute(
+              "BEGIN; SET LOCAL statement_timeout = 9; INSERT INTO log (at) SELECT to_timestamp(generate_series(1, 1e9)) ORDER BY 1");
       default -> {
         statement.execute("BEGIN; UPDATE pair SET v = v + 1 WHERE k = " + row);
         think(300);

@@ -45,6 +45,7 @@ class TwoJvmsTest {
           "due to statement timeout",
           "due to idle-in-transaction timeout",
           "due to user request",
+          "due to administrator command",
           "could not serialize",
           "committed at"); // The payload of a notification.
 
@@ -124,6 +125,9 @@ class TwoJvmsTest {
         SimulatedPostgres.on(Simulated.machine("db")).sql(Contender.SCHEMA).start().jdbcUrl();
     var one = Simulated.machine("one").start(Contender.class, url);
     var two = Simulated.machine("two").start(Contender.class, url);
+    Thread.sleep(500);
+    Simulated.machine("db").stop();
+    SimulatedPostgres.on(Simulated.machine("db")).start();
     Simulated.faults(Duration.ofSeconds(4));
     Thread.sleep(Duration.ofSeconds(4));
     Simulated.heal();

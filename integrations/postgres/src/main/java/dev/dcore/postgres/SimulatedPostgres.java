@@ -16,8 +16,8 @@ import java.util.Objects;
 /// Simulated.machine("orders").environment("DATABASE_URL", db.jdbcUrl()).startJar("orders.jar");
 /// ```
 ///
-/// It needs Linux, PostgreSQL 14 or later, and a C compiler. Use an instance only inside the
-/// simulated run that created it.
+/// It needs Linux, PostgreSQL (15 and 18 are tested), and a C compiler. Use an instance only inside
+/// the simulated run that created it.
 @Api
 public final class SimulatedPostgres {
   private final SimulatedMachine machine;

@@ -1,11 +1,11 @@
 package dev.dcore.postgres;
 
-import dev.dcore.sim.evidence.Count;
-import dev.dcore.sim.machines.World;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.testing.Needs;
+import dev.dcore.sim.evidence.Count;
+import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;
 import java.sql.Connection;
 import java.util.List;
@@ -32,10 +32,10 @@ final class SummaryTest {
               Sql.ask(Sql.connect(db), "table entry");
               Simulated.machine("db").kill();
               db.start();
-var evidence = World.current().evidence();
-assertEquals(2, evidence.total(Count.COMMITS));
-assertEquals(3, evidence.total(Count.ROLLBACKS));
-assertEquals(2, evidence.total(Count.OVERLAPPING));
+              var evidence = World.current().evidence();
+              assertEquals(2, evidence.total(Count.COMMITS));
+              assertEquals(3, evidence.total(Count.ROLLBACKS));
+              assertEquals(2, evidence.total(Count.OVERLAPPING));
             });
     assertEquals("", outcome.why());
     assertTrue(notes.gaps.toString().contains("PostgreSQL's failover"), notes.gaps::toString);
