@@ -130,6 +130,7 @@ final class InsideStatementsTest {
     var outcome =
         Simulated.attempt(new Notes().trial(), () -> Sql.ask(Sql.connect(Sql.start()), BUSY_WAIT));
     assertTrue(outcome.why().contains("nothing cancels it: " + BUSY_WAIT), outcome.why());
+    assertTrue(outcome.lately().toString().contains("is still running: " + BUSY_WAIT));
   }
 
   @Test

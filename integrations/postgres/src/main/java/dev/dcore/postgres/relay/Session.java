@@ -74,7 +74,7 @@ final class Session {
     this.transcript =
         new Transcript(
             line -> database.realServer.show(host + " #" + number + ": " + line), database::review);
-    this.workLimit = new WorkLimit(database.realServer, transcript::runningSql);
+    this.workLimit = new WorkLimit(database.realServer, transcript);
     Choices sessionChoices = database.realServer.choices().of("session-" + number);
     this.seed = sessionChoices.choice("random").bits() + number;
     this.slow = sessionChoices.choice("slow");

@@ -232,6 +232,12 @@ final class Transcript {
         "waits for a lock" + (last == null || last.portal == null ? "" : ": " + last.portal.text));
   }
 
+  void onLongWork() {
+    if (!requests.isEmpty()) {
+      lines.accept("is still running: " + runningSql());
+    }
+  }
+
   void onExit() {
     if (inTransaction) {
       lines.accept("is disconnected during a transaction");
