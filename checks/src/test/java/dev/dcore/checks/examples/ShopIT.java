@@ -30,10 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak-only")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class ShopIT {
-  /// With this seed, a partition delays a charge until the shop has retried it. The example's page
-  /// and script also use this seed.
-  private static final String SEED = "20";
-
   private static final String TEST = "src/test/java/shop/ShopTest.java";
 
   @TempDir private static Path scratch;
@@ -47,12 +43,14 @@ class ShopIT {
 
   @Test
   void theFixedShopPassesInJUnit() throws Exception {
-    example.passesInJUnit(SEED);
+    example.passesInJUnit("2");
   }
 
   @Test
   void theDoubleChargeIsFound() throws Exception {
-    example.simulate("target/ShopTest.java", "--seed", SEED).shows(1, "is charged twice");
+    example
+        .simulate("target/ShopTest.java", "--runs", "50", "--fail-fast")
+        .shows(1, "is charged twice");
   }
 
   /// The extended version of [#theFixedShopPassesInJUnit].
@@ -65,7 +63,14 @@ class ShopIT {
   @Test
   void theDoubleChargeIsShrunkAndReported() throws Exception {
     example
-        .simulate("target/ShopTest.java", "--seed", SEED, "--shrink", "--report", "run.html")
+        .simulate(
+            "target/ShopTest.java",
+            "--runs",
+            "50",
+            "--fail-fast",
+            "--shrink",
+            "--report",
+            "run.html")
         .shows(1, "is charged twice", "surprises are left", "the shrunk run is in");
   }
 

@@ -1,0 +1,243 @@
+package dev.dcore.sim.processes;
+
+import static dev.dcore.sim.chaos.FaultKind.CONNECTION_RESET;
+import static dev.dcore.sim.chaos.FaultKind.CRASH;
+import static dev.dcore.sim.chaos.FaultKind.DISK_FULL;
+import static dev.dcore.sim.chaos.FaultKind.REPLY_STALL;
+import static dev.dcore.sim.processes.Trials.say;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.program.Simulated;
+import dev.dcore.sim.runtime.Fault;
+import dev.dcore.sim.runtime.Observer;
+import dev.dcore.sim.runtime.Preemption;
+import dev.dcore.sim.runtime.RunChoices;
+import dev.dcore.sim.service.Trial;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Faults that are aimed at the steps of a program whose protocol the simulator does not know.
+@SuppressWarnings("AddressSelection") // Names are looked up as programs do it.
+final class AimedFaultsTest {
+  /// Syncs each request, and replies with two writes.
+  static final class Server {
+    void main() throws IOException {
+      ServerSocket server = new ServerSocket(80);
+      while (true) {
+        Socket socket = server.accept();
+        Thread.ofPlatform().start(() -> serve(socket));
+      }
+    }
+
+    private void serve(Socket socket) {
+      try (socket) {
+        int request = socket.getInputStream().read();
+        if (request > 0) {
+          try (var log = new FileOutputStream("/log", true)) {
+            log.write(request);
+            log.getFD().sync();
+          }
+          say("applied");
+          socket.getOutputStream().write(1);
+          socket.getOutputStream().write(2);
+        }
+      } catch (IOException e) {
+        IO.println(e);
+      }
+    }
+  }
+
+  static final class Client {
+    void main() throws InterruptedException {
+      say("started");
+      call();
+      while (true) {
+        Thread.sleep(500);
+        call();
+      }
+    }
+
+    static void call() {
+      say("calling");
+      try (Socket socket = new Socket()) {
+        socket.connect(new InetSocketAddress("server", 80), 400);
+        socket.setSoTimeout(400);
+        socket.getOutputStream().write(1);
+        say("head " + socket.getInputStream().read());
+        say("body " + socket.getInputStream().read());
+      } catch (IOException e) {
+        say(e.getMessage());
+      }
+    }
+  }
+
+  /// @param said what the processes have said, with `FAULT` at each fault
+  /// @param aimed the surprises that are aimed faults
+  private record Run(List<String> said, List<Fault> faults, List<String> aimed) {
+    boolean has(String regex) {
+      return faults.stream().map(Fault::words).anyMatch(Pattern.compile(regex).asPredicate());
+    }
+  }
+
+  /// Seeds 1 to 40, with the default faults.
+  private static List<Run> runs;
+
+  @BeforeAll
+  static void campaign() {
+    runs = LongStream.rangeClosed(1, 40).mapToObj(seed -> run(seed, FaultChoice.DRAWN)).toList();
+  }
+
+  private static Run run(long seed, FaultChoice faults) {
+    return run(seed, faults, RunChoices.withSurprises(), AimedFaultsTest::startClient);
+  }
+
+  private static void startClient() throws InterruptedException {
+    Simulated.machine("client").start(Client.class);
+    Thread.sleep(20_000);
+  }
+
+  private static Run run(
+      long seed, FaultChoice faults, RunChoices choices, Simulated.Program workload) {
+    Run run = new Run(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    Observer observer =
+        new Observer() {
+          @Override
+          public void struck(Fault fault) {
+            run.said.add("FAULT");
+            run.faults.add(fault);
+          }
+        };
+    var trial =
+        new Trial(
+            seed, 0, faults, choices, it -> it.observe(Observer.both(it.observer(), observer)));
+    Trials.assertPassed(
+        Simulated.attempt(
+            trial,
+            () -> {
+              Simulated.share("said", (Consumer<String>) run.said::add);
+              Simulated.preempt(Preemption.NONE);
+              Simulated.heal();
+              Simulated.machine("server").start(Server.class).awaitPort(80);
+              Simulated.faults(Duration.ofSeconds(25));
+              workload.run();
+              Simulated.heal();
+              say("healed");
+              Thread.sleep(12_000); // A slow lookup may still be in progress.
+            }));
+    choices.drawn().stream()
+        .map(RunChoices.Drawn::name)
+        .filter(name -> name.matches("chaos/aim/[^/]+/[^/]+"))
+        .forEach(run.aimed::add);
+    return run;
+  }
+
+  /// Each fault is taken from a run with many others, and replayed alone, as shrinking does.
+  @ParameterizedTest
+  @CsvSource({
+    "lost-request, as client, calling; FAULT; Connection reset; calling",
+    "lost-reply, after client, applied; FAULT; Connection reset",
+    "late-request, as client, calling; FAULT; Read timed out",
+    "late-reply, after client, applied; FAULT; Read timed out",
+    "stalled-reply, after client, applied; FAULT; head 1; Read timed out",
+    "crash-before, before client, calling; FAULT; started",
+    "crash-after, after client, applied; FAULT; started",
+    "crash-after, after server syncs log at AimedFaultsTest.java, calling; FAULT",
+    "server-crash-halfway, halfway, applied; FAULT; head 1; body -1",
+    "server-crash-after, after the reply, body 2; calling",
+    "pause-after, after client, applied; FAULT; head 1; body 2",
+    "failed-sync, as server syncs, calling; FAULT"
+  })
+  void aFaultStrikesAtItsMomentWithoutTheOthers(String fault, String words, String expected) {
+    Run alone =
+        runs.stream()
+            .flatMap(run -> run.aimed.stream())
+            .filter(name -> name.contains("/" + fault))
+            .distinct()
+            .map(
+                name ->
+                    run(
+                        2,
+                        FaultChoice.DRAWN,
+                        RunChoices.atMost(List.of(name)),
+                        AimedFaultsTest::startClient))
+            .filter(run -> run.has("^" + words))
+            .findFirst()
+            .orElseThrow();
+
+    assertEquals(1, alone.faults.size());
+    assertTrue(String.join("; ", alone.said).contains(expected), alone.said::toString);
+  }
+
+  @Test
+  void aPlaceThatIsReachedOnceIsStruckInManySeeds() {
+    List<String> firstReplyLost = List.of("started", "calling", "applied", "FAULT");
+    long seeds =
+        runs.stream()
+            .filter(run -> Collections.indexOfSubList(run.said, firstReplyLost) == 0)
+            .filter(run -> run.faults.getFirst().words().startsWith("after client"))
+            .count();
+    assertTrue(seeds >= 8, seeds + " of 40");
+  }
+
+  @Test
+  void everyFourthSeedHasOnlyRandomFaults() {
+    for (int i = 0; i < runs.size(); i += 4) {
+      assertEquals(List.of(), runs.get(i).aimed);
+    }
+  }
+
+  @Test
+  void aSeedAloneRepeatsItsRun() {
+    assertEquals(runs.get(6), run(7, FaultChoice.DRAWN));
+  }
+
+  @Test
+  void everythingHeals() {
+    for (Run run : runs) {
+      assertTrue(run.said.lastIndexOf("FAULT") < run.said.indexOf("healed"));
+      assertTrue(run.said.lastIndexOf("body 2") > run.said.indexOf("healed"));
+    }
+  }
+
+  @Test
+  void onlyTheChosenKindsStrike() {
+    for (var kind : List.of(CRASH, CONNECTION_RESET, REPLY_STALL)) {
+      Run run = run(2, Trials.heavy(kind));
+      assertFalse(run.aimed.isEmpty(), kind::toString);
+      assertTrue(
+          run.faults.stream()
+              .allMatch(it -> it.kind().replace(' ', '_').equalsIgnoreCase(kind.name())));
+    }
+    assertEquals(List.of(), run(2, new FaultChoice(List.of(), FaultChoice.Strength.NONE)).faults);
+  }
+
+  @Test
+  void theRepliesToTheTestNeverStall() {
+    Simulated.Program calls = () -> LongStream.range(0, 30).forEach(_ -> Client.call());
+    assertEquals(List.of(), run(3, Trials.heavy(REPLY_STALL), RunChoices.plain(), calls).faults);
+  }
+
+  @Test
+  void aFullDiskIsShownOnlyOnAMachineThatUsesItsDisk() {
+    Run run = run(1, Trials.heavy(DISK_FULL));
+    assertTrue(run.has("server has a full disk"));
+    assertFalse(run.has("client has a full disk"));
+  }
+}
