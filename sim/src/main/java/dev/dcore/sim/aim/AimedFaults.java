@@ -154,10 +154,11 @@ public final class AimedFaults implements Exchange.Listener {
     Place place = places.of(action, Places.describeFile(file), "", frames);
     Injector period = injector;
     for (AimedFault fault : candidates) {
-      if (period != null
-          && period.allows(fault)
-          && canStrike(machine.index(), fault)
-          && selection.visit(place, fault, 1, period) instanceof Strike strike) {
+      if (period == null || !period.allows(fault) || !canStrike(machine.index(), fault)) {
+        continue;
+      }
+      Strike strike = selection.visit(place, fault, 1, period);
+      if (strike != null) {
         if (fault == FAILED_SYNC) {
           period.failSync(strike, machine);
         } else {
@@ -230,10 +231,11 @@ public final class AimedFaults implements Exchange.Listener {
     void offer(List<AimedFault> candidates) {
       Injector period = injector;
       for (AimedFault fault : candidates) {
-        if (period != null
-            && period.allows(fault)
-            && isPossible(fault)
-            && selection.visit(place, fault, importance(fault), period) instanceof Strike strike) {
+        if (period == null || !period.allows(fault) || !isPossible(fault)) {
+          continue;
+        }
+        Strike strike = selection.visit(place, fault, importance(fault), period);
+        if (strike != null) {
           inject(period, strike);
           return;
         }

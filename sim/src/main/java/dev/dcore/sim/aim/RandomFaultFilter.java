@@ -110,8 +110,8 @@ public final class RandomFaultFilter implements FaultSchedule.Filter {
         };
   }
 
-  /// Whether the test has started dcore's own nodes, which every kind of fault affects.
-  private boolean hasNodes() {
+  /// Whether the test has started dcore's own nodes. Such a run keeps its random faults.
+  public boolean hasNodes() {
     return network.processCount() < simulation.processes().size();
   }
 }

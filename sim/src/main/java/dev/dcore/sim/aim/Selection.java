@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// Decides which visits to a place meet which fault. A run knows neither the places that are still
 /// to come, nor what other seeds have tried. Four rules make up for that:
 ///
-/// - A seed concentrates on two families of faults, and consecutive seeds take turns.
+/// - A seed concentrates on two [families][Family] of faults, and consecutive seeds take turns.
 /// - A first visit has a high chance, because there may be no second.
 /// - Apart from that, each fault is due at one later visit to each place, and then ever more
 ///   rarely. A hot place therefore gets little more than a cold one.
@@ -44,13 +44,13 @@ final class Selection {
           List.of(DELAY, STALL, ERROR, CRASH, ABSENCE),
           List.of(STALL, ABSENCE, CRASH, ERROR, DELAY));
 
-  /// How much attention the first and the second family get.
+  /// How much attention the first and the second family get, unless that is [Family#ERROR].
   private static final List<Double> SHARES = List.of(1.0, 0.7);
 
   /// Errors cost no time, so every seed has some.
   private static final double MINOR_ERROR_SHARE = 0.7;
 
-  /// Irrational fractions of 2^64. Their multiples spread evenly, also if only every fifth is used.
+  /// Fractions of 2^64. Their multiples spread evenly, also if only every fifth is used.
   private static final long FIRST_VISIT_STEP = 0xB93E_4B8B_8CA8_7F37L;
 
   private static final long LATER_VISIT_STEP = 0x4868_6147_FD8C_2835L;

@@ -179,7 +179,9 @@ public final class ProgramFaults implements Observer {
     begin(new Pace(slot, slots), slotsUsed);
     slotsUsed += slots;
     Choices nemesisChoices = simulation.choices("ambush").of("period-" + schedules.size());
-    if (aimed.areEnabled() && drawsThreadNemesis(nemesisChoices, THREAD_NEMESIS_PROBABILITY / 2)) {
+    if (aimed.areEnabled()
+        && !filter.hasNodes()
+        && drawsThreadNemesis(nemesisChoices, THREAD_NEMESIS_PROBABILITY / 2)) {
       // Its fault is long, so it leaves two thirds of the time to the aimed faults.
       long nanos = slots * slot.toNanos();
       long afterNanos = nemesisChoices.choice("after").between(nanos * 2 / 3, nanos - 1);
