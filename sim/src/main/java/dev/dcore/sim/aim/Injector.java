@@ -78,7 +78,7 @@ final class Injector {
   /// belong to the aimed faults.
   double headStartElapsed() {
     return (now() - beginNanos)
-        / Math.clamp((lastNanos - beginNanos) * 2.0 / 3, 1, HEAD_START_NANOS_MAX);
+        / Math.clamp((lastNanos - beginNanos) * 2.0 / 3, 1, (double) HEAD_START_NANOS_MAX);
   }
 
   /// The head start does not end once a reply has stalled, because a restart would hide a hang.

@@ -30,7 +30,7 @@ final class PlacesTest {
     assertEquals("SADD", describe("*3\r\n$4\r\nSADD\r\n$4\r\npaid\r\n"));
     assertEquals("get", describe("get user\r\n"));
     assertEquals("4 to 7 bytes", describe("\27\3\3\0\1x"));
-    assertEquals("log.*", Places.describeFile("/home/ann/data/log.1a"));
+    assertEquals("log.*", Places.describeFile("/data/log.1a"));
   }
 
   @Test
