@@ -284,7 +284,7 @@ final class SimulatedPostgresTest {
               InetAddress.getLocalHost().getHostAddress(),
               Sql.ask(one, "select inet_client_addr()"));
           assertEquals(
-              InetAddress.getByName("db").getHostAddress() + ":5432",
+              Simulated.machine("db").address().getHostAddress() + ":5432",
               Sql.ask(one, "select host(inet_server_addr()) || ':' || inet_server_port()"));
         });
   }
