@@ -3,6 +3,7 @@ package dev.dcore.checks.libraries;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.loading.Reuse;
 import dev.dcore.sim.program.Simulated;
+import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.service.Trial;
 import java.util.List;
 import java.util.stream.Stream;
@@ -15,7 +16,11 @@ final class Seeded {
   private Seeded() {}
 
   static Simulated.Outcome attempt(Programs program, long seed) {
-    return Simulated.attempt(new Trial(seed, 0, FaultChoice.DRAWN, _ -> {}), program::run);
+    // The random faults do not give way to the aimed ones, so that a single seed has both.
+    var choices =
+        new RunChoices(
+            label -> label.endsWith("/skipped") || label.endsWith("/replaced"), _ -> false);
+    return Simulated.attempt(new Trial(seed, 0, FaultChoice.DRAWN, choices, _ -> {}), program::run);
   }
 
   /// Runs the seed and returns a line with its trace hash, faults and verdict.
