@@ -62,6 +62,9 @@ module dev.dcore.sim {
       dev.dcore.postgres;
   exports dev.dcore.sim.evidence to
       dev.dcore.cli;
+  exports dev.dcore.sim.spans to
+      dev.dcore.cli,
+      dev.dcore.postgres;
   exports dev.dcore.sim.story to
       dev.dcore.cli;
 }

@@ -3,6 +3,10 @@ package dev.dcore.sim.machines;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.evidence.Count;
 import dev.dcore.sim.sockets.Connection;
+import dev.dcore.sim.spans.Caller;
+import dev.dcore.sim.spans.Lane;
+import dev.dcore.sim.spans.SessionSpans;
+import dev.dcore.sim.spans.Spans;
 import dev.dcore.sim.story.Unexplored;
 import dev.dcore.sim.threads.Order;
 import dev.dcore.sim.threads.RealThread;
@@ -101,6 +105,15 @@ public final class RealServer {
   /// Returns the client's host name. This bypasses DNS, so DNS faults cannot affect it.
   public String hostOf(SocketAddress client) {
     return connectionOf(client).map(Connection::clientHost).orElse("a client");
+  }
+
+  /// Returns the receiver of a new session's statements. Use it outside [#call].
+  ///
+  /// @param name such as `orders #1`
+  public SessionSpans session(SocketAddress client, String name) {
+    Caller caller = Caller.on(hostOf(client));
+    Spans spans = new Spans(world.simulation().queue()::nowNanos);
+    return new SessionSpans(spans, new Lane(machine.process.name(), name, 0), () -> caller);
   }
 
   /// Adds a reply to the run's trace hash, so that a nondeterministic server is detected.
