@@ -23,6 +23,7 @@ import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.spans.Explanation;
 import dev.dcore.sim.story.ApplicationFailure;
 import dev.dcore.sim.story.DiskActivity;
 import dev.dcore.sim.story.Traffic;
@@ -93,6 +94,7 @@ public final class Recording implements Observer, NetworkTap {
 
   private final Deque<Moment> frequent = new ArrayDeque<>();
   private final Deque<Moment> preemptions = new ArrayDeque<>();
+  private Explanation explanation = Explanation.NONE;
   private long dropped;
   private boolean showMainRow;
 
@@ -181,6 +183,18 @@ public final class Recording implements Observer, NetworkTap {
   List<String> nodes() {
     Stream<String> nodes = simulation.processes().stream().map(SimProcess::name);
     return (showMainRow ? Stream.concat(nodes, Stream.of("main")) : nodes).toList();
+  }
+
+  /// Returns a program's spans, and the cause of its failure.
+  Explanation explanation() {
+    return explanation;
+  }
+
+  @Override
+  public void noted(TraceEvent event) {
+    if (event instanceof Explanation ofRun) {
+      explanation = ofRun;
+    }
   }
 
   long now() {
