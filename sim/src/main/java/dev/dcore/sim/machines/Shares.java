@@ -16,8 +16,11 @@ public final class Shares {
   /// call it.
   private static final List<String> API_TYPES =
       List.of(
+          "dev.dcore.sim.program.History",
+          "dev.dcore.sim.program.Register",
           "dev.dcore.sim.program.Simulated",
           "dev.dcore.sim.program.SimulatedMachine",
+          "dev.dcore.sim.program.Workload",
           "dev.dcore.sim.runtime.Preemption");
 
   /// Maps each name to all objects ever shared under it, newest last. Replaced objects are kept,

@@ -1,5 +1,6 @@
 package dev.dcore.sim.program;
 
+import dev.dcore.sim.calls.Recorder;
 import dev.dcore.sim.campaign.Assumption;
 import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.chaos.FaultChoice;
@@ -105,6 +106,9 @@ final class ProgramRun {
   }
 
   private void warn(World world) {
+    if (carrier.failure() == null) {
+      Recorder.reviewAll(world);
+    }
     if (trial.faults().strength() == FaultChoice.Strength.NONE || carrier.failure() != null) {
       return;
     }
@@ -120,6 +124,7 @@ final class ProgramRun {
 
   private boolean runMain() throws Exception {
     main.run();
+    Recorder.checkAll(World.current());
     return true;
   }
 

@@ -75,6 +75,7 @@ final class Surprise {
     }
     return switch (label) {
       case PACE -> "the faults begin early, and in quick succession";
+      case "world/client-delay" -> "a client begins its round late";
       case "world/start-delay" -> describeDelay("a node starts", millis);
       case "world/tcp/jitter" -> describeDelay("a packet arrives", millis);
       default -> describeRawValue(draw);

@@ -1,0 +1,96 @@
+package dev.dcore.sim.program;
+
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.sim.machines.World;
+import dev.dcore.sim.threads.Stacks;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the clients of a [Workload]. They begin each round together, because clients that drift
+/// apart rarely overlap.
+final class Rounds {
+  /// Spreads the rounds over the seconds in which faults strike.
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
+  /// A client begins up to this many tenths of a round late, so that a short call can also meet the
+  /// end of a long one.
+  private static final int TENTHS = 10;
+
+  /// One start in this many is late.
+  private static final int STARTS_PER_DELAY = 3;
+
+  private static final class Client {
+    final String name;
+    final Workload work;
+    boolean hasSucceeded;
+    @Nullable Exception failure;
+
+    Client(String name, Workload work) {
+      this.name = name;
+      this.work = work;
+    }
+
+    void run(int round, long delayNanos) {
+      try {
+        if (delayNanos > 0) {
+          Thread.sleep(Duration.ofNanos(delayNanos));
+        }
+        work.round(round);
+        hasSucceeded = true;
+      } catch (Exception e) {
+        failure = e;
+        System.out.println(name + " fails in round " + round + ": " + e);
+      }
+    }
+  }
+
+  private Rounds() {}
+
+  static void run(int rounds, List<Workload> workloads) throws InterruptedException {
+    World world = World.current();
+    Choice delays =
+        world.shared(
+            Rounds.class, () -> world.simulation().choices("world").choice("client-delay"));
+    List<Client> clients = new ArrayList<>();
+    workloads.forEach(each -> clients.add(new Client("client " + (clients.size() + 1), each)));
+    long shortestNanos = runRound(1, clients, delays, 0);
+    for (int round = 2; round <= rounds; round++) {
+      Thread.sleep(PAUSE);
+      shortestNanos = Math.min(shortestNanos, runRound(round, clients, delays, shortestNanos));
+    }
+    for (Client client : clients) {
+      Exception failure = client.failure;
+      if (!client.hasSucceeded && failure != null) {
+        world.warn(
+            "%s of a workload failed in every round: %s throws %s"
+                .formatted(
+                    client.name,
+                    Stacks.line(failure.getStackTrace()),
+                    failure.getClass().getName()));
+      }
+    }
+  }
+
+  /// Returns the round's duration.
+  private static long runRound(int round, List<Client> clients, Choice delays, long roundNanos)
+      throws InterruptedException {
+    long startNanos = Simulated.nanos();
+    List<Thread> threads = new ArrayList<>();
+    for (Client client : clients) {
+      int tenths = delays.below(STARTS_PER_DELAY * TENTHS);
+      long delayNanos = tenths < TENTHS ? roundNanos * tenths / TENTHS : 0;
+      threads.add(Thread.ofPlatform().name(client.name).start(() -> client.run(round, delayNanos)));
+    }
+    try {
+      for (Thread thread : threads) {
+        thread.join();
+      }
+    } catch (InterruptedException e) {
+      threads.forEach(Thread::interrupt);
+      throw e;
+    }
+    return Simulated.nanos() - startNanos;
+  }
+}
