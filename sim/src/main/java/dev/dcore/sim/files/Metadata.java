@@ -2,6 +2,7 @@ package dev.dcore.sim.files;
 
 import static java.nio.file.StandardWatchEventKinds.ENTRY_MODIFY;
 
+import dev.dcore.sim.spans.Span;
 import java.io.IOException;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -77,6 +78,9 @@ final class Metadata {
 
   /// The key to which the file was last renamed, for reports; null if it was not.
   @Nullable String renamedTo;
+
+  /// The changes since the last sync, if the run is traced.
+  final List<Span> unsynced = new ArrayList<>();
 
   private record ProcessUser() implements GroupPrincipal {
     @Override

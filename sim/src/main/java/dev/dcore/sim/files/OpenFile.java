@@ -8,14 +8,17 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.dcore.sim.persistence.DirectFiles;
 import dev.dcore.sim.persistence.DiskFault;
+import dev.dcore.sim.spans.Span;
 import dev.dcore.sim.threads.Home;
 import dev.dcore.sim.threads.OpenDescriptors;
 import dev.dcore.sim.threads.Order;
+import dev.dcore.sim.threads.ThreadObserver;
 import java.io.IOException;
 import java.nio.file.OpenOption;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The state behind a simulated file descriptor: access mode, position and file. Its reads, writes
@@ -145,6 +148,7 @@ final class OpenFile {
     } finally {
       maps.refresh(metadata, from, start + bytes.length);
     }
+    trace(() -> "writes to " + metadata.describe(key), bytes);
     position(offset < 0 ? start + bytes.length : position);
     if (syncEveryWrite) {
       sync();
@@ -161,9 +165,22 @@ final class OpenFile {
       long to = Math.max(length, target.length());
       onChange(target, from, to);
       target.resize(length);
+      trace(
+          () ->
+              (length == from ? "truncates " : "extends ")
+                  + metadata.describe(key)
+                  + " to "
+                  + length
+                  + " bytes");
       maps.refresh(metadata, from, to);
     }
     position(Math.min(position, length));
+  }
+
+  private void trace(Supplier<String> change, byte... data) {
+    if (ThreadObserver.current().onFile(change, data) instanceof Span span) {
+      metadata.unsynced.add(span);
+    }
   }
 
   private void onChange(DirectFiles.Open target, long from, long to) {
@@ -194,6 +211,8 @@ final class OpenFile {
     boolean mayFail = calls.beforeSync(disk);
     try {
       sync.run(mayFail);
+      metadata.unsynced.clear();
+      var _ = ThreadObserver.current().onFile(() -> "syncs " + metadata.describe(key));
       calls.note("syncs " + metadata.describe(key), false);
       calls.onStep(DiskUser.Step.AFTER_SYNC, Keys.name(key));
     } catch (IOException e) {

@@ -6,7 +6,9 @@ import static dev.dcore.sim.files.FileTree.prefix;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.persistence.DirectFiles;
 import dev.dcore.sim.persistence.SimDisk;
+import dev.dcore.sim.spans.Span;
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.ThreadObserver;
 import dev.dcore.sim.time.EventQueue;
 import java.io.File;
 import java.io.IOException;
@@ -83,6 +85,9 @@ public final class Overlay implements FileTree {
   /// The directory changes that are not durable yet. Each element is applied atomically.
   private final List<Map<String, Entry>> journal = new ArrayList<>();
 
+  /// The span of each change in the journal, if the run is traced.
+  private final List<@Nullable Span> journalSpans = new ArrayList<>();
+
   private final Set<DirectFiles.Open> dirty = new LinkedHashSet<>();
   private final List<Runnable> beforeWriteBack = new ArrayList<>();
 
@@ -91,6 +96,7 @@ public final class Overlay implements FileTree {
 
   private boolean hasSymbolicLinks;
   private boolean writeBackScheduled;
+  private long lastWriteBackNanos;
   private long lastInodeNumber;
 
   public Overlay(EventQueue queue, SimDisk disk, Choices choices) {
@@ -344,6 +350,9 @@ public final class Overlay implements FileTree {
       }
     }
     journal.add(changes);
+    journalSpans.add(
+        ThreadObserver.current()
+            .onFile(() -> describe(changes, "renames ", "deletes ", "creates ")));
     writeBackLater();
   }
 
@@ -370,6 +379,7 @@ public final class Overlay implements FileTree {
 
   private void writeBack() {
     writeBackScheduled = false;
+    lastWriteBackNanos = queue.nowNanos();
     List<Runnable> actions = List.copyOf(beforeWriteBack);
     beforeWriteBack.clear();
     actions.forEach(Runnable::run);
@@ -391,6 +401,7 @@ public final class Overlay implements FileTree {
   private void commit() {
     journal.forEach(this::persist);
     journal.clear();
+    journalSpans.clear();
   }
 
   private void persist(Map<String, Entry> changes) {
@@ -432,9 +443,14 @@ public final class Overlay implements FileTree {
       int furtherLosses = journal.size() - survivingCount - 1;
       String rest =
           furtherLosses == 0 ? "" : ", and later directory changes (" + furtherLosses + ")";
-      losses.accept("loses the unsynced " + describe(journal.get(survivingCount)) + rest);
+      String first =
+          describe(journal.get(survivingCount), "rename of ", "deletion of ", "creation of ");
+      losses.accept("loses the unsynced " + first + rest);
+      ThreadObserver.current()
+          .onUndone(journalSpans.stream().skip(survivingCount).filter(Objects::nonNull).toList());
     }
     journal.clear();
+    journalSpans.clear();
     dirty.clear();
     visible.clear();
     visible.putAll(durable);
@@ -443,17 +459,26 @@ public final class Overlay implements FileTree {
           if (entry instanceof Inode file) {
             String name = file.metadata.describe(key);
             file.metadata.renamedTo = null;
-            file.content.onLoss(how -> losses.accept("loses unsynced data: " + name + " " + how));
+            List<Span> unsynced =
+                file.metadata.unsynced.stream()
+                    .filter(each -> each.start().nanos() >= lastWriteBackNanos)
+                    .toList();
+            file.metadata.unsynced.clear();
+            file.content.onLoss(
+                how -> {
+                  losses.accept("loses unsynced data: " + name + " " + how);
+                  ThreadObserver.current().onUndone(unsynced);
+                });
           }
         });
   }
 
-  private static String describe(Map<String, Entry> change) {
+  private static String describe(
+      Map<String, Entry> change, String rename, String deletion, String creation) {
     List<String> names = change.keySet().stream().map(Keys::name).toList();
     if (names.size() > 1) {
-      return "rename of " + names.getLast() + " to " + names.getFirst();
+      return rename + names.getLast() + " to " + names.getFirst();
     }
-    return (change.containsValue(Marker.DELETED) ? "deletion of " : "creation of ")
-        + names.getFirst();
+    return (change.containsValue(Marker.DELETED) ? deletion : creation) + names.getFirst();
   }
 }

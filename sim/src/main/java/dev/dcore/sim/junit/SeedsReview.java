@@ -16,6 +16,7 @@ import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.threads.OwnLoader;
 import dev.dcore.sim.threads.Stacks;
+import dev.dcore.sim.tracing.Tracer;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ final class SeedsReview implements RunListener {
   private final PrintStream log;
   private final Findings findings;
   private final OutsideThreads outside = new OutsideThreads();
+  private final boolean isReplay = new SeedProperties(System.getProperties()).isReplay();
   private final long startNanos = System.nanoTime();
 
   /// The review's own warnings. Each run has already printed its own.
@@ -101,6 +103,10 @@ final class SeedsReview implements RunListener {
 
   @Override
   public Consumer<Map<FaultKind, Integer>> onStarted(Simulation simulation) {
+    // This form of test cannot be repeated unasked, so only the user's own replay is traced.
+    if (isReplay) {
+      Tracer.attach(simulation);
+    }
     RunNotes notes = new RunNotes();
     notes.watch(simulation);
     return faults -> add(notes.result(faults));

@@ -1,9 +1,14 @@
 package dev.dcore.sim.loading;
 
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.Home;
+import dev.dcore.sim.threads.OwnJvm;
 import dev.dcore.sim.threads.Stacks;
+import dev.dcore.sim.threads.patching.Bridge;
 import java.security.CodeSource;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Finds the user's own code on a stack, as opposed to libraries, generated classes and dcore; see
 /// [ClassPath#isOwn]. Calling it does not change a run.
@@ -40,6 +45,35 @@ public final class OwnFrames {
                         .limit(countMax)
                         .map(StackWalker.StackFrame::toStackTraceElement)
                         .toList()));
+  }
+
+  /// Returns the frame that has called one of the simulator's hooks, if it is the user's own.
+  public static Optional<StackTraceElement> callerOfHook() {
+    return Carrier.outside(
+        () ->
+            STACK
+                .walk(
+                    frames ->
+                        frames
+                            .dropWhile(frame -> !frame.getClassName().equals(Bridge.TYPE_NAME))
+                            .skip(1)
+                            .findFirst())
+                .filter(frame -> IS_OWN.get(frame.getDeclaringClass()))
+                .map(StackWalker.StackFrame::toStackTraceElement));
+  }
+
+  /// Returns the own frames of a stack trace from the given process.
+  ///
+  /// @param program the class of the run's `main`, for a process without a class path of its own
+  public static List<StackTraceElement> in(
+      StackTraceElement[] stack, Home process, Class<?> program) {
+    ClassPath classPath =
+        process.jvm() instanceof OwnJvm jvm && jvm.loader() instanceof ClassPath.Source source
+            ? source.classPath()
+            : ClassPath.of(program);
+    return Stream.of(stack)
+        .filter(frame -> Stacks.isUsers(frame) && classPath.isOwn(frame.getClassName()))
+        .toList();
   }
 
   private static String locationOf(Class<?> type) {

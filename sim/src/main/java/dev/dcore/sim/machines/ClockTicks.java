@@ -20,7 +20,7 @@ final class ClockTicks {
 
   private final Incarnation process;
   private final World world;
-  private final IntTable<Site> sites;
+  private IntTable<Site> sites;
 
   /// The turn in which the process last read the clock.
   private long lastTurn = -1;
@@ -31,6 +31,10 @@ final class ClockTicks {
   ClockTicks(Incarnation process, String name) {
     this.process = process;
     this.world = process.world;
+    drawAs(name);
+  }
+
+  void drawAs(String name) {
     Choices ticks = world.simulation().choices("world").of(name).of("clock-ticks");
     this.sites = new IntTable<>(id -> new Site(id, ticks.choice(Integer.toUnsignedString(id))));
   }

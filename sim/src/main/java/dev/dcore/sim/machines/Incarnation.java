@@ -74,13 +74,13 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   SimFiles files;
 
   private final JdkStatics statics = new JdkStatics();
-  private final Preemptions preemptions;
-  private final SpuriousWakeUps wakeUps;
+  private Preemptions preemptions;
+  private SpuriousWakeUps wakeUps;
 
   private final OpenDescriptors descriptors = new OpenDescriptors();
   private final SimClock clock;
   private final long originNanos;
-  private final Choice random;
+  private Choice random;
   private final StringBuilder output = new StringBuilder();
   private final StringBuilder errors = new StringBuilder();
   private final List<Runnable> endActions = new ArrayList<>();
@@ -110,6 +110,15 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
     this.wakeUps = new SpuriousWakeUps(this, name);
     this.ticks = new ClockTicks(this, name);
     this.platform = new SimPlatform(this);
+  }
+
+  /// Switches to the random streams with this name.
+  void drawAs(String name) {
+    random = world.simulation().choices(name).choice("random");
+    processor.order = world.simulation().choices("world").of(name).choice("turn");
+    preemptions = new Preemptions(world, processor, machine == null ? null : machine.process, name);
+    wakeUps = new SpuriousWakeUps(this, name);
+    ticks.drawAs(name);
   }
 
   @Override

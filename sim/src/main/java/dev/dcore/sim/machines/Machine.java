@@ -22,6 +22,7 @@ abstract sealed class Machine implements SimProcess.Guest permits NodeMachine, P
   final World world;
   final Simulation simulation;
   private final long wallAheadNanos;
+  private int livesWithoutRestart;
   @Nullable Incarnation incarnation;
 
   Machine(World world, String name) {
@@ -51,9 +52,29 @@ abstract sealed class Machine implements SimProcess.Guest permits NodeMachine, P
     return Invariant.present(incarnation, process + " has never been started");
   }
 
-  /// Returns a unique name for the incarnation that is starting.
-  final String incarnationName() {
-    return process.name() + "/life-" + process.starts();
+  /// Begins the next *life*, and returns the name of its random streams. A restart begins a life. A
+  /// shrunk run can also have the running process begin one at a given time.
+  final String nextLife() {
+    int life = process.starts() + livesWithoutRestart;
+    String prefix = process.name() + "/life-";
+    simulation
+        .log()
+        .takeListed("world/" + prefix + (life + 1) + "/begins")
+        .ifPresent(nanos -> beginLifeAfter(life, nanos));
+    return prefix + life;
+  }
+
+  private void beginLifeAfter(int life, long atNanos) {
+    simulation
+        .queue()
+        .at(
+            Math.max(atNanos, simulation.queue().nowNanos()),
+            () -> {
+              if (process.starts() + livesWithoutRestart == life) {
+                livesWithoutRestart++;
+                incarnation().drawAs(nextLife());
+              }
+            });
   }
 
   /// Schedules an event that kills `ending`, and restarts the process `downtimeNanos` later.

@@ -136,7 +136,7 @@ final class NodeMachine extends Machine {
 
   @Override
   public void start() {
-    Incarnation started = new Incarnation(world, this, incarnationName(), process.clock());
+    Incarnation started = new Incarnation(world, this, nextLife(), process.clock());
     incarnation = started;
     Callable<?> startNode = rebootAction;
     if (startNode != null) {

@@ -189,7 +189,7 @@ public final class ProcessMachine extends Machine {
     } else if (incarnation != null) {
       simulation.observer().noted(new Unexplored("new addresses after restarts"));
     }
-    Incarnation started = new Incarnation(world, this, incarnationName(), process.clock());
+    Incarnation started = new Incarnation(world, this, nextLife(), process.clock());
     incarnation = started;
     status = OptionalInt.empty();
     downtimeNanos = -1;

@@ -31,7 +31,10 @@ final class Processor extends Event {
   private final Carrier carrier;
 
   private final EventQueue queue;
-  private final Choice order;
+
+  /// Picks the next of the ready threads.
+  Choice order;
+
   private final BooleanSupplier paused;
   private final LongSupplier extraTurnNanos;
   private final List<SimThread> ready = new ArrayList<>();

@@ -4,13 +4,12 @@ import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.evidence.Count;
 import dev.dcore.sim.sockets.Connection;
-import dev.dcore.sim.spans.Caller;
 import dev.dcore.sim.spans.Lane;
 import dev.dcore.sim.spans.SessionSpans;
-import dev.dcore.sim.spans.Spans;
 import dev.dcore.sim.story.Unexplored;
 import dev.dcore.sim.threads.Order;
 import dev.dcore.sim.threads.RealThread;
+import dev.dcore.sim.tracing.Tracer;
 import java.net.SocketAddress;
 import java.util.Arrays;
 import java.util.Map;
@@ -33,6 +32,9 @@ public final class RealServer {
     this.world = world;
     this.machine = machine;
     this.thread = new RealThread(world.carrier());
+    if (Tracer.current() instanceof Tracer tracer) {
+      tracer.onRealServer(machine.process.name());
+    }
     world.programFaults().aimed().addDatabase(machine.process);
   }
 
@@ -124,9 +126,7 @@ public final class RealServer {
   ///
   /// @param name such as `orders #1`
   public SessionSpans session(SocketAddress client, String name) {
-    Caller caller = Caller.on(hostOf(client));
-    Spans spans = new Spans(world.simulation().queue()::nowNanos);
-    return new SessionSpans(spans, new Lane(machine.process.name(), name, 0), () -> caller);
+    return world.waits().session(new Lane(machine.process.name(), name, 0), client, hostOf(client));
   }
 
   /// Adds a reply to the run's trace hash, so that a nondeterministic server is detected.

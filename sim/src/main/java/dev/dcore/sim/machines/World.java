@@ -36,6 +36,7 @@ import dev.dcore.sim.threads.SharedState;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.time.EventQueue;
+import dev.dcore.sim.tracing.Waits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -127,6 +128,8 @@ public final class World {
   private final ProgramFaults programFaults;
   private final Incarnation main;
   private final LeftoverThreads leftovers;
+  private final Waits waits;
+  private boolean stuck;
   private Preemption preemption = Preemption.SYNCHRONIZATION;
   private long memoryBytes = 256L << 20;
 
@@ -164,6 +167,7 @@ public final class World {
         new ProgramFaults(simulation, faults, machines, effects, network, evidence);
     this.main = new Incarnation(this, null, "main", new SimClock(queue, 0));
     this.leftovers = new LeftoverThreads(this, main);
+    this.waits = new Waits(carrier, queue::nowNanos);
     simulation.observe(Observer.both(simulation.observer(), programFaults));
     network.tap(this::onPacket);
     network.observeCalls(new CallCounter(evidence));
@@ -205,6 +209,15 @@ public final class World {
 
   public LeftoverThreads leftovers() {
     return leftovers;
+  }
+
+  public Waits waits() {
+    return waits;
+  }
+
+  /// Whether the run has failed because it could not continue, or did not end.
+  public boolean isStuck() {
+    return stuck;
   }
 
   public Shares shares() {
@@ -415,6 +428,7 @@ public final class World {
             .filter(_ -> queue.isEmpty())
             .map(line -> line + " spins forever: no thread is left that could end its loop")
             .orElse(Stacks.line(mainThread.stack()) + description);
+    stuck = true;
     carrier.fail(why, Stacks.withHolders(waiting));
   }
 

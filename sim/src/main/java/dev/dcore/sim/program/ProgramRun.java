@@ -13,17 +13,21 @@ import dev.dcore.sim.machines.RunListener;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.service.Trial;
+import dev.dcore.sim.spans.Explanation.Clue;
 import dev.dcore.sim.story.RunEnded;
 import dev.dcore.sim.story.Story;
 import dev.dcore.sim.story.Unexplored;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.install.Installation;
+import dev.dcore.sim.tracing.Tracer;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Executes one simulated run of a program for [Simulated], and builds its outcome and failure
@@ -94,9 +98,9 @@ final class ProgramRun {
     warn(world);
     warnings = world.warnings();
     simulation.observer().noted(new RunEnded(world.now(), world.evidence()));
-    String details = collectFailureDetails(world);
-    failureDetails = details.isEmpty() ? null : details;
     String message = simulation.named(failureMessage());
+    String details = explain(world, message, collectFailureDetails(world));
+    failureDetails = details.isEmpty() ? null : details;
     if (!message.isEmpty()) {
       simulation.observer().violated(message);
     }
@@ -109,7 +113,7 @@ final class ProgramRun {
             simulation.queue().nowNanos(),
             simulation.queue().executed(),
             world.programFaults().counts(),
-            story.excerpt(message));
+            story.account(message));
   }
 
   private void warn(World world) {
@@ -162,9 +166,32 @@ final class ProgramRun {
     } else if (carrier.hasFailedEarly()) {
       return CAUGHT_ASSERTION_HINT;
     }
-    Throwable thrown = failure.thrown();
-    boolean hangs = thrown == null ? carrier.isAbandoned() : Stacks.isTimeout(thrown);
-    return hangs && failure.stacks().isEmpty() ? world.stacks() : failure.stacks();
+    return hangs(world) && failure.stacks().isEmpty() ? world.stacks() : failure.stacks();
+  }
+
+  private boolean hangs(World world) {
+    return thrown() instanceof Throwable thrown
+        ? Stacks.isTimeout(thrown)
+        : carrier.isAbandoned() || world.isStuck();
+  }
+
+  /// Explains the run if it is traced.
+  ///
+  /// @return the failure's details, with the state of a hang unless the explanation has that
+  private String explain(World world, String message, String details) {
+    boolean isDeadlock = carrier.failure() instanceof Carrier.Failure it && it.isDeadlock();
+    List<Clue> waits =
+        new ArrayList<>(hangs(world) || isDeadlock ? world.waits().ofSessions() : List.of());
+    Tracer tracer = Tracer.current();
+    if (tracer == null || carrier.isAbandoned()) {
+      return waits.stream().map(each -> each.text() + "\n").collect(Collectors.joining()) + details;
+    }
+    Class<?> program = Delegating.originOf(main);
+    if (hangs(world) || isDeadlock) {
+      waits.addAll(world.waits().ofThreads(program));
+    }
+    tracer.explain(message, waits, hangs(world) ? details : "", program);
+    return hangs(world) ? "" : details;
   }
 
   private String withFailureDetails(String text) {

@@ -74,7 +74,7 @@ public final class Campaign {
         recordDifference(
             plan.target().difference(plan, nondeterministicSeeds.first(), seenDifference));
       }
-      return new Summary(plan, scope, findings, runner.wallSeconds(), shown, messages);
+      return new Summary(plan, scope, findings, runner.wallSeconds(), shown, messages, null);
     }
   }
 
@@ -226,6 +226,6 @@ public final class Campaign {
             .limit(REASONS_SHOWN)
             .map(run -> new ShownRun(run, null))
             .toList();
-    return new Summary(plan, scope, findings, runner.wallSeconds(), shown, 0);
+    return new Summary(plan, scope, findings, runner.wallSeconds(), shown, 0, null);
   }
 }

@@ -1,16 +1,24 @@
 package dev.dcore.sim.runner;
 
+import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.cause.Phrases;
 import dev.dcore.sim.picture.Recording;
 import dev.dcore.sim.picture.RunPage;
 import dev.dcore.sim.picture.RunText;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.spans.Explanation;
+import dev.dcore.sim.spans.ExplanationJson;
 import dev.dcore.sim.story.Story;
+import dev.dcore.sim.tracing.Tracer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A run that was replayed and recorded, so that the report can show its events.
@@ -25,6 +33,7 @@ record ShownRun(RunResult run, @Nullable Observers observers) {
     static Observers of(Simulation simulation) {
       Story story = new Story(simulation);
       simulation.observe(Observer.both(simulation.observer(), story));
+      Tracer.attach(simulation);
       return new Observers(Recording.of(simulation), story);
     }
   }
@@ -74,10 +83,72 @@ record ShownRun(RunResult run, @Nullable Observers observers) {
     return Double.parseDouble(line.strip().replaceFirst(" .*", ""));
   }
 
-  /// Returns the run's HTML report, or null if the run was not recorded.
-  @Nullable String page(TargetPlan plan, String title) {
-    return observers == null
-        ? null
-        : new RunPage(observers.recording).html(title, plan.replay(run.seed()));
+  /// Whether the run's spans explain its failure; see [Story#isExplained].
+  boolean isExplained() {
+    return observers != null && observers.story.isExplained();
+  }
+
+  /// Returns the explanation as the console shows it.
+  List<String> cause() {
+    if (observers == null) {
+      return List.of();
+    }
+    return isExplained()
+        ? observers.story.account(run.violation())
+        : Phrases.clues(observers.story.explanation());
+  }
+
+  /// Formats the run's outcome with its cause first, and then the last `messages` events.
+  String text(int messages) {
+    if (!isExplained()) {
+      return FindingsText.describeRun(
+          run, Stream.concat(cause().stream(), lines(messages).stream()).toList());
+    }
+    String heading =
+        "  seed " + run.seed() + ", at " + Phrases.seconds(run.nanos()) + " s, and before that:\n";
+    return "\n"
+        + run.failure()
+        + "\n"
+        + heading
+        + indented(cause())
+        + run.details().indent(2)
+        + (messages == 0 ? "" : "  the last events:\n" + indented(lines(messages)));
+  }
+
+  private static String indented(List<String> lines) {
+    return String.join("\n", lines).indent(2);
+  }
+
+  /// Returns the run's whole story, or null if the run was not recorded.
+  @Nullable String report(ReportFormat format, TargetPlan plan, String title) {
+    if (observers == null) {
+      return null;
+    }
+    String replay = plan.replay(run.seed());
+    Explanation explanation = observers.story.explanation();
+    return switch (format) {
+      case HTML -> new RunPage(observers.recording).html(title, replay);
+      case TXT ->
+          ShownText.lines(
+              title
+                  + "\n"
+                  + replay
+                  + "\n"
+                  + text(0)
+                  + explanation.threadDump().indent(2)
+                  + "\nspans:\n"
+                  + indented(explanation.spans().stream().map(Phrases::inFull).toList())
+                  + "\nevents:\n"
+                  + indented(lines(Integer.MAX_VALUE)));
+      case JSON -> {
+        Map<String, Object> header = new LinkedHashMap<>();
+        header.put("title", title);
+        header.put("replay", replay);
+        header.put("failure", run.violation());
+        header.put("details", (run.details() + "\n" + explanation.threadDump()).strip());
+        header.put("events", lines(Integer.MAX_VALUE));
+        yield ExplanationJson.of(explanation, header) + "\n";
+      }
+    };
   }
 }

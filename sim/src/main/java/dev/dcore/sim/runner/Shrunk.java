@@ -1,5 +1,6 @@
 package dev.dcore.sim.runner;
 
+import dev.dcore.sim.campaign.Plural;
 import dev.dcore.sim.campaign.Progress;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.RunChoices;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
@@ -32,8 +34,17 @@ public record Shrunk<P extends Plan<P>>(
   /// If runs are slow, the time limit is extended to allow at least this many runs.
   private static final int RUNS_MIN = 30;
 
+  /// The limits of [#briefly]. It makes a few runs even if they are slow.
+  private static final Duration BRIEF_TIME = Duration.ofSeconds(30);
+
+  private static final int BRIEF_RUNS_MIN = 5;
+  private static final int BRIEF_RUNS_MAX = 150;
+
   /// Maximum number of events in the text output; `--json` lists all.
   private static final int LINES_MAX = 40;
+
+  /// Maximum number of random draws that [#needs] describes.
+  private static final int DRAWS_MAX = 3;
 
   /// Shrinks the run of a seed. It first removes surprises, and then shortens the period during
   /// which faults are injected.
@@ -82,6 +93,63 @@ public record Shrunk<P extends Plan<P>>(
     }
     return new Shrunk<>(
         plan.withOnly(smallest.surprises()), seed, originalSurprises, smallest, timedOut);
+  }
+
+  /// Shrinks just enough to explain a failure, one run at a time. Returns null if the run passes.
+  static <P extends Plan<P>> @Nullable Shrunk<P> briefly(P plan, long seed, Attempt.Run run) {
+    long startNanos = System.nanoTime();
+    AtomicInteger runs = new AtomicInteger();
+    DoubleSupplier used =
+        () ->
+            runs.get() < BRIEF_RUNS_MIN
+                ? 0
+                : Math.max(
+                    runs.get() / (double) BRIEF_RUNS_MAX,
+                    (System.nanoTime() - startNanos) / (double) BRIEF_TIME.toNanos());
+    List<Integer> sizes = new ArrayList<>();
+    Attempt smallest =
+        Shrink.of(
+            (choices, watch) -> {
+              runs.incrementAndGet();
+              return run.run(choices, watch);
+            },
+            1,
+            used,
+            smaller -> sizes.add(smaller.surprises().size()));
+    return smallest == null
+        ? null
+        : new Shrunk<>(
+            plan.withOnly(smallest.surprises()),
+            seed,
+            sizes.getFirst(),
+            smallest,
+            used.getAsDouble() >= 1);
+  }
+
+  /// Says in a few lines what the run needs, for a report whose explanation shows the faults.
+  String needs() {
+    long faults = smallest.story().stream().filter(each -> each.what() instanceof Fault).count();
+    List<String> draws =
+        smallest.story().stream()
+            .filter(each -> each.what() instanceof RunChoices.Drawn)
+            .map(Attempt.Happened::words)
+            .distinct()
+            .toList();
+    String others =
+        draws.isEmpty()
+            ? ""
+            : draws.size() > DRAWS_MAX
+                ? "; it also has small delays"
+                : "; besides, " + String.join(", and ", draws);
+    return "  shrunk to %s: %d of its %d surprises are left%s\n"
+            .formatted(
+                faults == 0 ? "no fault" : Plural.of(faults, "fault"),
+                smallest.surprises().size(),
+                originalSurprises,
+                others)
+        + (timedOut
+            ? "  shrinking was cut short, so the run may not need all that is shown\n"
+            : "");
   }
 
   public String text() {

@@ -1,5 +1,6 @@
 package dev.dcore.sim.runner;
 
+import dev.dcore.sim.campaign.Debugger;
 import dev.dcore.sim.campaign.FinalReport;
 import dev.dcore.sim.campaign.FirstFailures;
 import dev.dcore.sim.campaign.Plural;
@@ -14,14 +15,24 @@ import org.jspecify.annotations.Nullable;
 /// @param detailedRuns the runs to show in detail: one example of each of the most frequent
 ///   failures or, if there was only one run, that run
 /// @param messageCount how many messages to print from the end of each of these runs
+/// @param reduced the shrunk form of the [#chosen] run, if there is one
 public record Summary(
     TargetPlan plan,
     SeedRunner.Scope scope,
     Findings findings,
     double wallSeconds,
     List<ShownRun> detailedRuns,
-    int messageCount) {
+    int messageCount,
+    @Nullable Reduced reduced) {
   private static final int REASONS_LISTED = 20;
+
+  /// A longer list of surprises is printed only on request.
+  private static final int SURPRISES_LISTED = 20;
+
+  /// A shrunk run, and its recorded replay.
+  ///
+  /// @param isBrief whether it was shrunk unasked, so that no [Shrunk#text] follows the summary
+  record Reduced(Shrunk<TargetPlan> shrunk, ShownRun shown, boolean isBrief) {}
 
   public boolean passed() {
     return findings.passed();
@@ -45,14 +56,67 @@ public record Summary(
     return detailedRuns.stream().filter(each -> !each.run().timedOut()).findFirst();
   }
 
-  /// Returns the HTML report of the shrunk run, or else of the [#chosen] one; null if there is
-  /// neither.
+  /// Returns a summary that explains the failure with this shrunk run, if there is one.
   ///
   /// @param limit the real time that a run may take
-  public @Nullable String page(@Nullable Shrunk<TargetPlan> shrunk, Duration limit) {
-    return shrunk != null
-        ? shrunk.plan().shrunkPage(shrunk.seed(), limit)
-        : chosen().map(each -> each.page(plan, plan.title(each.run().seed()))).orElse(null);
+  public Summary with(@Nullable Shrunk<TargetPlan> shrunk, Duration limit) {
+    return with(shrunk, false, limit);
+  }
+
+  /// Like [#with], after shrinking a program's failure within a small budget. The replay of a
+  /// single run stays as it is, and so does a run under a debugger.
+  public Summary shrunkBriefly(Duration limit) {
+    boolean applies =
+        !scope.isSingleSeed()
+            && plan.draws().only() == null
+            && findings.nondeterminism() == null
+            && !Debugger.isEnabled();
+    return chosen()
+        .filter(each -> applies && each.isExplained())
+        .map(each -> with(plan.shrinkBriefly(each.run().seed(), limit), true, limit))
+        .orElse(this);
+  }
+
+  private Summary with(@Nullable Shrunk<TargetPlan> shrunk, boolean isBrief, Duration limit) {
+    if (shrunk == null) {
+      return this;
+    }
+    try (RunLimit runLimit =
+        new RunLimit(isBrief ? plan : plan.with(plan.target().withoutReuse()), limit)) {
+      ShownRun shown = ShownRun.of(shrunk.seed(), shrunk.plan(), runLimit);
+      return shown.run().passed() || shown.run().timedOut()
+          ? this
+          : new Summary(
+              plan,
+              scope,
+              findings,
+              wallSeconds,
+              detailedRuns,
+              messageCount,
+              new Reduced(shrunk, shown, isBrief));
+    }
+  }
+
+  public boolean isShrunk() {
+    return reduced != null;
+  }
+
+  /// Returns the whole story of the shrunk run, or else of the [#chosen] one; null if there is
+  /// neither.
+  public @Nullable String report(ReportFormat format) {
+    return reduced != null
+        ? reduced.shown.report(
+            format, reduced.shrunk.plan(), plan.title(reduced.shrunk.seed()) + ", shrunk")
+        : chosen()
+            .map(each -> each.report(format, plan, plan.title(each.run().seed())))
+            .orElse(null);
+  }
+
+  /// Returns the explanation of the run that [#report] shows, in lines.
+  public List<String> cause() {
+    return reduced != null
+        ? reduced.shown.cause()
+        : chosen().map(ShownRun::cause).orElse(List.of());
   }
 
   /// Returns the events of the runs that are shown in detail.
@@ -68,13 +132,34 @@ public record Summary(
     String shard = scope.shard().count() == 1 ? "" : ", shard " + scope.shard();
     StringBuilder text = new StringBuilder(overview.head(plan.subject() + shard, wallSeconds));
     for (ShownRun each : detailedRuns) {
-      text.append(FindingsText.describeRun(each.run(), each.lines(messageCount)))
-          .append(replay(each.run(), hasReport));
+      text.append(describe(each)).append(replay(each, hasReport));
     }
     text.append(otherReasons());
     return text
         + overview.inconclusiveReasons()
         + (findings.isIncomplete() ? FinalReport.INTERRUPTED : "");
+  }
+
+  private String describe(ShownRun original) {
+    if (reduced == null || !showsShrunk(original)) {
+      return original.text(messageCount);
+    }
+    Shrunk<TargetPlan> shrunk = reduced.shrunk;
+    boolean hasCommand =
+        reduced.isBrief && shrunk.smallest().surprises().size() <= SURPRISES_LISTED;
+    return reduced.shown.text(messageCount)
+        + shrunk.needs()
+        + (hasCommand
+            ? "  to replay it shrunk, add: "
+                + String.join(" ", shrunk.plan().draws().options(plan.dialect()))
+                + "\n"
+            : "");
+  }
+
+  private boolean showsShrunk(ShownRun original) {
+    return reduced != null
+        && reduced.shrunk.seed() == original.run().seed()
+        && original.isExplained();
   }
 
   /// Briefly lists the failures that are not shown in detail, since a rare one may be the most
@@ -100,13 +185,14 @@ public record Summary(
   }
 
   /// Returns the lines that tell the user how to replay a run, or how to see more of it.
-  private String replay(RunResult run, boolean hasReport) {
+  private String replay(ShownRun shown, boolean hasReport) {
+    RunResult run = shown.run();
     if (scope.isSingleSeed()) {
       return hasReport
           ? plan.dialect().either("", "  again: " + plan.replay(run.seed()) + "\n")
           : "  all events and messages: add --report run.html\n";
     }
-    return "  faults: "
+    return (showsShrunk(shown) ? "  faults before shrinking: " : "  faults: ")
         + FindingsText.counts(run.faults())
         + (plan.isProgram() ? "\n  again: " : "\n  again, with messages: ")
         + findings.failures().stream()

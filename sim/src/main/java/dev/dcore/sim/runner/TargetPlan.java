@@ -108,12 +108,10 @@ public record TargetPlan(
     return (choices, watch) -> runLimit.run(trial(seed, choices, watch)).violation();
   }
 
-  /// Returns the HTML report of a shrunk run, or null if it could not be recorded.
-  ///
-  /// @param limit the real time that the run may take
-  @Nullable String shrunkPage(long seed, Duration limit) {
-    try (RunLimit runLimit = new RunLimit(with(target.withoutReuse()), limit)) {
-      return ShownRun.of(seed, this, runLimit).page(this, title(seed) + ", shrunk");
+  /// Like [#shrink], within a small budget, and without a check on newly loaded classes.
+  @Nullable Shrunk<TargetPlan> shrinkBriefly(long seed, Duration limit) {
+    try (RunLimit runLimit = new RunLimit(this, limit)) {
+      return Shrunk.briefly(this, seed, runner(seed, runLimit));
     }
   }
 

@@ -76,11 +76,10 @@ public final class TestCampaign {
     summary.findings().printWarnings();
     Shrunk<TargetPlan> shrunk =
         Duration.ZERO.equals(shrinkBudget) ? null : summary.shrink(timeout, shrinkBudget);
+    Summary explained = summary.with(shrunk, timeout);
     String report =
         ShownText.lines(
-            summary.text(true)
-                + (shrunk == null ? "" : "\n" + shrunk.text())
-                + save(summary.page(shrunk, timeout)));
+            explained.text(true) + (shrunk == null ? "" : "\n" + shrunk.text()) + save(explained));
     if (!summary.passed()) {
       throw new AssertionError(report.stripTrailing());
     }
@@ -111,28 +110,36 @@ public final class TestCampaign {
     return properties.only().isPresent() ? Duration.ZERO : budget;
   }
 
-  /// Writes the HTML report, and returns the line that names it. Without a page, it deletes the
-  /// report of an earlier failure. An error here must not replace the test's verdict.
-  private String save(@Nullable String page) {
+  /// Writes the report in each format, and returns the line that names the page. Without a run to
+  /// show, it deletes the reports of an earlier failure. An error here must not replace the test's
+  /// verdict.
+  private String save(Summary summary) {
     Path directory = build.buildDirectory().toAbsolutePath().resolve("dcore-reports");
-    Path file = directory.resolve(fileName());
-    try {
-      if (page == null) {
-        Files.deleteIfExists(file);
-        return "";
+    String line = "";
+    for (ReportFormat format : ReportFormat.values()) {
+      Path file = directory.resolve(fileName() + format.extension());
+      String content = summary.report(format);
+      try {
+        if (content == null) {
+          Files.deleteIfExists(file);
+        } else {
+          Files.createDirectories(directory);
+          Files.write(file, content.getBytes(StandardCharsets.UTF_8));
+          line = format == ReportFormat.HTML ? "  report: " + file + "\n" : line;
+        }
+      } catch (IOException e) {
+        return content == null
+            ? ""
+            : line + "  the report cannot be written to " + file + " (" + e + ")\n";
       }
-      Files.createDirectories(directory);
-      Files.write(file, page.getBytes(StandardCharsets.UTF_8));
-      return "  report: " + file + "\n";
-    } catch (IOException e) {
-      return page == null ? "" : "  the report cannot be written to " + file + " (" + e + ")\n";
     }
+    return line;
   }
 
   private String fileName() {
     String name = type.substring(0, type.lastIndexOf('.') + 1) + target.name();
     String safe =
         name.substring(0, Math.min(name.length(), FILE_NAME_MAX)).replaceAll("[^\\w.]+", "-");
-    return (safe.equals(name) ? name : safe + Integer.toHexString(name.hashCode())) + ".html";
+    return safe.equals(name) ? name : safe + Integer.toHexString(name.hashCode());
   }
 }

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
@@ -154,6 +155,18 @@ public final class RunChoices implements ChoiceLog {
   /// Returns a new log with these settings that reseeds the run at the given forks.
   public RunChoices forked(Forks next) {
     return new RunChoices(quietLabels, recordedLabels, surprises, allowedOrdinals, expected, next);
+  }
+
+  /// Takes a surprise that no seed draws, and that only shrinking can have listed.
+  ///
+  /// @return the number after the `#` in its name, if it is listed
+  public OptionalLong takeListed(String label) {
+    Set<Long> listed = allowedOrdinals == null ? null : allowedOrdinals.get(label);
+    if (listed == null) {
+      return OptionalLong.empty();
+    }
+    drawn.add(new Drawn(label, Collections.min(listed), 1, 0));
+    return OptionalLong.of(drawn.getLast().ordinal());
   }
 
   /// Whether only listed surprises can happen, as in a saved or shrunk run.

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,9 @@ public final class Shrink {
 
   /// The cluster sizes that [#fewestNodes] tries.
   private static final List<Integer> FEWER_NODES = List.of(5, 8, 13);
+
+  /// Matches the surprises that only a program has, in the schedule of its threads and packets.
+  private static final Pattern SCHEDULE = Pattern.compile("^world/(tcp/|.*(preemption/|/turn\\b))");
 
   private static final Pattern NUMBER = Pattern.compile("\\d+");
 
@@ -72,6 +76,9 @@ public final class Shrink {
     }
     progress.accept(first);
     Shrink shrink = new Shrink(run, jobs, budgetUsed, first, progress);
+    if (first.surprises().stream().anyMatch(SCHEDULE.asPredicate())) {
+      shrink.removeFromProgram();
+    }
     shrink.shrink(true);
     Attempt smallest = shrink.smallest;
     if (smallest.surprises().size() > READABLE_SURPRISES_MAX && shrink.hasBudget()) {
@@ -113,7 +120,47 @@ public final class Shrink {
       removeGroups(Shrink::scope);
       removeGroups(Shrink::label);
       removeGroups(UnaryOperator.identity());
+      removeRestarts();
     } while (smallest.surprises().size() < before && hasBudget());
+  }
+
+  /// Takes the steps that teach the most about a program first, since its runs may be so slow that
+  /// the budget allows only a few. Most failures need either one fault or one preemption.
+  private void removeFromProgram() {
+    List<Predicate<String>> filters =
+        List.of(
+            _ -> false,
+            Shrink::isOfFault,
+            each -> !isOfFault(each),
+            SCHEDULE.asPredicate().negate());
+    for (Predicate<String> kept : filters) {
+      List<String> rest = smallest.surprises().stream().filter(kept).toList();
+      if (rest.size() < smallest.surprises().size() && hasBudget()) {
+        int _ = adoptFirstFailing(List.of(rest), Long.MAX_VALUE);
+      }
+    }
+    removeGroups(Shrink::scope);
+  }
+
+  private static boolean isOfFault(String surprise) {
+    return !surprise.startsWith("world/") || surprise.contains("/disk/");
+  }
+
+  /// Tries to replace all faults, and then each, with the beginning of [Lives].
+  private void removeRestarts() {
+    List<List<String>> faults = new ArrayList<>(groups(Shrink::scope));
+    faults.removeIf(group -> !isOfFault(group.getFirst()));
+    faults.addFirst(faults.stream().flatMap(List::stream).toList());
+    for (List<String> removed : faults) {
+      for (List<String> candidate : Lives.without(removed, smallest)) {
+        if (!hasBudget()) {
+          return;
+        } else if (adoptFirstFailing(List.of(candidate), Long.MAX_VALUE) >= 0) {
+          removeRestarts();
+          return;
+        }
+      }
+    }
   }
 
   private boolean hasBudget() {

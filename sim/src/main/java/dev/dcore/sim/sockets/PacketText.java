@@ -8,10 +8,11 @@ import java.util.regex.Pattern;
 ///
 /// @param notable whether the report should highlight the packet, for example because it starts an
 ///   HTTP request or response
-record PacketText(String description, boolean notable) {
+public record PacketText(String description, boolean notable) {
   private static final int LINE_BYTES_MAX = 200;
 
-  private static final Pattern HTTP =
+  /// Matches the start of an HTTP message. Group 1 is a method and target, and group 2 a status.
+  public static final Pattern HTTP =
       Pattern.compile("([A-Z]{3,7} \\S+) HTTP/1\\.[01]\r\n|HTTP/1\\.[01] (\\d{3})");
 
   static PacketText of(String description) {

@@ -2,9 +2,11 @@ package dev.dcore.sim.sockets;
 
 import dev.dcore.sim.threads.Home;
 import dev.dcore.sim.threads.Order;
+import dev.dcore.sim.threads.ThreadObserver;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Segments arrive in order, and a lost segment is retransmitted with backoff. As in a real kernel,
 /// transmission continues while the process is paused, and after it has closed the socket or been
 /// killed.
-final class TcpEnd {
+final class TcpEnd implements ThreadObserver.Socket {
   /// How many bytes may be written but not yet read by the peer. This is the sum of the default
   /// sizes of the send and receive buffers.
   static final int WINDOW_BYTES = 128 << 10;
@@ -156,6 +158,21 @@ final class TcpEnd {
     return remote;
   }
 
+  @Override
+  public SocketAddress client() {
+    return isServerEnd ? remote : local;
+  }
+
+  @Override
+  public String server() {
+    return (isServerEnd || peer == null ? this : peer).owner.host().name + ":" + serverPort();
+  }
+
+  @Override
+  public boolean isServerEnd() {
+    return isServerEnd;
+  }
+
   @Nullable Connection connection() {
     return connection;
   }
@@ -279,6 +296,7 @@ final class TcpEnd {
       readFailed = true;
       throw new SocketException(failure.description);
     }
+    ThreadObserver.current().onRead(this, count);
     return count;
   }
 
@@ -292,6 +310,7 @@ final class TcpEnd {
     int count = Math.min(length, windowBytes());
     unreadBytes += count;
     Home.onEmitted("sends", from, offset, count);
+    ThreadObserver.current().onWrite(this, from, offset, count);
     if (http != null) {
       http.requests.accept(from, offset, count);
     }
@@ -381,6 +400,7 @@ final class TcpEnd {
   }
 
   private void release() {
+    ThreadObserver.current().onClose(this);
     closed = true;
     received.clear();
     owner.host().tcpPorts.ends.remove(this);

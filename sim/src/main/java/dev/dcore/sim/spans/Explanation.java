@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// @param clues what most likely explains the failure, such as a stale write or who waits for whom
 /// @param rows the few events that matter, in order; empty if the run passed
 /// @param spans everything, in the order of the starts
-public record Explanation(List<Clue> clues, List<Row> rows, List<Span> spans)
+/// @param threadDump the stacks of all threads, including idle ones; empty unless the run hangs
+public record Explanation(List<Clue> clues, List<Row> rows, List<Span> spans, String threadDump)
     implements TraceEvent {
-  public static final Explanation NONE = new Explanation(List.of(), List.of(), List.of());
+  public static final Explanation NONE = new Explanation(List.of(), List.of(), List.of(), "");
 
   /// A sentence, and the spans that it is about.
   public record Clue(String text, List<Span> spans) {}

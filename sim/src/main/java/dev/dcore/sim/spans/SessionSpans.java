@@ -22,6 +22,7 @@ public final class SessionSpans {
   private @Nullable Span lastStatement;
   private @Nullable Span lockWait;
   private @Nullable SessionSpans holder;
+  private boolean closed;
 
   /// @param client returns who has last written to the session's connection
   public SessionSpans(Spans spans, Lane lane, Supplier<Caller> client) {
@@ -84,6 +85,7 @@ public final class SessionSpans {
 
   /// Called when the session ends, also by a crash of the server.
   public void onClosed() {
+    closed = true;
     endBatch("the session ends");
     endTransaction("rolled back, because the session ends", true);
   }
@@ -103,6 +105,10 @@ public final class SessionSpans {
       transaction.finish(result, List.of(), failed);
     }
     transaction = null;
+  }
+
+  public boolean isClosed() {
+    return closed;
   }
 
   public Lane lane() {

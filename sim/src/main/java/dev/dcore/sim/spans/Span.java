@@ -26,8 +26,12 @@ public final class Span implements Comparable<Span> {
     /// The user's lines that a thread passed without interruption.
     STEPS,
     OUTPUT,
+    /// The user's code has got a network error, such as a timeout.
+    ERROR,
     /// An exception has ended a task, a thread or a process.
     DEATH,
+    /// A process has stopped, or started again.
+    PROCESS,
     PREEMPTION,
     FAULT
   }
@@ -152,7 +156,7 @@ public final class Span implements Comparable<Span> {
     return failed;
   }
 
-  /// The holder that a lock wait waits for, or the write that a fault has undone.
+  /// The holder that a lock wait waits for, or the fault that has undone a write.
   public @Nullable Span link() {
     return link;
   }
@@ -171,6 +175,12 @@ public final class Span implements Comparable<Span> {
   /// Ends the span, unless it has ended.
   public void finish() {
     end = end == null ? run.tick() : end;
+  }
+
+  /// Like [#finish()], as a failure.
+  public void fail() {
+    failed = true;
+    finish();
   }
 
   /// Like [#finish()], at this line of the user's.

@@ -45,6 +45,11 @@ public final class Spans {
     return List.copyOf(kept);
   }
 
+  /// Whether nothing has happened since this span ended.
+  public boolean isLatest(Span span) {
+    return span.end().order() == ticks - 1;
+  }
+
   Span.Time tick() {
     return new Span.Time(ticks++, clock.getAsLong());
   }

@@ -8,10 +8,13 @@ import dev.dcore.kernel.monitoring.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.TraceEvent.Level;
 import dev.dcore.kernel.monitoring.TraceText;
+import dev.dcore.sim.cause.Phrases;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.spans.Explanation;
+import dev.dcore.sim.spans.Span.Kind;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -88,6 +91,10 @@ public final class Story implements Observer {
   private final Deque<Line> preemptions = new ArrayDeque<>();
 
   private long lineCount;
+  private Explanation explanation = Explanation.NONE;
+
+  /// Whether dcore's own nodes take part, whose events have no spans.
+  private boolean hasNodes;
 
   /// The line that gives the date at the end of a program's run. A protocol has none.
   private @Nullable String dateLine;
@@ -99,6 +106,30 @@ public final class Story implements Observer {
   /// Returns the most recent lines, oldest first. Each starts with its time.
   public List<String> lately() {
     return mergeCategories(last(userLines.stream(), EVENTS_KEPT)).stream().map(this::text).toList();
+  }
+
+  public Explanation explanation() {
+    return explanation;
+  }
+
+  /// Whether the explanation replaces the excerpt. It does not if the program has only printed, or
+  /// if it runs dcore's nodes.
+  public boolean isExplained() {
+    return !hasNodes
+        && explanation.rows().stream()
+            .map(row -> row.span().kind())
+            .anyMatch(kind -> kind != Kind.OUTPUT && kind != Kind.FAULT && kind != Kind.PROCESS);
+  }
+
+  /// Returns the best short account of a failure: the clues, and then the explanation's rows or
+  /// else the excerpt.
+  public List<String> account(String failureMessage) {
+    List<String> lines = new ArrayList<>(Phrases.clues(explanation));
+    lines.addAll(isExplained() ? Phrases.rows(explanation) : excerpt(failureMessage));
+    if (isExplained() && dateLine != null) {
+      lines.add(dateLine);
+    }
+    return lines;
   }
 
   /// Like [#excerpt(String, int)], with the default number of the user's lines.
@@ -244,7 +275,9 @@ public final class Story implements Observer {
 
   @Override
   public void noted(TraceEvent event) {
-    if (event instanceof RunEnded end) {
+    if (event instanceof Explanation ofRun) {
+      explanation = ofRun;
+    } else if (event instanceof RunEnded end) {
       dateLine =
           simulation.line("simulated date:", end.date().truncatedTo(ChronoUnit.MILLIS).toString());
     }
@@ -330,6 +363,7 @@ public final class Story implements Observer {
 
   @Override
   public void traced(SimProcess process, TraceEvent event) {
+    hasNodes |= event instanceof SwimTrace || event instanceof RaftTrace;
     String node = process.name();
     switch (event) {
       case SwimTrace.ViewChanged(String member, String kind, long _, String _) -> {

@@ -19,6 +19,7 @@ final class AssertionHooks {
 
   @Patch("java/lang/Throwable.fillInStackTrace()")
   static void errorCreated(Carrier carrier, Throwable error) {
+    carrier.observer.onException(error);
     if (error instanceof AssertionError) {
       failRunIfNeeded(carrier, error, false);
     }
@@ -28,8 +29,7 @@ final class AssertionHooks {
   /// calls this before it throws an error that was created elsewhere.
   @Patch({
     "java/util/concurrent/CompletableFuture.failedFuture(Ljava/lang/Throwable;)",
-    "java/util/concurrent/CompletableFuture.failedStage(Ljava/lang/Throwable;)",
-    "java/util/concurrent/CompletableFuture.encodeThrowable(Ljava/lang/Throwable;)"
+    "java/util/concurrent/CompletableFuture.failedStage(Ljava/lang/Throwable;)"
   })
   static void errorRaised(Carrier carrier, @Nullable Object error) {
     if (error instanceof AssertionError assertion) {
@@ -37,10 +37,7 @@ final class AssertionHooks {
     }
   }
 
-  @Patch({
-    "java/util/concurrent/CompletableFuture.completeExceptionally(Ljava/lang/Throwable;)",
-    "java/util/concurrent/FutureTask.setException(Ljava/lang/Throwable;)"
-  })
+  @Patch("java/util/concurrent/CompletableFuture.completeExceptionally(Ljava/lang/Throwable;)")
   static void futureFailed(Carrier carrier, Object future, @Nullable Throwable error) {
     errorRaised(carrier, error);
   }

@@ -53,7 +53,11 @@ public final class Carrier extends Thread {
   ///
   /// @param why a message that names the source line. It is empty if `thrown` explains the failure
   /// @param stacks the stack traces of stuck threads, or an empty string
-  public record Failure(String why, String stacks, @Nullable Throwable thrown) {}
+  public record Failure(String why, String stacks, @Nullable Throwable thrown) {
+    public boolean isDeadlock() {
+      return why.startsWith(Deadlocks.PREFIX);
+    }
+  }
 
   private final Runnable events;
   private final Monitors monitors = new Monitors();
@@ -134,6 +138,8 @@ public final class Carrier extends Thread {
 
   /// Receives the [SimThread#creator] of each new thread that has one.
   public Consumer<StackWalker.StackFrame> onNewThread = _ -> {};
+
+  public ThreadObserver observer = ThreadObserver.NONE;
 
   /// An assertion error that has been thrown but has not terminated its thread, so the program may
   /// have caught it.

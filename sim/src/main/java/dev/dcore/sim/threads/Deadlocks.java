@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// thread.
 @SuppressWarnings({"ReferenceEquality", "UnusedVariable"})
 final class Deadlocks {
+  static final String PREFIX = "deadlock: ";
+
   private static final Field OWNER =
       Privates.field(AbstractOwnableSynchronizer.class.getName(), "exclusiveOwnerThread");
 
@@ -156,13 +158,16 @@ final class Deadlocks {
     // Thread names can differ between two runs of a seed, so they appear only in the details.
     String why =
         switch (cycle.size()) {
-          case 1 -> "deadlock: a thread of %s waits for itself (%s)";
-          case 2 -> "deadlock: two threads of %s wait for each other (%s)";
-          default -> "deadlock: " + cycle.size() + " threads of %s wait for each other (%s)";
+          case 1 -> "a thread of %s waits for itself (%s)";
+          case 2 -> "two threads of %s wait for each other (%s)";
+          default -> cycle.size() + " threads of %s wait for each other (%s)";
         };
     String processes = sorted(cycle.stream().map(each -> each.home.name()).distinct(), " and ");
     String lines = sorted(cycle.stream().map(each -> Stacks.line(each.stack())), ", ");
-    cycle.getFirst().carrier.fail(why.formatted(processes, lines), details.toString().strip());
+    cycle
+        .getFirst()
+        .carrier
+        .fail(PREFIX + why.formatted(processes, lines), details.toString().strip());
   }
 
   private static String sorted(Stream<String> words, String separator) {

@@ -177,6 +177,7 @@ public final class PreemptionHooks {
       if (nanos > 0) {
         carrier.preempted.preempt(thread, nanos);
       }
+      carrier.observer.onPoint(site);
     }
   }
 
@@ -245,5 +246,6 @@ public final class PreemptionHooks {
     if (nanos > 0) {
       carrier.preempted.preempt(thread, nanos);
     }
+    carrier.observer.onPoint(site);
   }
 }

@@ -181,6 +181,7 @@ public final class SimThread implements Executor {
   }
 
   public void onUncaught(Throwable thrown) {
+    carrier.observer.onDeath(known, thrown);
     Thread.UncaughtExceptionHandler handler = known.getUncaughtExceptionHandler();
     if (carrier.isOver() || handler == null) {
       onUnhandled(thrown);
@@ -287,6 +288,11 @@ public final class SimThread implements Executor {
       }
     }
     return !ofProduct && Stacks.isOnlyOfLibraries(stack);
+  }
+
+  /// Whether a node of a `LocalCluster` has created the thread.
+  public boolean isOfNode() {
+    return ofProduct && home.jvm() == null && !home.equals(carrier.mainHome());
   }
 
   /// Whether the thread is blocked in a JDK call that the user's code made directly.

@@ -70,7 +70,7 @@ public final class Spinners {
         .findFirst();
   }
 
-  static boolean isSpinning(SimThread thread) {
+  public static boolean isSpinning(SimThread thread) {
     return thread.spins >= SPINNING_ITERATIONS;
   }
 

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ public final class Stacks {
           "dev.dcore.sim.sockets.",
           "dev.dcore.sim.loading.",
           "dev.dcore.sim.persistence.DirectFiles",
+          "dev.dcore.sim.tracing.",
           "dev.dcore.sim.runner.ProgramTarget",
           "dev.dcore.sim.program.Simulated",
           "dev.dcore.sim.program.ProgramRun",
@@ -166,6 +168,14 @@ public final class Stacks {
     return groups.entrySet().stream()
         .map(each -> heading(each.getValue(), each.getKey().get(1)) + each.getKey().getLast())
         .collect(Collectors.joining("\n"));
+  }
+
+  /// Maps the number of each thread that waits for a lock to the lock's holder.
+  public static Map<Integer, SimThread> lockHolders(List<SimThread> threads) {
+    ThreadDump dump = new ThreadDump(threads);
+    Map<Integer, SimThread> holders = new TreeMap<>();
+    threads.forEach(each -> holders.computeIfAbsent(each.number(), _ -> dump.awaitedBy(each)));
+    return holders;
   }
 
   private static String heading(List<SimThread> group, String lock) {

@@ -301,6 +301,8 @@ final class ThreadHooks {
   static void execute(Carrier carrier, ThreadPoolExecutor pool, Object task) {
     if (pool instanceof ScheduledThreadPoolExecutor) {
       ScheduledTask.onPool(carrier, task);
+    } else {
+      carrier.observer.onSubmit(task);
     }
     Object workers = Internals.workers(pool);
     if (carrier.poolsWithWorkers.contains(workers)

@@ -32,6 +32,7 @@ import dev.dcore.sim.runner.Dialect;
 import dev.dcore.sim.runner.Findings;
 import dev.dcore.sim.runner.FindingsText;
 import dev.dcore.sim.runner.Gaps;
+import dev.dcore.sim.runner.ReportFormat;
 import dev.dcore.sim.runner.RunLimit;
 import dev.dcore.sim.runner.Shrunk;
 import dev.dcore.sim.runner.Summary;
@@ -113,7 +114,7 @@ public final class RunCommand implements Callable<Integer> {
       paramLabel = "FILE.html",
       description =
           "Writes an HTML report with all events and messages of the --seed run, or of the "
-              + "first failing run printed. With --shrink, shows the shrunk run.")
+              + "first failing run printed. A name that ends in .txt or .json selects that format.")
   private @Nullable Path report;
 
   @Option(
@@ -319,7 +320,7 @@ public final class RunCommand implements Callable<Integer> {
     SimReport failed = search.report(plan.subject(), rerun.json()).append(text.toString());
     shrinking.print(output, failed, shrunk, whyNoRun(replaySummary));
     shrinking.write(shrunk, each -> FileReplay.test(loaded, each));
-    writeReport(replaySummary, shrunk);
+    writeReport(replaySummary.with(shrunk, runTimeout()));
     return 1;
   }
 
@@ -369,14 +370,18 @@ public final class RunCommand implements Callable<Integer> {
         };
     try (FinalReport finalReport =
         new FinalReport(() -> conclude.apply(campaign.interrupted()).print(output))) {
-      Summary summary = campaign.run(runTimeout(), messagesToPrint, verify);
-      Shrunk<TargetPlan> shrunk = shrink(summary);
+      Summary found = campaign.run(runTimeout(), messagesToPrint, verify);
+      Shrunk<TargetPlan> shrunk = shrink(found);
+      Summary summary =
+          shrinking.isEnabled()
+              ? found.with(shrunk, runTimeout())
+              : found.shrunkBriefly(runTimeout());
       finalReport.print(
           () -> {
             shrinking.print(output, conclude.apply(summary), shrunk, whyNoRun(summary));
             shrinking.write(shrunk, each -> FileReplay.test(loaded, each));
           });
-      writeReport(summary, shrunk);
+      writeReport(summary);
       return summary.passed() ? 0 : 1;
     }
   }
@@ -384,6 +389,9 @@ public final class RunCommand implements Callable<Integer> {
   private SimReport result(Summary summary) {
     JsonObject json =
         ResultJson.of(summary.findings(), summary.wallSeconds()).with("events", summary.events());
+    if (!summary.cause().isEmpty()) {
+      json.put("cause", summary.cause());
+    }
     return new SimReport(summary.passed(), json, summary.text(report != null));
   }
 
@@ -397,14 +405,13 @@ public final class RunCommand implements Callable<Integer> {
     return summary.passed() ? "no run failed" : "the failing run timed out or is not reproducible";
   }
 
-  private void writeReport(Summary summary, @Nullable Shrunk<TargetPlan> shrunk)
-      throws CommandFailed {
+  private void writeReport(Summary summary) throws CommandFailed {
     if (report != null) {
-      String page = summary.page(shrunk, runTimeout());
+      String page = summary.report(ReportFormat.of(report.toString()));
       if (page != null) {
         ReportFile.write(report, page);
         System.err.println(
-            "dcore: the " + (shrunk == null ? "" : "shrunk ") + "run is in " + report);
+            "dcore: the " + (summary.isShrunk() ? "shrunk " : "") + "run is in " + report);
       } else {
         String hint = summary.passed() ? "; add --seed S to report on a passing run" : "";
         System.err.println("dcore: " + report + " was not written: " + whyNoRun(summary) + hint);

@@ -1,0 +1,50 @@
+package dev.dcore.sim.threads;
+
+import dev.dcore.sim.threads.patching.Patch;
+import org.jspecify.annotations.Nullable;
+
+/// Hooks in JDK methods (see [Patch]) that let a [ThreadObserver] follow work from one thread to
+/// another, and see the exceptions that futures swallow.
+@SuppressWarnings("UnusedVariable") // A hook receives its arguments by position.
+final class TaskHooks {
+  private TaskHooks() {}
+
+  @Patch(
+      "java/util/concurrent/ThreadPoolExecutor.beforeExecute(Ljava/lang/Thread;Ljava/lang/Runnable;)")
+  static void taskStarts(Carrier carrier, Object pool, Thread worker, Object task) {
+    carrier.observer.onTaskStart(task);
+  }
+
+  @Patch("java/util/concurrent/FutureTask.setException(Ljava/lang/Throwable;)")
+  static void taskDied(Carrier carrier, @Nullable Object task, @Nullable Throwable thrown) {
+    AssertionHooks.errorRaised(carrier, thrown);
+    forkDied(carrier, task, thrown);
+  }
+
+  @Patch("java/util/concurrent/CompletableFuture.encodeThrowable(Ljava/lang/Throwable;)")
+  static void stageDied(Carrier carrier, @Nullable Throwable thrown) {
+    taskDied(carrier, null, thrown);
+  }
+
+  @Patch("java/util/concurrent/ForkJoinTask.trySetException(Ljava/lang/Throwable;)")
+  static void forkDied(Carrier carrier, @Nullable Object task, @Nullable Throwable thrown) {
+    if (thrown != null) {
+      carrier.observer.onDeath(task, thrown);
+    }
+  }
+
+  @Patch("java/util/concurrent/FutureTask.report(I)")
+  static void resultRead(Carrier carrier, Object task) {
+    carrier.observer.onResultRead(task);
+  }
+
+  @Patch({
+    "jdk/internal/net/http/HttpClientFacade.send(Ljava/net/http/HttpRequest;Ljava/net/http/HttpResponse$BodyHandler;)",
+    "jdk/internal/net/http/HttpClientFacade.sendAsync(Ljava/net/http/HttpRequest;Ljava/net/http/HttpResponse$BodyHandler;)"
+  })
+  static void httpRequested(Carrier carrier, Object client, @Nullable Object request) {
+    if (request != null) {
+      carrier.observer.onHttpRequest(request);
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package dev.dcore.sim.threads;
+
+import dev.dcore.sim.spans.Span;
+import java.net.SocketAddress;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Learns in detail what the running thread does. Only the replay of a failure has an observer,
+/// which must not change the run.
+public interface ThreadObserver {
+  ThreadObserver NONE = new ThreadObserver() {};
+
+  /// One end of a TCP connection.
+  interface Socket {
+    /// The client's address, which identifies the connection.
+    SocketAddress client();
+
+    /// Such as `db:5432`.
+    String server();
+
+    boolean isServerEnd();
+  }
+
+  /// Returns the observer of the caller's run.
+  static ThreadObserver current() {
+    Carrier carrier = Carrier.current();
+    return carrier == null ? NONE : carrier.observer;
+  }
+
+  /// Called when the thread has passed the preemption point with this id.
+  default void onPoint(int site) {}
+
+  default void onSubmit(Object task) {}
+
+  default void onTaskStart(Object task) {}
+
+  /// @param task the task or thread that the exception ends, or null if it is unknown
+  default void onDeath(@Nullable Object task, Throwable thrown) {}
+
+  /// Called when a future hands out its result or exception.
+  default void onResultRead(Object task) {}
+
+  /// @param exception it is still being constructed
+  default void onException(Throwable exception) {}
+
+  /// Called with a request of the JDK's `HttpClient`, which another thread will write.
+  default void onHttpRequest(Object request) {}
+
+  default void onWrite(Socket socket, byte[] bytes, int offset, int length) {}
+
+  /// @param count 0 if no data has arrived
+  default void onRead(Socket socket, int count) {}
+
+  default void onClose(Socket socket) {}
+
+  /// @param action such as `syncs /data/log`
+  /// @param data what is written, if anything
+  /// @return the operation's span, for [#onUndone]; null if it has none
+  default @Nullable Span onFile(Supplier<String> action, byte... data) {
+    return null;
+  }
+
+  /// Called with the unsynced operations behind the loss of data that was just reported.
+  default void onUndone(List<Span> operations) {}
+}

@@ -1,0 +1,124 @@
+package dev.dcore.sim.tracing;
+
+import dev.dcore.sim.spans.Caller;
+import dev.dcore.sim.spans.Span;
+import dev.dcore.sim.spans.Spans;
+import dev.dcore.sim.threads.SimThread;
+import dev.dcore.sim.threads.Stacks;
+import dev.dcore.sim.threads.ThreadObserver.Socket;
+import java.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Follows a run's TCP connections. Each has a [Conversation], unless it leads to a real server,
+/// which reports its statements itself.
+final class Connections {
+  /// Older requests are forgotten. They may be encrypted, and then never show on a connection.
+  private static final int ANNOUNCED_MAX = 256;
+
+  /// How the JDK prints an `HttpRequest`.
+  private static final Pattern REQUEST = Pattern.compile("http://[^/? ]+/?(\\S*) (\\w+)");
+
+  /// A request that a thread has given to the JDK's `HttpClient`.
+  private record Announced(String head, Caller caller) {}
+
+  private final Spans spans;
+  private final Callers callers;
+  private final Predicate<String> isRealServer;
+  private final Map<SocketAddress, Conversation> conversations = new LinkedHashMap<>();
+  private final Map<SocketAddress, Caller> lastWriters = new LinkedHashMap<>();
+  private final List<Announced> announced = new ArrayList<>();
+
+  /// The request for which each thread's last read has found no reply.
+  private final Map<Integer, @Nullable Span> awaited = new TreeMap<>();
+
+  /// @param isRealServer tests a machine's name
+  Connections(Spans spans, Callers callers, Predicate<String> isRealServer) {
+    this.spans = spans;
+    this.callers = callers;
+    this.isRealServer = isRealServer;
+  }
+
+  @Nullable Caller lastWriter(SocketAddress client) {
+    return lastWriters.get(client);
+  }
+
+  @Nullable Span awaitedBy(SimThread thread) {
+    return awaited.get(thread.number());
+  }
+
+  void onHttpRequest(Object request) {
+    // A subclass of the program's could do anything in toString.
+    Matcher parts =
+        REQUEST.matcher(Stacks.isUsers(request.getClass().getName()) ? "" : request.toString());
+    if (parts.matches()) {
+      announced.add(new Announced(parts.group(2) + " /" + parts.group(1), callers.current()));
+    }
+    if (announced.size() > ANNOUNCED_MAX) {
+      announced.removeFirst();
+    }
+  }
+
+  /// Called when the running thread gives up its request.
+  void onError() {
+    int thread = callers.thread().number();
+    announced.removeIf(each -> each.caller.lane().number() == thread);
+    awaited.remove(thread);
+  }
+
+  private Caller senderOf(Payload request) {
+    String head = request.head();
+    for (Announced each : announced.reversed()) {
+      if (each.head.equals(head)
+          && each.caller.lane().machine().equals(callers.thread().home().name())) {
+        announced.remove(each);
+        return each.caller;
+      }
+    }
+    return callers.current();
+  }
+
+  void onWrite(Socket socket, byte[] bytes, int offset, int length) {
+    String server = socket.server();
+    if (isRealServer.test(server.substring(0, server.lastIndexOf(':')))) {
+      lastWriters.put(socket.client(), callers.current());
+      return;
+    }
+    Conversation conversation = conversations.get(socket.client());
+    if (conversation == null || (conversation.isClosed() && !socket.isServerEnd())) {
+      conversation = new Conversation(spans, callers, server);
+      conversations.put(socket.client(), conversation);
+    }
+    if (socket.isServerEnd()) {
+      conversation.onServerWrite(bytes, offset, length);
+    } else {
+      conversation.onClientWrite(bytes, offset, length, this::senderOf);
+    }
+  }
+
+  void onRead(Socket socket, int count) {
+    Conversation conversation = conversations.get(socket.client());
+    awaited.remove(callers.thread().number());
+    if (conversation != null && socket.isServerEnd()) {
+      conversation.onServerRead(count);
+    } else if (conversation != null) {
+      awaited.put(callers.thread().number(), conversation.onClientRead(count));
+    }
+  }
+
+  void onClose(Socket socket) {
+    Conversation conversation = conversations.get(socket.client());
+    if (conversation != null && socket.isServerEnd()) {
+      conversation.onServerClose();
+    } else if (conversation != null) {
+      conversation.onClientClose();
+    }
+  }
+}

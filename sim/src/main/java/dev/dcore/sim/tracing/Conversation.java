@@ -1,0 +1,188 @@
+package dev.dcore.sim.tracing;
+
+import dev.dcore.sim.spans.Caller;
+import dev.dcore.sim.spans.Span;
+import dev.dcore.sim.spans.Span.Kind;
+import dev.dcore.sim.spans.Spans;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Splits the traffic of one TCP connection into requests and replies.
+///
+/// An HTTP request begins with its request line. In any other protocol, a request is what the
+/// client writes in one go, and its reply is what the server writes before it reads the next
+/// request.
+final class Conversation {
+  /// A client that pauses for longer begins a new request.
+  private static final long BURST_NANOS = 10_000_000;
+
+  /// A request and its reply.
+  private static final class Exchange {
+    final Span request;
+    final Payload question = new Payload();
+    final Payload answer = new Payload();
+    @Nullable Span handler;
+    long questionBytesRead;
+    long answerBytesRead;
+    boolean isAwaited;
+
+    /// Whether the client began to read the reply only after it had sent another request.
+    boolean isReadLate;
+
+    Exchange(Span request) {
+      this.request = request;
+    }
+  }
+
+  private final Spans spans;
+  private final Callers callers;
+  private final String server;
+  private final Deque<Exchange> unreadQuestions = new ArrayDeque<>();
+  private final Deque<Exchange> unreadAnswers = new ArrayDeque<>();
+  private @Nullable Exchange lastSent;
+  private @Nullable Exchange lastReceived;
+
+  /// What the server has written before any request, and the client has not read.
+  private long greetingBytes;
+
+  private boolean isClosed;
+
+  /// @param server such as `payments:80`
+  Conversation(Spans spans, Callers callers, String server) {
+    this.spans = spans;
+    this.callers = callers;
+    this.server = server;
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  /// @param sender returns who sends a new request that starts like this
+  void onClientWrite(byte[] bytes, int offset, int length, Function<Payload, Caller> sender) {
+    Payload written = Payload.of(bytes, offset, length);
+    if (lastSent == null || written.head() != null || isComplete(lastSent)) {
+      if (lastSent != null && !lastSent.isAwaited && lastSent.answer.length() == 0) {
+        lastSent.request.finish(); // A one-way message.
+      }
+      lastSent = new Exchange(spans.start(Kind.REQUEST, sender.apply(written), server));
+    }
+    lastSent.question.add(bytes, offset, length);
+    lastSent.request.describe(lastSent.question + " to " + server, lastSent.question.values());
+    enqueue(unreadQuestions, lastSent);
+  }
+
+  private boolean isComplete(Exchange exchange) {
+    long age = exchange.request.end().nanos() - exchange.request.start().nanos();
+    return exchange.answer.length() > 0 || (exchange.question.head() == null && age > BURST_NANOS);
+  }
+
+  private static void enqueue(Deque<Exchange> unread, Exchange exchange) {
+    if (!exchange.equals(unread.peekLast())) {
+      unread.add(exchange);
+    }
+  }
+
+  void onServerRead(int count) {
+    for (long left = count; left > 0 && !unreadQuestions.isEmpty(); ) {
+      Exchange next = unreadQuestions.element();
+      if (next.handler == null) {
+        if (lastReceived != null && lastReceived.handler != null) {
+          lastReceived.handler.finish();
+        }
+        next.handler = spans.start(Kind.HANDLER, callers.current().within(next.request), server);
+        lastReceived = next;
+      }
+      next.handler.describe(next.question.toString(), next.request.arguments());
+      callers.enter(next.handler);
+      long taken = Math.min(left, next.question.length() - next.questionBytesRead);
+      left -= taken;
+      next.questionBytesRead += taken;
+      if (next.questionBytesRead == next.question.length()) {
+        unreadQuestions.remove();
+      }
+    }
+  }
+
+  void onServerWrite(byte[] bytes, int offset, int length) {
+    if (lastReceived == null || lastReceived.handler == null) {
+      greetingBytes += length;
+      return;
+    }
+    Payload answer = lastReceived.answer;
+    if (answer.length() == 0) {
+      lastReceived.handler.finishAt(callers.current().line());
+    }
+    answer.add(bytes, offset, length);
+    lastReceived.handler.finish(answer.toString(), answer.values(), answer.isHttpError());
+    enqueue(unreadAnswers, lastReceived);
+    if (lastReceived.answerBytesRead > 0) {
+      updateResult(lastReceived);
+    }
+  }
+
+  /// @return the request for whose reply the reader now waits, if it has read nothing
+  @Nullable Span onClientRead(int count) {
+    if (count == 0 && lastSent != null) {
+      lastSent.isAwaited = true;
+      return lastSent.request;
+    }
+    long left = Math.max(0, count - greetingBytes);
+    greetingBytes -= count - left;
+    while (left > 0 && !unreadAnswers.isEmpty()) {
+      Exchange next = unreadAnswers.element();
+      if (next.answerBytesRead == 0) {
+        onReplyBegins(next);
+      }
+      long taken = Math.min(left, next.answer.length() - next.answerBytesRead);
+      left -= taken;
+      next.answerBytesRead += taken;
+      if (next.answerBytesRead == next.answer.length()) {
+        unreadAnswers.remove();
+      }
+      updateResult(next);
+    }
+    return null;
+  }
+
+  private void onReplyBegins(Exchange exchange) {
+    String line = callers.current().line();
+    exchange.request.finishAt(line);
+    exchange.isReadLate = line != null && exchange.isAwaited && !exchange.equals(lastSent);
+    if (line == null) {
+      callers.enter(exchange.request.parent()); // An event loop now runs the sender's callback.
+    }
+  }
+
+  private static void updateResult(Exchange exchange) {
+    Payload answer = exchange.answer;
+    boolean isPartial = exchange.answerBytesRead < answer.length();
+    exchange.request.finish(
+        (isPartial
+                ? "only " + exchange.answerBytesRead + " of the " + answer.length() + " bytes of "
+                : "")
+            + answer
+            + (exchange.isReadLate
+                ? ", but only after it has sent the next request on this connection"
+                : ""),
+        answer.values(),
+        isPartial || exchange.isReadLate || answer.isHttpError());
+  }
+
+  void onClientClose() {
+    isClosed = true;
+    if (lastSent != null && lastSent.request.isOpen()) {
+      boolean expectsReply = lastSent.isAwaited || lastSent.question.head() != null;
+      lastSent.request.finish("no reply", List.of(), expectsReply);
+    }
+  }
+
+  void onServerClose() {
+    if (lastReceived != null && lastReceived.handler != null) {
+      lastReceived.handler.finish();
+    }
+  }
+}
