@@ -60,6 +60,11 @@ module dev.dcore.sim {
       dev.dcore.cli;
   exports dev.dcore.sim.machines to
       dev.dcore.postgres;
+  exports dev.dcore.sim.evidence to
+      dev.dcore.cli;
+  exports dev.dcore.sim.spans to
+      dev.dcore.cli,
+      dev.dcore.postgres;
   exports dev.dcore.sim.story to
       dev.dcore.cli;
 }

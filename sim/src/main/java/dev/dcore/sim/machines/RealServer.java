@@ -1,7 +1,13 @@
 package dev.dcore.sim.machines;
 
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.sim.evidence.Count;
 import dev.dcore.sim.sockets.Connection;
+import dev.dcore.sim.spans.Caller;
+import dev.dcore.sim.spans.Lane;
+import dev.dcore.sim.spans.SessionSpans;
+import dev.dcore.sim.spans.Spans;
+import dev.dcore.sim.story.Unexplored;
 import dev.dcore.sim.threads.Order;
 import dev.dcore.sim.threads.RealThread;
 import java.net.SocketAddress;
@@ -83,9 +89,31 @@ public final class RealServer {
     world.warn(message);
   }
 
+  /// Counts a transaction that has ended, for the campaign's summary.
+  ///
+  /// @param overlapped whether another session had a transaction open at the same time
+  public void countTransaction(boolean committed, boolean overlapped) {
+    world.evidence().count(committed ? Count.COMMITS : Count.ROLLBACKS, 1);
+    world.evidence().count(Count.OVERLAPPING, overlapped ? 1 : 0);
+  }
+
+  /// Lists a gap of the server's simulation under `not explored`.
+  public void unexplored(String gap) {
+    world.simulation().observer().noted(new Unexplored(gap));
+  }
+
   /// Returns the client's host name. This bypasses DNS, so DNS faults cannot affect it.
   public String hostOf(SocketAddress client) {
     return connectionOf(client).map(Connection::clientHost).orElse("a client");
+  }
+
+  /// Returns the receiver of a new session's statements. Use it outside [#call].
+  ///
+  /// @param name such as `orders #1`
+  public SessionSpans session(SocketAddress client, String name) {
+    Caller caller = Caller.on(hostOf(client));
+    Spans spans = new Spans(world.simulation().queue()::nowNanos);
+    return new SessionSpans(spans, new Lane(machine.process.name(), name, 0), () -> caller);
   }
 
   /// Adds a reply to the run's trace hash, so that a nondeterministic server is detected.
