@@ -19,7 +19,7 @@ final class Rounds {
   private static final int TENTHS = 10;
 
   /// One start in this many is late.
-  private static final int STARTS_PER_DELAY = 3;
+  private static final int STARTS_PER_DELAY = 2;
 
   private static final class Client {
     final String name;
