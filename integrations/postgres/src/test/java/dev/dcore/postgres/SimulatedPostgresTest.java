@@ -13,6 +13,7 @@ import dev.dcore.sim.service.Trial;
 import java.io.IOException;
 import java.io.StringReader;
 import java.math.BigDecimal;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -66,6 +68,18 @@ final class SimulatedPostgresTest {
           }
         });
     return values;
+  }
+
+  @Test
+  void theServerHasTheDateThatTheTestSets() {
+    for (String date : List.of("1999-12-31", "2040-02-29")) {
+      Simulated.run(
+          1,
+          () -> {
+            Simulated.startAt(Instant.parse(date + "T12:00:00Z"));
+            assertEquals(date, Sql.ask(Sql.connect(Sql.start()), "select current_date"));
+          });
+    }
   }
 
   @Test
@@ -258,6 +272,21 @@ final class SimulatedPostgresTest {
       assertTrue(excerpt.contains(line), excerpt);
     }
     assertFalse(excerpt.contains("\033"), excerpt);
+  }
+
+  @Test
+  void theServerKnowsTheSimulatedAddresses() {
+    Simulated.run(
+        1,
+        () -> {
+          Connection one = Sql.connect(Sql.start());
+          assertEquals(
+              InetAddress.getLocalHost().getHostAddress(),
+              Sql.ask(one, "select inet_client_addr()"));
+          assertEquals(
+              InetAddress.getByName("db").getHostAddress() + ":5432",
+              Sql.ask(one, "select host(inet_server_addr()) || ':' || inet_server_port()"));
+        });
   }
 
   @Test

@@ -8,13 +8,17 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.dcore.sim.persistence.DirectFiles;
 import dev.dcore.sim.persistence.DiskFault;
+import dev.dcore.sim.spans.Span;
 import dev.dcore.sim.threads.Home;
+import dev.dcore.sim.threads.OpenDescriptors;
 import dev.dcore.sim.threads.Order;
+import dev.dcore.sim.threads.ThreadObserver;
 import java.io.IOException;
 import java.nio.file.OpenOption;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The state behind a simulated file descriptor: access mode, position and file. Its reads, writes
@@ -31,6 +35,7 @@ final class OpenFile {
   private final DirectFiles disk;
   private final DirectFiles.@Nullable Open file;
   private final boolean syncEveryWrite;
+  private final OpenDescriptors.Descriptor descriptor = OpenDescriptors.open();
   private boolean closed;
   private long position;
   private LongConsumer positionListener = _ -> {};
@@ -124,6 +129,7 @@ final class OpenFile {
     } else if (bytes.length == 0 || metadata.device != null) {
       return;
     }
+    calls.onStep(DiskUser.Step.BEFORE_WRITE, Keys.name(key));
     boolean mayFail = calls.beforeChange();
     // Report the bytes as output of the calling process.
     Home.onEmitted("writes", bytes, 0, bytes.length);
@@ -142,6 +148,7 @@ final class OpenFile {
     } finally {
       maps.refresh(metadata, from, start + bytes.length);
     }
+    trace(() -> "writes to " + metadata.describe(key), bytes);
     position(offset < 0 ? start + bytes.length : position);
     if (syncEveryWrite) {
       sync();
@@ -158,9 +165,22 @@ final class OpenFile {
       long to = Math.max(length, target.length());
       onChange(target, from, to);
       target.resize(length);
+      trace(
+          () ->
+              (length == from ? "truncates " : "extends ")
+                  + metadata.describe(key)
+                  + " to "
+                  + length
+                  + " bytes");
       maps.refresh(metadata, from, to);
     }
     position(Math.min(position, length));
+  }
+
+  private void trace(Supplier<String> change, byte... data) {
+    if (ThreadObserver.current().onFile(change, data) instanceof Span span) {
+      metadata.unsynced.add(span);
+    }
   }
 
   private void onChange(DirectFiles.Open target, long from, long to) {
@@ -187,10 +207,14 @@ final class OpenFile {
   }
 
   private void sync(Sync sync) throws IOException {
+    calls.onStep(DiskUser.Step.BEFORE_SYNC, Keys.name(key));
     boolean mayFail = calls.beforeSync(disk);
     try {
       sync.run(mayFail);
+      metadata.unsynced.clear();
+      var _ = ThreadObserver.current().onFile(() -> "syncs " + metadata.describe(key));
       calls.note("syncs " + metadata.describe(key), false);
+      calls.onStep(DiskUser.Step.AFTER_SYNC, Keys.name(key));
     } catch (IOException e) {
       calls.note("cannot sync " + metadata.describe(key), true);
       throw e;
@@ -227,5 +251,6 @@ final class OpenFile {
   void close() {
     Order.release(metadata.locks);
     closed = true;
+    descriptor.close();
   }
 }

@@ -204,15 +204,20 @@ public final class SimFiles extends FileSystemProvider {
     }
     Metadata fileMetadata = writes ? names.locate(key) : tree.metadata(key);
     OpenFile file = new OpenFile(tree, calls, maps, key, fileMetadata, options);
-    if (writes && options.contains(TRUNCATE_EXISTING)) {
-      if (file.size() == 0 && !creates) {
-        fileMetadata.onWritten(calls.now());
+    try {
+      if (writes && options.contains(TRUNCATE_EXISTING)) {
+        if (file.size() == 0 && !creates) {
+          fileMetadata.onWritten(calls.now());
+        }
+        file.resize(0);
       }
-      file.resize(0);
-    }
-    // As on Unix, the file is unlinked immediately, so a crash leaves no file behind.
-    if (options.contains(DELETE_ON_CLOSE) && tree.isFile(key)) {
-      delete(path);
+      // As on Unix, the file is unlinked immediately, so a crash leaves no file behind.
+      if (options.contains(DELETE_ON_CLOSE) && tree.isFile(key)) {
+        delete(path);
+      }
+    } catch (IOException e) {
+      file.close();
+      throw e;
     }
     return file;
   }
@@ -407,6 +412,7 @@ public final class SimFiles extends FileSystemProvider {
     calls.note("renames " + Keys.name(from) + " to " + Keys.name(to), false);
     names.onEntry(ENTRY_DELETE, from);
     names.onEntry(ENTRY_CREATE, to);
+    calls.onStep(DiskUser.Step.AFTER_RENAME, Keys.name(from));
   }
 
   /// Returns the URI with a trailing slash if and only if the path is a directory.
@@ -521,6 +527,7 @@ public final class SimFiles extends FileSystemProvider {
 
   @Override
   public FileStore getFileStore(Path path) throws IOException {
+    calls.onStep(DiskUser.Step.OTHER, path.toString());
     return new SimStore(
         tree.disk(names.existing(path, true)), path.getFileSystem().supportedFileAttributeViews());
   }

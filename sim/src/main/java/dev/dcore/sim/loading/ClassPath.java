@@ -4,7 +4,6 @@ import dev.dcore.sim.loading.ProcessLoader.Role;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Stacks;
-import dev.dcore.sim.threads.races.RaceOptions;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -72,6 +71,7 @@ public final class ClassPath {
   private final String text;
   final ModuleAccess access;
   private final String ownPrefix;
+  private final boolean hasAssertionsInOwnJars;
 
   /// The URLs of the jars that hold the user's own classes.
   private final List<String> ownJars;
@@ -92,6 +92,7 @@ public final class ClassPath {
   private ClassPath(
       ClassLoader finder, PathFiles files, String text, ModuleAccess access, OwnCode own) {
     this.ownPrefix = own.prefix();
+    this.hasAssertionsInOwnJars = own.hasAssertions();
     this.ownJars = own.jars().stream().map(jar -> url(jar).toString()).toList();
     this.files = files;
     this.finder = finder;
@@ -288,6 +289,11 @@ public final class ClassPath {
     return files.paths();
   }
 
+  /// Whether the application of an executable jar has `assert` statements.
+  public boolean hasAssertionsInOwnJars() {
+    return hasAssertionsInOwnJars;
+  }
+
   public boolean has(String type) {
     return find(type) != null;
   }
@@ -343,7 +349,7 @@ public final class ClassPath {
       code =
           Preemptible.of(
               type.replace('.', '/'), file.bytes, new Points(preemption, outlines, isOwn(type)));
-      code = RaceProbes.add(code, outlines, isOwn(type) || RaceOptions.ofJvm().checks(type));
+      code = RaceProbes.add(type, code, outlines, isOwn(type));
       preemptible.put(key, code);
     }
     return code;

@@ -9,6 +9,7 @@ import dev.dcore.sim.files.SimFiles;
 import dev.dcore.sim.runtime.SimClock;
 import dev.dcore.sim.sockets.SimTcp;
 import dev.dcore.sim.story.DiskActivity;
+import dev.dcore.sim.threads.OpenDescriptors;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.jvm.JdkStatics;
@@ -44,9 +45,6 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   /// must cover a preemption between the two lines.
   private static final long EXIT_MESSAGE_NANOS = 1_000_000_000;
 
-  /// What the wall clocks show when a run begins.
-  static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
-
   /// A slow-process fault specifies a delay per input, but this class applies the delay each time
   /// that a thread is scheduled (a *turn*). The conversion assumes this many turns per input.
   private static final int TURNS_PER_INPUT = 4;
@@ -67,6 +65,7 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   final SimPlatform platform;
   final Timers timers;
   final Processor processor;
+  final ClockTicks ticks;
 
   /// The simulated JVM of a standalone program or a [TestProcess]. It is null for any other `main`,
   /// and for the nodes that `main` starts.
@@ -75,11 +74,13 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   SimFiles files;
 
   private final JdkStatics statics = new JdkStatics();
-  private final Preemptions preemptions;
-  private final SpuriousWakeUps wakeUps;
+  private Preemptions preemptions;
+  private SpuriousWakeUps wakeUps;
+
+  private final OpenDescriptors descriptors = new OpenDescriptors();
   private final SimClock clock;
   private final long originNanos;
-  private final Choice random;
+  private Choice random;
   private final StringBuilder output = new StringBuilder();
   private final StringBuilder errors = new StringBuilder();
   private final List<Runnable> endActions = new ArrayList<>();
@@ -107,7 +108,17 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
     this.preemptions =
         new Preemptions(world, processor, machine == null ? null : machine.process, name);
     this.wakeUps = new SpuriousWakeUps(this, name);
+    this.ticks = new ClockTicks(this, name);
     this.platform = new SimPlatform(this);
+  }
+
+  /// Switches to the random streams with this name.
+  void drawAs(String name) {
+    random = world.simulation().choices(name).choice("random");
+    processor.order = world.simulation().choices("world").of(name).choice("turn");
+    preemptions = new Preemptions(world, processor, machine == null ? null : machine.process, name);
+    wakeUps = new SpuriousWakeUps(this, name);
+    ticks.drawAs(name);
   }
 
   @Override
@@ -195,6 +206,16 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   }
 
   @Override
+  public long clockTickNanos(int site, Supplier<String> line) {
+    return ticks.nanosAt(site, line);
+  }
+
+  @Override
+  public OpenDescriptors descriptors() {
+    return descriptors;
+  }
+
+  @Override
   public int extraPoolWorkers() {
     return preemptions.extraPoolWorkers(jvm != null);
   }
@@ -227,7 +248,7 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   @Override
   public Instant now() {
     long ahead = machine == null ? 0 : machine.wallAheadNanos();
-    return EPOCH.plusNanos(world.simulation().queue().nowNanos() + ahead);
+    return world.now().plusNanos(ahead);
   }
 
   @Override
@@ -385,6 +406,13 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   public void onOperation() {
     if (machine != null) {
       world.programFaults().onFileOperation(machine.process);
+    }
+  }
+
+  @Override
+  public void onStep(Step step, String file) {
+    if (machine instanceof ProcessMachine && alive) {
+      world.programFaults().aimed().onFileStep(machine.process, step, file);
     }
   }
 

@@ -15,6 +15,7 @@ import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.sockets.Host;
 import dev.dcore.sim.story.ApplicationFailure;
 import dev.dcore.sim.story.DiskActivity;
+import dev.dcore.sim.story.Unexplored;
 import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.jvm.Jvm;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated machine that can run any Java program, with its own network address and file system.
@@ -38,6 +40,8 @@ public final class ProcessMachine extends Machine {
   private static final long STABLE_UPTIME_NANOS = Duration.ofMinutes(1).toNanos();
 
   private static final int FIRST_PID = 100;
+  private static final Pattern ENABLES_ASSERTIONS =
+      Pattern.compile("(?<!\\S)-(ea|enableassertions)(?!\\S)");
 
   /// How to launch the machine's program.
   public record Program(
@@ -85,6 +89,10 @@ public final class ProcessMachine extends Machine {
 
   public InetAddress address() {
     return host.address();
+  }
+
+  public void newAddressOnRestart() {
+    host.moveOnRestart();
   }
 
   public void write(String name, byte[] content) {
@@ -175,7 +183,13 @@ public final class ProcessMachine extends Machine {
   @Override
   public void start() {
     Program program = Invariant.present(desiredProgram, process + " has no program to run");
-    Incarnation started = new Incarnation(world, this, incarnationName(), process.clock());
+    if (incarnation != null && host.moves()) {
+      world.network().move(host);
+      world.onLine(process, "gets the address " + address().getHostAddress(), false);
+    } else if (incarnation != null) {
+      simulation.observer().noted(new Unexplored("new addresses after restarts"));
+    }
+    Incarnation started = new Incarnation(world, this, nextLife(), process.clock());
     incarnation = started;
     status = OptionalInt.empty();
     downtimeNanos = -1;
@@ -185,14 +199,31 @@ public final class ProcessMachine extends Machine {
     properties.putIfAbsent("sun.java.command", description.strip());
     Map<String, String> environment = new TreeMap<>(program.environment);
     environment.putIfAbsent("HOSTNAME", process.name());
-    ReusableLoader loader =
-        program.classPath.forProcess(
-            program.mainClass, program.preemption, world.shares()::loaderOf);
+    ReusableLoader loader = loaderFor(program);
     long pid = (long) FIRST_PID + process.starts();
     var command = new Jvm.Command(process.name(), pid, loader, properties, environment);
     started.jvm = new Jvm(world.carrier(), started, command, new Supervisor(started));
     process.delivered(new Delivery.PhaseChanged(Phase.UP, ""));
     jvm().start(() -> runMain(program, loader));
+  }
+
+  private ReusableLoader loaderFor(Program program) {
+    boolean asserts =
+        ENABLES_ASSERTIONS
+            .matcher(program.environment.getOrDefault("JAVA_TOOL_OPTIONS", ""))
+            .find();
+    ReusableLoader loader =
+        program.classPath.forProcess(
+            List.of(program.mainClass, asserts), program.preemption, world.shares()::loaderOf);
+    if (asserts) {
+      loader.setDefaultAssertionStatus(true);
+    } else if (program.classPath.hasAssertionsInOwnJars()) {
+      world.warn(
+          "assertions are off in the jar of "
+              + program.mainClass
+              + ": call environment(\"JAVA_TOOL_OPTIONS\", \"-ea\") before startJar");
+    }
+    return loader;
   }
 
   /// Writes the machine's system files and calls `main`. `/etc/hosts` is written this late so that

@@ -1,15 +1,15 @@
 package dev.dcore.sim.machines;
 
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.evidence.Count;
 import dev.dcore.sim.sockets.Connection;
-import dev.dcore.sim.spans.Caller;
 import dev.dcore.sim.spans.Lane;
 import dev.dcore.sim.spans.SessionSpans;
-import dev.dcore.sim.spans.Spans;
 import dev.dcore.sim.story.Unexplored;
 import dev.dcore.sim.threads.Order;
 import dev.dcore.sim.threads.RealThread;
+import dev.dcore.sim.tracing.Tracer;
 import java.net.SocketAddress;
 import java.util.Arrays;
 import java.util.Map;
@@ -32,6 +32,10 @@ public final class RealServer {
     this.world = world;
     this.machine = machine;
     this.thread = new RealThread(world.carrier());
+    if (Tracer.current() instanceof Tracer tracer) {
+      tracer.onRealServer(machine.process.name());
+    }
+    world.programFaults().aimed().addDatabase(machine.process);
   }
 
   /// Returns the state that the calling module keeps for the named machine. There is one instance
@@ -68,6 +72,17 @@ public final class RealServer {
       world.carrier().freezeCaller();
       throw new IllegalStateException(cause);
     }
+  }
+
+  /// Ends the run with a failure.
+  public void fail(String message) {
+    world.carrier().fail(machine.process + ": " + ShownText.of(message));
+    world.carrier().freezeCaller();
+  }
+
+  /// Whether random faults are being injected.
+  public boolean faultsAreActive() {
+    return world.programFaults().areActive();
   }
 
   /// Registers a resource to be closed when the run ends; see [RealThread#atEnd].
@@ -111,21 +126,16 @@ public final class RealServer {
   ///
   /// @param name such as `orders #1`
   public SessionSpans session(SocketAddress client, String name) {
-    Caller caller = Caller.on(hostOf(client));
-    Spans spans = new Spans(world.simulation().queue()::nowNanos);
-    return new SessionSpans(spans, new Lane(machine.process.name(), name, 0), () -> caller);
+    return world.waits().session(new Lane(machine.process.name(), name, 0), client, hostOf(client));
   }
 
   /// Adds a reply to the run's trace hash, so that a nondeterministic server is detected.
   ///
-  /// @param commits whether the reply acknowledges a commit. If so, an injected fault may reset the
-  ///   connection, so that the reply is lost
+  /// @param commits whether the reply acknowledges a commit, at which faults are aimed
   public void beforeReply(SocketAddress client, byte[] reply, boolean commits) {
     world.simulation().fact(Arrays.hashCode(reply));
     if (commits) {
-      connectionOf(client)
-          .filter(world.programFaults()::losesCommitReply)
-          .ifPresent(Connection::reset);
+      connectionOf(client).ifPresent(world.programFaults()::onCommit);
     }
   }
 

@@ -8,6 +8,7 @@ import dev.dcore.kernel.monitoring.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent.Level;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.evidence.CallCounter;
 import dev.dcore.sim.evidence.Evidence;
 import dev.dcore.sim.files.DiskUser;
 import dev.dcore.sim.files.FileHooks;
@@ -35,11 +36,13 @@ import dev.dcore.sim.threads.SharedState;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.time.EventQueue;
+import dev.dcore.sim.tracing.Waits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -118,9 +121,6 @@ public final class World {
   private final Set<String> warnings = new LinkedHashSet<>();
   private final Evidence evidence = new Evidence();
 
-  /// Tracks which of the injected faults had any effect.
-  private final Effects effects;
-
   private final Map<Integer, SimSockets> ports = new TreeMap<>();
   private final IpNetwork network;
   private final Budget switches;
@@ -128,8 +128,13 @@ public final class World {
   private final ProgramFaults programFaults;
   private final Incarnation main;
   private final LeftoverThreads leftovers;
+  private final Waits waits;
+  private boolean stuck;
   private Preemption preemption = Preemption.SYNCHRONIZATION;
   private long memoryBytes = 256L << 20;
+
+  /// The date at the virtual time 0.
+  private Instant epoch = Instant.parse("2026-01-01T00:00:00Z");
 
   /// How long `main` may wait without a timeout before it counts as deadlocked. A deadlock normally
   /// shows as an empty event queue, but running nodes always have timers in that queue.
@@ -157,12 +162,15 @@ public final class World {
         new SimFileSystem(spareDisk(), simulation.choices("world").of("files"), World::caller);
     this.network =
         new IpNetwork(queue, simulation.network(), simulation.choices("world").of("tcp"));
-    this.effects = new Effects(simulation, network);
-    this.programFaults = new ProgramFaults(simulation, faults, machines, effects, network);
+    Effects effects = new Effects(simulation, network);
+    this.programFaults =
+        new ProgramFaults(simulation, faults, machines, effects, network, evidence);
     this.main = new Incarnation(this, null, "main", new SimClock(queue, 0));
     this.leftovers = new LeftoverThreads(this, main);
+    this.waits = new Waits(carrier, queue::nowNanos);
     simulation.observe(Observer.both(simulation.observer(), programFaults));
     network.tap(this::onPacket);
+    network.observeCalls(new CallCounter(evidence));
     carrier.reportRacesTo(races::onRace);
   }
 
@@ -201,6 +209,15 @@ public final class World {
 
   public LeftoverThreads leftovers() {
     return leftovers;
+  }
+
+  public Waits waits() {
+    return waits;
+  }
+
+  /// Whether the run has failed because it could not continue, or did not end.
+  public boolean isStuck() {
+    return stuck;
   }
 
   public Shares shares() {
@@ -258,6 +275,26 @@ public final class World {
   /// restarted.
   public boolean hasSparedNodes() {
     return nodes.values().stream().anyMatch(NodeMachine::isExemptFromCrashes);
+  }
+
+  /// The true date and time, from which the machines' wall clocks deviate.
+  public Instant now() {
+    return epoch.plusNanos(queue.nowNanos());
+  }
+
+  /// Sets the date of a run that has no machine yet.
+  public void startAt(Instant date) {
+    if (!machines.isEmpty()) {
+      throw new IllegalStateException(
+          "set the date before the run's first machine or node is created");
+    }
+    epoch = date.minusNanos(queue.nowNanos());
+    onLine(null, "sets the date to " + date, true);
+  }
+
+  /// Keeps the test's own clock from ticking between two reads, as in a plain `main`.
+  public void keepTestClockExact() {
+    main.ticks.disable();
   }
 
   /// Sets the heap limit of nodes that start from now on.
@@ -345,7 +382,7 @@ public final class World {
     } catch (AssertionError violation) {
       carrier.fail(violation);
     }
-    effects.onEvent();
+    programFaults.onEvent();
     return true;
   }
 
@@ -391,6 +428,7 @@ public final class World {
             .filter(_ -> queue.isEmpty())
             .map(line -> line + " spins forever: no thread is left that could end its loop")
             .orElse(Stacks.line(mainThread.stack()) + description);
+    stuck = true;
     carrier.fail(why, Stacks.withHolders(waiting));
   }
 
@@ -426,7 +464,7 @@ public final class World {
 
   /// Writes the files that the operating system provides to a process.
   void loadSystemFiles(Overlay tree, Incarnation process) {
-    tree.load("/etc/hosts", network.hostsFile().getBytes(StandardCharsets.UTF_8));
+    tree.load("/etc/hosts", network.hostsFile(process.name()).getBytes(StandardCharsets.UTF_8));
     tree.load("/etc/hostname", (process.name() + "\n").getBytes(StandardCharsets.UTF_8));
     tree.load("/etc/resolv.conf", "nameserver 127.0.0.1\n".getBytes(StandardCharsets.UTF_8));
     tree.seedDevices(process.nextRandom());

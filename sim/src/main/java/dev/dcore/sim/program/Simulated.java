@@ -2,10 +2,13 @@ package dev.dcore.sim.program;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.evidence.Evidence;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.loading.Delegating;
 import dev.dcore.sim.loading.MainMethod;
@@ -19,6 +22,8 @@ import dev.dcore.sim.runtime.ScenarioResult;
 import dev.dcore.sim.service.Trial;
 import dev.dcore.sim.threads.Carrier;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -109,6 +114,12 @@ public final class Simulated {
   /// the run down.
   private static final long POLL_NANOS = 500_000_000;
 
+  /// Much software keeps a date as the nanoseconds since 1970, which overflow in 2262.
+  private static final Instant DATE_MAX = Instant.parse("2200-01-01T00:00:00Z");
+
+  /// A campaign keeps every name that [#sometimes] is given.
+  private static final int SITUATIONS_MAX = 1_000;
+
   private Simulated() {}
 
   /// Starts a [LocalCluster], and runs the body while injecting faults into the cluster.
@@ -184,6 +195,39 @@ public final class Simulated {
     return world.shared(machine, () -> new SimulatedMachine(host, machine));
   }
 
+  /// Sets the date and time of the calling run, which otherwise begins at 2026-01-01T00:00:00Z.
+  ///
+  /// @throws IllegalArgumentException if the year is not from 1970 to 2199
+  /// @throws IllegalStateException outside a run, or if the run already has a machine or a node
+  public static void startAt(Instant date) {
+    if (date.isBefore(Instant.EPOCH) || !date.isBefore(DATE_MAX)) {
+      throw new IllegalArgumentException("the date must be in the years 1970 to 2199, not " + date);
+    }
+    World.current().startAt(date);
+  }
+
+  /// Like [#startAt], but the seed chooses a time shortly before a day, a month or the year ends,
+  /// or before summer time begins or ends. It chooses among those that follow the run's current
+  /// date.
+  ///
+  /// @param zone the calendar's time zone. It does not become the default zone of any process
+  /// @param within the longest time until the rollover; the test should last that long
+  /// @return the moment of the rollover
+  /// @throws IllegalArgumentException if `within` is not positive and less than a day
+  /// @throws IllegalStateException outside a run, or if the run already has a machine or a node
+  public static Instant startBeforeRollover(ZoneId zone, Duration within) {
+    if (!within.isPositive() || within.toDays() > 0) {
+      throw new IllegalArgumentException(
+          "the time until the rollover must be positive and less than a day, not " + within);
+    }
+    World world = World.current();
+    // The date is the test's input, so shrinking leaves these draws alone.
+    Choice random = world.simulation().choices("calendar").choice("rollover");
+    Instant rollover = Rollovers.after(world.now(), zone, world.simulation().seed(), random);
+    world.startAt(rollover.minusNanos(random.between(1, within.toNanos())));
+    return rollover;
+  }
+
   /// Ends the current random faults, and injects new ones for the given time. Returns immediately.
   /// The last faults can outlast that time by up to 30 seconds, unless [#heal] ends them.
   ///
@@ -228,6 +272,28 @@ public final class Simulated {
         throw expired;
       }
       Thread.sleep(Duration.ofNanos(Math.min(leftNanos, POLL_NANOS)));
+    }
+  }
+
+  /// States a situation that the campaign must reach, such as `an order is retried`. The campaign
+  /// fails unless the condition holds at some call in some seed. A single seed or a single shard
+  /// only lists what it has not reached. Both the test and its processes can call this method.
+  ///
+  /// A call that never executes states nothing. To require that a line is reached, also call this
+  /// with `false` at the start of the test.
+  ///
+  /// @throws IllegalArgumentException if the name is blank, or the run has over 1,000 names
+  /// @throws IllegalStateException outside a run
+  public static void sometimes(String situation, boolean holds) {
+    if (situation.isBlank()) {
+      throw new IllegalArgumentException(
+          "a situation needs a name, such as \"an order is retried\"");
+    }
+    Evidence evidence = World.current().evidence();
+    evidence.sometimes(ShownText.of(situation), holds);
+    if (evidence.reached().size() > SITUATIONS_MAX) {
+      throw new IllegalArgumentException(
+          "the run names more than " + SITUATIONS_MAX + " situations: keep ids out of their names");
     }
   }
 

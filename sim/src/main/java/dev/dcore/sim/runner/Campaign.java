@@ -58,6 +58,7 @@ public final class Campaign {
             plan.dialect().either("--no-reuse", "-D" + Reuse.PROPERTY + "=false"), this::warn);
     this.runner = new SeedRunner(scope);
     this.findings = new Findings(Findings.Subject.of(plan));
+    findings.limitTo(scope);
   }
 
   /// Runs the campaign. It ends early if a run does not finish and has to be stopped.
@@ -73,7 +74,7 @@ public final class Campaign {
         recordDifference(
             plan.target().difference(plan, nondeterministicSeeds.first(), seenDifference));
       }
-      return new Summary(plan, scope, findings, runner.wallSeconds(), shown, messages);
+      return new Summary(plan, scope, findings, runner.wallSeconds(), shown, messages, null);
     }
   }
 
@@ -225,6 +226,6 @@ public final class Campaign {
             .limit(REASONS_SHOWN)
             .map(run -> new ShownRun(run, null))
             .toList();
-    return new Summary(plan, scope, findings, runner.wallSeconds(), shown, 0);
+    return new Summary(plan, scope, findings, runner.wallSeconds(), shown, 0, null);
   }
 }

@@ -2,9 +2,11 @@ package dev.dcore.sim.sockets;
 
 import dev.dcore.sim.threads.Home;
 import dev.dcore.sim.threads.Order;
+import dev.dcore.sim.threads.ThreadObserver;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Segments arrive in order, and a lost segment is retransmitted with backoff. As in a real kernel,
 /// transmission continues while the process is paused, and after it has closed the socket or been
 /// killed.
-final class TcpEnd {
+final class TcpEnd implements ThreadObserver.Socket {
   /// How many bytes may be written but not yet read by the peer. This is the sum of the default
   /// sizes of the send and receive buffers.
   static final int WINDOW_BYTES = 128 << 10;
@@ -86,6 +88,9 @@ final class TcpEnd {
   /// The handle through which faults break the connection; null if both ends are on the same host.
   private @Nullable Connection connection;
 
+  /// Null except at the client's end of an accepted connection.
+  private @Nullable HttpReader http;
+
   private int sendBufferBytes;
   private int receiveBufferBytes;
 
@@ -98,9 +103,8 @@ final class TcpEnd {
   /// Whether this end sent its FIN before receiving the peer's, and so enters TIME_WAIT.
   private boolean sentFinFirst;
 
-  /// Whether this is the server's end, and it has read data since its last write. The next write
-  /// then counts as a reply, which fault injection may drop.
-  private boolean nextWriteIsReply;
+  /// Whether the next write begins a request or a reply; see [Exchange].
+  private boolean beginsMessage;
 
   private int retransmissions;
   private boolean isServerEnd;
@@ -141,6 +145,7 @@ final class TcpEnd {
     var local = new InetSocketAddress(owner.sourceFor(remote), localPort);
     TcpEnd client = new TcpEnd(owner, local, remote, options);
     client.holdsPort = port != 0;
+    client.beginsMessage = true;
     client.send(Kind.SYN);
     return client;
   }
@@ -151,6 +156,21 @@ final class TcpEnd {
 
   InetSocketAddress remote() {
     return remote;
+  }
+
+  @Override
+  public SocketAddress client() {
+    return isServerEnd ? remote : local;
+  }
+
+  @Override
+  public String server() {
+    return (isServerEnd || peer == null ? this : peer).owner.host().name + ":" + serverPort();
+  }
+
+  @Override
+  public boolean isServerEnd() {
+    return isServerEnd;
   }
 
   @Nullable Connection connection() {
@@ -265,14 +285,18 @@ final class TcpEnd {
       }
     }
     if (count > 0 && peer != null) {
-      nextWriteIsReply = isServerEnd;
+      beginsMessage = true;
       peer.onRead(count);
+      if (http != null) {
+        http.responses.accept(into, offset, count);
+      }
     } else if (inputEnded || (writeFailed && !readFailed && !owner.host().isShared())) {
       return -1;
     } else if (failure != null) {
       readFailed = true;
       throw new SocketException(failure.description);
     }
+    ThreadObserver.current().onRead(this, count);
     return count;
   }
 
@@ -286,10 +310,15 @@ final class TcpEnd {
     int count = Math.min(length, windowBytes());
     unreadBytes += count;
     Home.onEmitted("sends", from, offset, count);
-    if (nextWriteIsReply && count > 0) {
-      nextWriteIsReply = false;
-      if (connection != null && network.losesReply(connection)) {
-        connection.reset();
+    ThreadObserver.current().onWrite(this, from, offset, count);
+    if (http != null) {
+      http.requests.accept(from, offset, count);
+    }
+    if (connection != null && count > 0) {
+      boolean begins = beginsMessage;
+      beginsMessage = false;
+      connection.beforeWrite(this, begins, ByteBuffer.wrap(from, offset, count));
+      if (failure != null || closed) {
         return count;
       }
     }
@@ -371,6 +400,7 @@ final class TcpEnd {
   }
 
   private void release() {
+    ThreadObserver.current().onClose(this);
     closed = true;
     received.clear();
     owner.host().tcpPorts.ends.remove(this);
@@ -478,6 +508,13 @@ final class TcpEnd {
     } else if (!passes()) {
       report(next, true);
       retransmit();
+    } else if (stalls(next) && peer != null) {
+      report(next, false);
+      if (next.data.length > 1) {
+        byte[] part = Arrays.copyOf(next.data, next.data.length - 1);
+        peer.onSegment(new Segment(Kind.DATA, part, next.sentNanos, next.arrivesNanos, null), this);
+      }
+      retransmit();
     } else {
       report(next, false);
       retransmissions = 0;
@@ -494,6 +531,16 @@ final class TcpEnd {
         peer.onSegment(next, this);
       }
     }
+  }
+
+  /// Tells the connection if the arriving segment ends a reply, and returns whether it stalls.
+  private boolean stalls(Segment next) {
+    return isServerEnd
+        && connection != null
+        && connection.awaitsEndOfReply()
+        && next.kind == Kind.DATA
+        && inFlight.stream().skip(1).noneMatch(each -> each.kind == Kind.DATA)
+        && connection.onEndOfReply();
   }
 
   private void report(Segment segment, boolean lost) {
@@ -528,6 +575,7 @@ final class TcpEnd {
     int other = otherMachine();
     Backlog port = peer == null ? listener() : null;
     return policy() != Connection.Policy.DISCARD
+        && !network.isFormer(remote.getAddress())
         && network.passes(owner.machine(), other, true)
         && (port == null || !port.isFull())
         && !network.loses(owner.machine(), other);
@@ -546,6 +594,7 @@ final class TcpEnd {
   private void onSynArrived() {
     Backlog listener = listener();
     if (listener == null || !listener.listensAt(remote)) {
+      network.onHandshake(otherMachine(), remote.getPort(), false);
       long delay = network.delayNanos(otherMachine(), owner.machine(), 0);
       network.queue().in(delay, () -> drop(Failure.REFUSED));
       return;
@@ -557,6 +606,8 @@ final class TcpEnd {
     server.connection = connection;
     peer = server;
     server.peer = this;
+    network.onHandshake(otherMachine(), remote.getPort(), true);
+    http = new HttpReader(server.owner.host().name, network.calls());
     server.isServerEnd = true;
     server.holdsPort = true;
     server.established = true;

@@ -8,10 +8,14 @@ import dev.dcore.kernel.monitoring.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.TraceEvent.Level;
 import dev.dcore.kernel.monitoring.TraceText;
+import dev.dcore.sim.cause.Phrases;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.spans.Explanation;
+import dev.dcore.sim.spans.Span.Kind;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -87,6 +91,13 @@ public final class Story implements Observer {
   private final Deque<Line> preemptions = new ArrayDeque<>();
 
   private long lineCount;
+  private Explanation explanation = Explanation.NONE;
+
+  /// Whether dcore's own nodes take part, whose events have no spans.
+  private boolean hasNodes;
+
+  /// The line that gives the date at the end of a program's run. A protocol has none.
+  private @Nullable String dateLine;
 
   public Story(Simulation simulation) {
     this.simulation = simulation;
@@ -95,6 +106,30 @@ public final class Story implements Observer {
   /// Returns the most recent lines, oldest first. Each starts with its time.
   public List<String> lately() {
     return mergeCategories(last(userLines.stream(), EVENTS_KEPT)).stream().map(this::text).toList();
+  }
+
+  public Explanation explanation() {
+    return explanation;
+  }
+
+  /// Whether the explanation replaces the excerpt. It does not if the program has only printed, or
+  /// if it runs dcore's nodes.
+  public boolean isExplained() {
+    return !hasNodes
+        && explanation.rows().stream()
+            .map(row -> row.span().kind())
+            .anyMatch(kind -> kind != Kind.OUTPUT && kind != Kind.FAULT && kind != Kind.PROCESS);
+  }
+
+  /// Returns the best short account of a failure: the clues, and then the explanation's rows or
+  /// else the excerpt.
+  public List<String> account(String failureMessage) {
+    List<String> lines = new ArrayList<>(Phrases.clues(explanation));
+    lines.addAll(isExplained() ? Phrases.rows(explanation) : excerpt(failureMessage));
+    if (isExplained() && dateLine != null) {
+      lines.add(dateLine);
+    }
+    return lines;
   }
 
   /// Like [#excerpt(String, int)], with the default number of the user's lines.
@@ -107,7 +142,7 @@ public final class Story implements Observer {
   /// - a node's last lines before a fault or an application failure;
   /// - each node's last lines and last error;
   /// - lines that mention a number or id from the failure message;
-  /// - the last preemptions.
+  /// - the last preemptions, and the simulated date.
   ///
   /// A line that starts with `…` instead of a time marks each gap.
   ///
@@ -143,6 +178,9 @@ public final class Story implements Observer {
       next = line.number + 1;
     }
     remainingPreemptions.forEach(each -> lines.add(text(each)));
+    if (dateLine != null && !failureMessage.isEmpty()) {
+      lines.add(dateLine);
+    }
     return lines;
   }
 
@@ -235,6 +273,16 @@ public final class Story implements Observer {
     append(userLines, USER_LINES_KEPT, "main", new Remark(line).name());
   }
 
+  @Override
+  public void noted(TraceEvent event) {
+    if (event instanceof Explanation ofRun) {
+      explanation = ofRun;
+    } else if (event instanceof RunEnded end) {
+      dateLine =
+          simulation.line("simulated date:", end.date().truncatedTo(ChronoUnit.MILLIS).toString());
+    }
+  }
+
   private void addEvent(String node, String message) {
     append(events, EVENTS_KEPT, node, message);
   }
@@ -315,6 +363,7 @@ public final class Story implements Observer {
 
   @Override
   public void traced(SimProcess process, TraceEvent event) {
+    hasNodes |= event instanceof SwimTrace || event instanceof RaftTrace;
     String node = process.name();
     switch (event) {
       case SwimTrace.ViewChanged(String member, String kind, long _, String _) -> {

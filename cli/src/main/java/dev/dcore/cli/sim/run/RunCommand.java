@@ -10,6 +10,7 @@ import dev.dcore.cli.sim.options.FaultOptions;
 import dev.dcore.cli.sim.options.GuidedOptions;
 import dev.dcore.cli.sim.options.ShrinkOptions;
 import dev.dcore.cli.sim.options.Surprises;
+import dev.dcore.cli.sim.reports.EvidenceJson;
 import dev.dcore.cli.sim.reports.GuidedReport;
 import dev.dcore.cli.sim.reports.ReportFile;
 import dev.dcore.cli.sim.reports.ResultJson;
@@ -29,7 +30,9 @@ import dev.dcore.sim.guided.Variant;
 import dev.dcore.sim.runner.Campaign;
 import dev.dcore.sim.runner.Dialect;
 import dev.dcore.sim.runner.Findings;
+import dev.dcore.sim.runner.FindingsText;
 import dev.dcore.sim.runner.Gaps;
+import dev.dcore.sim.runner.ReportFormat;
 import dev.dcore.sim.runner.RunLimit;
 import dev.dcore.sim.runner.Shrunk;
 import dev.dcore.sim.runner.Summary;
@@ -42,6 +45,7 @@ import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -110,7 +114,7 @@ public final class RunCommand implements Callable<Integer> {
       paramLabel = "FILE.html",
       description =
           "Writes an HTML report with all events and messages of the --seed run, or of the "
-              + "first failing run printed. With --shrink, shows the shrunk run.")
+              + "first failing run printed. A name that ends in .txt or .json selects that format.")
   private @Nullable Path report;
 
   @Option(
@@ -251,6 +255,32 @@ public final class RunCommand implements Callable<Integer> {
     return noReuse ? loaded.target().withoutReuse() : loaded.target();
   }
 
+  /// Prints the result of a guided search in which no run failed, and returns the exit code.
+  private int printWithoutFailure(
+      GuidedReport search, TargetPlan plan, String name, Findings findings) throws CommandFailed {
+    Gaps gaps = new Gaps(findings);
+    List<String> warnings = new ArrayList<>(findings.runWarnings());
+    gaps.noSuccessWarning().ifPresent(warning -> warnings.add(warning.text()));
+    warnings.forEach(Warnings::print);
+    JsonObject json =
+        new JsonObject()
+            .with("file", name)
+            .with("unreached", gaps.unreached())
+            .with("unexplored", gaps.unexplored())
+            .with("evidence", EvidenceJson.of(findings.evidence()))
+            .with("warnings", warnings);
+    SimReport result =
+        search
+            .report(plan.subject(), json)
+            .withVerdict(findings.whyVacuous().isEmpty())
+            .append(gaps.text() + new FindingsText(findings).vacuity());
+    shrinking.print(output, result, null, "no run failed");
+    if (report != null) {
+      System.err.println("dcore: " + report + " was not written: no run failed");
+    }
+    return result.exitCode();
+  }
+
   /// Runs a coverage-guided search for a failure (`--guided`), and returns the exit code.
   private int search(SourceFile loaded, TargetPlan plan) throws CommandFailed {
     GuidedReport search;
@@ -270,20 +300,7 @@ public final class RunCommand implements Callable<Integer> {
     String name = loaded.source().name();
     Variant failingVariant = search.status().failure().orElse(null);
     if (failingVariant == null) {
-      findings.runWarnings().forEach(Warnings::print);
-      Gaps gaps = new Gaps(findings);
-      JsonObject json =
-          new JsonObject()
-              .with("file", name)
-              .with("unreached", gaps.unreached())
-              .with("unexplored", gaps.unexplored())
-              .with("warnings", findings.runWarnings());
-      SimReport passed = search.report(plan.subject(), json).append(gaps.text());
-      shrinking.print(output, passed, null, "no run failed");
-      if (report != null) {
-        System.err.println("dcore: " + report + " was not written: no run failed");
-      }
-      return 0;
+      return printWithoutFailure(search, plan, name, findings);
     }
     // Replay the failure. Its forks are the times at which the search reseeded the random choices.
     TargetPlan forked = plan.withForks(failingVariant.forks());
@@ -303,7 +320,7 @@ public final class RunCommand implements Callable<Integer> {
     SimReport failed = search.report(plan.subject(), rerun.json()).append(text.toString());
     shrinking.print(output, failed, shrunk, whyNoRun(replaySummary));
     shrinking.write(shrunk, each -> FileReplay.test(loaded, each));
-    writeReport(replaySummary, shrunk);
+    writeReport(replaySummary.with(shrunk, runTimeout()));
     return 1;
   }
 
@@ -353,14 +370,18 @@ public final class RunCommand implements Callable<Integer> {
         };
     try (FinalReport finalReport =
         new FinalReport(() -> conclude.apply(campaign.interrupted()).print(output))) {
-      Summary summary = campaign.run(runTimeout(), messagesToPrint, verify);
-      Shrunk<TargetPlan> shrunk = shrink(summary);
+      Summary found = campaign.run(runTimeout(), messagesToPrint, verify);
+      Shrunk<TargetPlan> shrunk = shrink(found);
+      Summary summary =
+          shrinking.isEnabled()
+              ? found.with(shrunk, runTimeout())
+              : found.shrunkBriefly(runTimeout());
       finalReport.print(
           () -> {
             shrinking.print(output, conclude.apply(summary), shrunk, whyNoRun(summary));
             shrinking.write(shrunk, each -> FileReplay.test(loaded, each));
           });
-      writeReport(summary, shrunk);
+      writeReport(summary);
       return summary.passed() ? 0 : 1;
     }
   }
@@ -368,6 +389,9 @@ public final class RunCommand implements Callable<Integer> {
   private SimReport result(Summary summary) {
     JsonObject json =
         ResultJson.of(summary.findings(), summary.wallSeconds()).with("events", summary.events());
+    if (!summary.cause().isEmpty()) {
+      json.put("cause", summary.cause());
+    }
     return new SimReport(summary.passed(), json, summary.text(report != null));
   }
 
@@ -381,14 +405,13 @@ public final class RunCommand implements Callable<Integer> {
     return summary.passed() ? "no run failed" : "the failing run timed out or is not reproducible";
   }
 
-  private void writeReport(Summary summary, @Nullable Shrunk<TargetPlan> shrunk)
-      throws CommandFailed {
+  private void writeReport(Summary summary) throws CommandFailed {
     if (report != null) {
-      String page = summary.page(shrunk, runTimeout());
+      String page = summary.report(ReportFormat.of(report.toString()));
       if (page != null) {
         ReportFile.write(report, page);
         System.err.println(
-            "dcore: the " + (shrunk == null ? "" : "shrunk ") + "run is in " + report);
+            "dcore: the " + (summary.isShrunk() ? "shrunk " : "") + "run is in " + report);
       } else {
         String hint = summary.passed() ? "; add --seed S to report on a passing run" : "";
         System.err.println("dcore: " + report + " was not written: " + whyNoRun(summary) + hint);
