@@ -2,6 +2,7 @@ package dev.dcore.sim.calls;
 
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.history.Operation;
+import dev.dcore.sim.spans.Span;
 import org.jspecify.annotations.Nullable;
 
 /// One recorded call. Virtual time stands still while threads compute, so calls are ordered by
@@ -21,6 +22,9 @@ final class Call<M> {
 
   /// The class of the exception that ended the call, if one did.
   @Nullable String failure;
+
+  /// Null unless the run is traced.
+  @Nullable Span span;
 
   Call(Action<M> action, String caller, String line, long invokedTick, long invokedNanos) {
     this.action = action;

@@ -6,6 +6,7 @@ import dev.dcore.sim.history.Verdict;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Stacks;
+import dev.dcore.sim.tracing.Tracer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,14 +68,18 @@ public final class Recorder<M> {
     Part<M> part = carrier.really(() -> parts.computeIfAbsent(keys, Part::new));
     String thread = Objects.requireNonNull(carrier.running()).name();
     Call<M> call = carrier.really(() -> onInvoked(part, action.get(), thread));
+    call.span = Tracer.startCall(call.action.name());
     R result;
     try {
       result = real.call();
     } catch (Exception e) {
       call.failure = e.getClass().getName();
+      Tracer.finishCall(call.span, call.failure, true);
       throw e;
     }
-    unobserved(() -> onReturned(part, call, Value.of(result)));
+    Value value = carrier.really(() -> Value.of(result));
+    Tracer.finishCall(call.span, Value.NONE.equals(value) ? "ok" : value.toString(), false);
+    unobserved(() -> onReturned(part, call, value));
     return result;
   }
 
@@ -135,11 +140,14 @@ public final class Recorder<M> {
   }
 
   private void fail(Part<M> part, Conflict<M> conflict) {
+    Tracer.blame(
+        conflict.calls().stream().map(each -> each.span).filter(Objects::nonNull).toList());
     String key = part.key.isEmpty() ? "" : "at " + part.key + ", ";
     carrier.fail(title() + " is not linearizable; " + key + conflict.summary(), conflict.table());
   }
 
-  /// Warns of the histories that prove nothing. Call it after a run has passed.
+  /// Warns of the histories that prove nothing. A campaign fails if that holds in all its seeds.
+  /// Call it after a run has passed.
   public static void reviewAll(World world) {
     all(world).forEach(Recorder::review);
   }
@@ -147,10 +155,13 @@ public final class Recorder<M> {
   private void review() {
     List<Call<M>> calls = parts.values().stream().flatMap(each -> each.calls.stream()).toList();
     List<Call<M>> writes = calls.stream().filter(each -> each.action.written() != null).toList();
+    boolean hasValue =
+        calls.stream().anyMatch(it -> it.hasReturned() && !Value.NONE.equals(it.result));
+    world.evidence().sometimes("a call in " + title() + " returns a value", hasValue);
     if (!parts.values().stream().allMatch(each -> each.isChecked)) {
       world.warn(
           title() + " has calls that were not checked: wait for them, and then return from main");
-    } else if (calls.stream().allMatch(it -> !it.hasReturned() || Value.NONE.equals(it.result))) {
+    } else if (!hasValue) {
       world.warn(title() + " proves nothing, because no call returned a value" + failureOf(calls));
     } else if (!writes.isEmpty() && writes.stream().noneMatch(Call::hasReturned)) {
       world.warn(title() + " proves little, because no write succeeded" + failureOf(writes));
