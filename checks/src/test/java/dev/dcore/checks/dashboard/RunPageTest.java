@@ -127,6 +127,23 @@ class RunPageTest {
   }
 
   @Test
+  void labelsNeverOverprintAtAnyZoom() throws Exception {
+    String overprinted =
+        """
+        var drawn = [];
+        lanes.pen.fillText = (text, x, y) => drawn.push({ text, x, y, end: x + lanes.pen.measureText(text).width });
+        [2e2, 1e4, 1e6, 3e6, 2e7].flatMap(micros => {
+          drawn = [];
+          lanes.show(1e7 - micros / 2, 1e7 + micros / 2);
+          lanes.paint();
+          return drawn.filter(a => drawn.some(b => a !== b && Math.abs(a.y - b.y) < 12 && a.x < b.end && b.x < a.end));
+        }).map(label => label.text)
+        """;
+
+    assertEquals(List.of(), open(1400, 800).value(overprinted));
+  }
+
+  @Test
   void aKeyGoesToTheNextEvent() throws Exception {
     Browser.Tab tab = open(1400, 800);
     Object before = tab.value("chosen");

@@ -5,6 +5,8 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.check.Step;
 import dev.dcore.sim.picture.Moment.Kind;
+import dev.dcore.sim.spans.Explanation;
+import dev.dcore.sim.spans.ExplanationJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,9 +15,11 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// each moment:  kind, node, peer, start, duration, protocol, text
 /// ```
 ///
-/// Times are in microseconds. A moment's start is relative to the start of the previous moment.
+/// Times are in microseconds. A moment's start is relative to the start of the previous moment. A
+/// program's spans and the cause of its failure are embedded separately, as [ExplanationJson].
 @Internal
 public final class RunPage {
   /// Maximum number of messages and detail events on one page, so that a browser stays responsive.
@@ -40,6 +45,24 @@ public final class RunPage {
 
   private static final int TEXT_MAX = 2_000;
   private static final long NANOS_PER_MICRO = 1_000;
+
+  private static final List<String> STYLES = List.of("page.css", "timeline.css", "story.css");
+
+  /// The common parts, the timeline of moments, the story of spans, and last what starts them.
+  private static final List<String> SCRIPTS =
+      List.of(
+          "basics.js",
+          "list.js",
+          "moments.js",
+          "lanes.js",
+          "overview.js",
+          "gestures.js",
+          "timeline.js",
+          "values.js",
+          "trace.js",
+          "bars.js",
+          "story.js",
+          "page.js");
 
   /// The data of a page.
   ///
@@ -52,7 +75,8 @@ public final class RunPage {
       long endNanos,
       long dropped,
       String initialProtocol,
-      String unit) {}
+      String unit,
+      Explanation explanation) {}
 
   private final Supplier<Content> content;
 
@@ -65,7 +89,8 @@ public final class RunPage {
                 recording.now(),
                 recording.dropped(),
                 recording.initialProtocol(),
-                "s");
+                "s",
+                recording.explanation());
   }
 
   private RunPage(Content content) {
@@ -78,7 +103,8 @@ public final class RunPage {
   public static RunPage ofSteps(int nodes, List<Step> run, String violation) {
     List<String> names = IntStream.rangeClosed(1, nodes).mapToObj(i -> "n" + i).toList();
     long end = (run.size() + 1) * StepMoments.STEP_NANOS;
-    return new RunPage(new Content(names, StepMoments.of(run, violation), end, 0, "", "step"));
+    return new RunPage(
+        new Content(names, StepMoments.of(run, violation), end, 0, "", "step", Explanation.NONE));
   }
 
   /// Returns the page's HTML.
@@ -94,36 +120,47 @@ public final class RunPage {
   /// @param history an HTML page that shows the history, or null
   public String html(String title, String command, @Nullable String history) {
     byte[] operations = (history == null ? "" : history).getBytes(StandardCharsets.UTF_8);
+    Content run = content.get();
+    String spans =
+        ExplanationJson.of(
+            run.explanation(),
+            Collections.singletonMap("threadDump", run.explanation().threadDump()));
     return resource("page.html")
-        .replace("/* style */", resource("page.css"))
-        .replace("/* script */", resource("model.js") + resource("lanes.js") + resource("page.js"))
+        .replace("/* style */", resources(STYLES))
+        .replace("/* script */", resources(SCRIPTS))
         .replace("data-of-the-history", Base64.getEncoder().encodeToString(operations))
-        .replace("data-of-the-run", data(title, command));
+        .replace("data-of-the-run", packed(lines(run, title, command)))
+        .replace("data-of-the-spans", packed(spans));
   }
 
-  private String data(String title, String command) {
-    Content run = content.get();
+  private static String lines(Content run, String title, String command) {
     List<Moment> all = run.moments();
     List<Moment> shown = selectMomentsToShow(all);
+    StringBuilder lines = new StringBuilder();
+    long omitted = run.dropped() + all.size() - shown.size();
+    lines.append(text(title) + '\t' + ShownText.of(command) + '\t');
+    lines.append(run.endNanos() / NANOS_PER_MICRO + "\t" + omitted + '\t');
+    lines.append(run.initialProtocol() + '\t' + run.unit() + '\n');
+    for (String node : run.nodes()) {
+      lines.append('\t' + text(node));
+    }
+    long previousStart = 0;
+    for (Moment moment : shown) {
+      long from = moment.fromNanos() / NANOS_PER_MICRO;
+      lines.append("\n" + moment.kind().name() + '\t' + moment.node() + '\t' + moment.peer());
+      lines.append(
+          "\t" + (from - previousStart) + '\t' + (moment.toNanos() / NANOS_PER_MICRO - from));
+      lines.append('\t' + text(moment.protocol()) + '\t' + text(moment.text()));
+      previousStart = from;
+    }
+    return lines.toString();
+  }
+
+  /// Compresses text, and encodes it so that it cannot be taken for markup.
+  private static String packed(String text) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (Writer lines =
-        new OutputStreamWriter(new GZIPOutputStream(bytes), StandardCharsets.UTF_8)) {
-      long omitted = run.dropped() + all.size() - shown.size();
-      lines.write(text(title) + '\t' + text(command) + '\t');
-      lines.write(run.endNanos() / NANOS_PER_MICRO + "\t" + omitted + '\t');
-      lines.write(run.initialProtocol() + '\t' + run.unit() + '\n');
-      for (String node : run.nodes()) {
-        lines.write('\t' + text(node));
-      }
-      long previousStart = 0;
-      for (Moment moment : shown) {
-        long from = moment.fromNanos() / NANOS_PER_MICRO;
-        lines.write("\n" + moment.kind().name() + '\t' + moment.node() + '\t' + moment.peer());
-        lines.write(
-            "\t" + (from - previousStart) + '\t' + (moment.toNanos() / NANOS_PER_MICRO - from));
-        lines.write('\t' + text(moment.protocol()) + '\t' + text(moment.text()));
-        previousStart = from;
-      }
+    try (Writer out = new OutputStreamWriter(new GZIPOutputStream(bytes), StandardCharsets.UTF_8)) {
+      out.write(text);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot compress the run's data", e);
     }
@@ -160,6 +197,10 @@ public final class RunPage {
   private static String text(String text) {
     String line = ShownText.of(text.replaceAll("\\s*\\R\\s*", " / ").replace('\t', ' '));
     return line.length() <= TEXT_MAX ? line : line.substring(0, TEXT_MAX) + " …";
+  }
+
+  private static String resources(List<String> names) {
+    return names.stream().map(RunPage::resource).collect(Collectors.joining("\n"));
   }
 
   private static String resource(String name) {

@@ -1,6 +1,7 @@
 /** Draws the visible part of the timeline on a canvas, with one lane per node. */
 class Lanes {
   static AXIS = 22;
+  static LINE = 13;
   static DRAWN_MAX = 4000;
 
   constructor(box, run, changed) {
@@ -70,8 +71,10 @@ class Lanes {
   draw() {
     this.waiting ??= requestAnimationFrame(() => {
       this.waiting = null;
-      this.paint();
-      this.changed();
+      if (this.box.clientWidth > 0) {
+        this.paint();
+        this.changed();
+      }
     });
   }
 
@@ -94,14 +97,15 @@ class Lanes {
     pen.font = `12px ${getComputedStyle(this.box).fontFamily}`;
     pen.textBaseline = 'middle';
     this.colours = colours();
+    this.labels = [];
     pen.save();
     pen.beginPath();
     pen.rect(this.names, 0, clientWidth, clientHeight);
     pen.clip();
     this.paintSpans();
     this.paintMoments();
-    this.paintMessageNames();
     this.paintOutput();
+    this.paintMessageNames();
     this.paintBroken();
     this.paintChosen();
     pen.restore();
@@ -166,8 +170,13 @@ class Lanes {
     }
   }
 
-  /** Draws text with a halo, so that it is legible over lines. */
+  /** Draws text with a halo, so that it is legible over lines. Returns false if another label is in the way. */
   write(text, x, y) {
+    const end = x + this.pen.measureText(text).width;
+    if (this.labels.some(other => Math.abs(other.y - y) < Lanes.LINE && x < other.end + 4 && other.x < end + 4)) {
+      return false;
+    }
+    this.labels.push({ x, end, y });
     this.pen.save();
     this.pen.strokeStyle = this.colours.ground;
     this.pen.lineWidth = 3;
@@ -176,6 +185,7 @@ class Lanes {
     this.pen.strokeText(text, x, y);
     this.pen.restore();
     this.pen.fillText(text, x, y);
+    return true;
   }
 
   hatched(colour) {
@@ -289,21 +299,20 @@ class Lanes {
     const { run, pen, colours: { ink, line } } = this;
     const top = 38;
     const rows = Math.floor((this.lane - top - 28) / 14) + 1;
-    const taken = run.nodes.map(() => Array.from({ length: rows }, () => []));
     const output = this.seen.filter(i => run.protocol[i] === OUTPUT && this.visible(i));
     for (const i of [...output.filter(each => run.isPreemption(each)).reverse(), ...output.filter(each => !run.isPreemption(each))]) {
       const text = this.fitting(run.text[i], run.isPreemption(i) ? Math.min(440, this.width) : 220);
       const width = pen.measureText(text).width;
       const at = this.x(run.from[i]);
       const x = Math.min(at + 3, this.names + this.width - width);
-      const row = taken[run.node[i]].findIndex(labels => labels.every(([begin, end]) => end + 8 < x || x + width + 8 < begin));
-      if (row >= 0) {
-        const y = this.y(run.node[i]);
-        taken[run.node[i]][row].push([x, x + width]);
-        pen.fillStyle = line;
-        pen.fillRect(at - 0.5, y + 4, 1, top + row * 14);
-        pen.fillStyle = ink;
-        this.write(text, x, y + top + row * 14);
+      const y = this.y(run.node[i]);
+      pen.fillStyle = ink;
+      for (let row = 0; row < rows; row++) {
+        if (this.write(text, x, y + top + row * 14)) {
+          pen.fillStyle = line;
+          pen.fillRect(at - 0.5, y + 4, 1, top + row * 14 - 10);
+          break;
+        }
       }
     }
   }
@@ -383,6 +392,7 @@ class Lanes {
 
   paintAxis() {
     const { pen, colours: { ground, soft, line } } = this;
+    this.labels = []; // The axis covers what has scrolled behind it.
     pen.fillStyle = ground;
     pen.fillRect(0, 0, this.box.clientWidth, Lanes.AXIS);
     pen.fillStyle = line;
@@ -396,7 +406,7 @@ class Lanes {
       pen.fillStyle = line;
       pen.fillRect(x, Lanes.AXIS - 6, 1, 6);
       pen.fillStyle = soft;
-      pen.fillText(this.run.when(time, digits), x + 4, Lanes.AXIS / 2);
+      this.write(this.run.when(time, digits), x + 4, Lanes.AXIS / 2);
     }
   }
 

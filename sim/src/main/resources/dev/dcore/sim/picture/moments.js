@@ -1,5 +1,3 @@
-'use strict';
-
 // The kinds of timeline entries (moments), in the order of Moment.Kind.
 const CLASSES = ['detail', 'message', 'lost', 'notable', 'warning', 'down', 'leader', 'fault', 'broken'];
 const [DETAIL, MESSAGE, LOST, NOTABLE, WARNING, DOWN, LEADER, FAULT, BROKEN] = CLASSES.keys();
@@ -9,11 +7,6 @@ const OUTPUT = 'Output';
 
 /** A recorded run: its moments in parallel arrays, sorted by start time. Times are in microseconds. */
 class Run {
-  static async read(base64) {
-    const stream = new Blob([bytes(base64)]).stream().pipeThrough(new DecompressionStream('gzip'));
-    return new Run((await new Response(stream).text()).split('\n'));
-  }
-
   constructor(lines) {
     const [title, command, end, leftOut, own, unit] = lines[0].split('\t');
     Object.assign(this, { title, command, end: Math.max(1, Number(end)), leftOut: Number(leftOut), own });
@@ -57,17 +50,7 @@ class Run {
 
   /** The first moment that begins at this time or later. */
   at(time) {
-    let low = 0;
-    let high = this.size;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.from[middle] < time) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
+    return firstAtLeast(this.from, time);
   }
 
   /** A time with its unit. */
@@ -114,14 +97,4 @@ class Run {
     }
     return found;
   }
-}
-
-function bytes(base64) {
-  return Uint8Array.from(atob(base64), letter => letter.charCodeAt(0));
-}
-
-const seconds = (micros, digits = 3) => (micros / 1e6).toFixed(digits);
-
-function took(micros) {
-  return micros >= 1e6 ? `${seconds(micros, 1)} s` : `${(micros / 1e3).toFixed(micros < 1e4 ? 2 : 0)} ms`;
 }

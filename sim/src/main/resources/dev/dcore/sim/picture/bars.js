@@ -1,0 +1,155 @@
+/**
+ * Draws a few spans as bars, with a lane for each thread or session. The axis keeps the order of
+ * events but not their distance, so that microseconds and seconds fit in one picture. Labels are
+ * inside their bars, and bars that overlap in time get separate tracks, so no label overprints.
+ */
+class Bars {
+  static NAMES = 216;
+  static AXIS = 24;
+  static TRACK = 27;
+  static HEIGHT = 19;
+  static GAP = 5;
+  static LETTER = 6.7;
+  static TICK = 80;
+
+  constructor(box, trace, choose) {
+    Object.assign(this, { box, trace, choose });
+  }
+
+  draw(spans, chosenSpan) {
+    const focused = this.bars?.values().find(bar => bar.element === document.activeElement)?.span;
+    this.bars = new Map(this.withContext(spans).map(span => [span, { span, label: this.trace.brief(span) }]));
+    const bars = [...this.bars.values()];
+    const edges = this.placeInTime(bars);
+    const sheet = group('div', '', ...this.placeInLanes(bars), ...this.ticks(edges), this.arrows(bars),
+      ...bars.map(bar => this.button(bar, bar.span === chosenSpan)));
+    sheet.style.width = `${(edges.at(-1)?.x ?? 0) + 16}px`;
+    sheet.style.paddingTop = `${Bars.AXIS}px`;
+    this.box.replaceChildren(sheet);
+    this.bars.get(focused)?.element.focus();
+  }
+
+  /** Adds what contains the spans, their lock waits, and what they point at. A recorded call stands for its only request. */
+  withContext(spans) {
+    const all = new Set(spans);
+    for (const span of all) {
+      [span.parent, span.link, span.children.findLast(child => child.kind === 'lock_wait' || child.kind === 'handler')]
+        .forEach(other => other && all.add(other));
+    }
+    return [...all]
+      .filter(span => !(span.kind === 'request' && span.parent?.kind === 'call' && span.parent.children.length === 1))
+      .sort((a, b) => a.id - b.id);
+  }
+
+  /** Sets each bar's left and right. Labels give up width together, the decisive ones last. */
+  placeInTime(bars) {
+    const edges = bars.flatMap(bar => [{ bar, side: 'left', ...bar.span.start }, { bar, side: 'right', ...bar.span.end }])
+      .sort((a, b) => a.nanos - b.nanos || a.order - b.order);
+    const place = (labelMax, gap) => edges.reduce((x, edge) => {
+      const { bar, side } = edge;
+      const wanted = Math.min(bar.label.length * Bars.LETTER + 16, labelMax * (bar.span.decisive ? 3 : 1));
+      return edge.x = bar[side] = Math.max(x + gap, side === 'right' ? bar.left + wanted : 0);
+    }, Bars.NAMES);
+    const right = this.box.clientWidth - 18;
+    let labelMax = 320;
+    while (place(labelMax, Bars.GAP) > right && labelMax > 24) {
+      labelMax -= 4;
+    }
+    let gap = Bars.GAP;
+    while (gap < 80 && place(labelMax, gap + 0.5) <= right) {
+      gap += 0.5;
+    }
+    place(labelMax, gap);
+    return edges;
+  }
+
+  /** Sets each bar's y, and returns the lanes' elements: the test first, and databases last. */
+  placeInLanes(bars) {
+    const lanes = new Map(bars.flatMap(({ span }) => this.source(span) ? [span.lane] : [span.caller, span.lane]).map(lane => [lane, []]));
+    for (const bar of bars) {
+      const tracks = lanes.get(bar.span.lane);
+      // A transaction is a frame around its statements, and shares their track.
+      if (bar.span.kind === 'transaction' && bars.some(other => other.span.parent === bar.span)) {
+        Object.assign(bar, { track: 0, isFrame: true });
+      } else {
+        bar.track = [...tracks, 0].findIndex(end => end < bar.left);
+        tracks[bar.track] = bar.right;
+      }
+    }
+    const rank = lane => lane.machine === 'main' ? 0 : this.trace.databases.has(lane.machine) ? 2 : 1;
+    const sorted = [...lanes.keys()].sort((a, b) => rank(a) - rank(b) || a.machine.localeCompare(b.machine));
+    this.middles = new Map();
+    let top = Bars.AXIS;
+    const rows = sorted.map((lane, i) => {
+      const isFirst = lane.machine !== sorted[i - 1]?.machine;
+      const name = group('p', '', element('b', isFirst ? lane.machine : ''), element('span', lane.thread));
+      const row = group('div', isFirst ? 'lane first' : 'lane', name);
+      const height = Math.max(1, lanes.get(lane).length) * Bars.TRACK;
+      name.title = `${lane.machine} ${lane.thread}`;
+      name.style.width = `${Bars.NAMES}px`;
+      row.style.height = `${height}px`;
+      this.middles.set(lane, top + Bars.TRACK / 2);
+      top += height;
+      return row;
+    });
+    bars.forEach(bar => bar.y = this.middles.get(bar.span.lane) + bar.track * Bars.TRACK);
+    return rows;
+  }
+
+  /** The bar in another lane on whose behalf a span runs. */
+  source(span) {
+    return this.bars.get(ancestors(span).find(outer => outer.lane !== span.lane && this.bars.has(outer)));
+  }
+
+  ticks(edges) {
+    const ticks = [];
+    let free = 0;
+    for (const { x, nanos } of edges) {
+      const text = `${seconds(nanos / 1e3)} s`;
+      if (x >= free && x + Bars.TICK <= edges.at(-1).x + 16 && text !== ticks.at(-1)?.textContent) {
+        ticks.push(element('time', text));
+        ticks.at(-1).style.left = `${x}px`;
+        free = x + Math.max(Bars.TICK, text.length * Bars.LETTER + 12);
+      }
+    }
+    return ticks.length > 0 ? [element('small', 'in order, not to scale'), ...ticks] : [];
+  }
+
+  /** Arrows lead from a caller to its request or statement, and from a lock wait to the holder. */
+  arrows(bars) {
+    const svg = name => document.createElementNS('http://www.w3.org/2000/svg', name);
+    const sheet = svg('svg');
+    const arrow = (className, x, y, toX, toY) => {
+      const down = Math.sign(toY - y) || 1;
+      const path = sheet.appendChild(svg('path'));
+      const tip = toY - down * Bars.HEIGHT / 2;
+      path.setAttribute('class', className);
+      path.setAttribute('d', `M${x} ${y}V${tip - down * 4}H${toX}V${tip}m-3 ${-5 * down}l3 ${5 * down}l3 ${-5 * down}`);
+    };
+    const nearest = (bar, x) => Math.max(bar.left + 5, Math.min(bar.right - 5, x));
+    for (const { span, left, right, y } of bars) {
+      const source = this.source(span);
+      const target = this.bars.get(span.link);
+      const fromY = source?.y ?? this.middles.get(span.caller);
+      if (target) {
+        arrow('link', (left + right) / 2, y, nearest(target, (left + right) / 2), target.y);
+      } else if (['handler', 'statement'].includes(span.kind) && (source || span.caller !== span.lane)) {
+        arrow(this.trace.colour(span), source ? nearest(source, left + 6) : left + 6, fromY, left + 6, y);
+      }
+    }
+    return sheet;
+  }
+
+  button(bar, isChosen) {
+    const { span, left, right, y, isFrame } = bar;
+    const height = Bars.HEIGHT + (isFrame ? 6 : 0);
+    const flags = { frame: isFrame, decisive: span.decisive, failed: span.failed, open: span.open, chosen: isChosen };
+    bar.element = element('button', isFrame ? '' : bar.label, {
+      className: ['bar', span.kind, this.trace.colour(span), ...Object.keys(flags).filter(name => flags[name])].join(' '),
+      title: describe(span),
+      onclick: () => this.choose(span),
+    });
+    Object.assign(bar.element.style, { left: `${left}px`, width: `${right - left}px`, top: `${y - height / 2}px`, height: `${height}px` });
+    return bar.element;
+  }
+}
