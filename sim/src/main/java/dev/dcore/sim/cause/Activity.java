@@ -87,7 +87,9 @@ final class Activity {
 
   private void add(Span span) {
     spans.add(span);
-    end = end.isBefore(span.end()) ? span.end() : end;
+    // A server's thread still has its last context when it wakes for the next request.
+    boolean isAfterwards = isScheduling(span) && span.start().nanos() - end.nanos() > IDLE_NANOS;
+    end = end.isBefore(span.end()) && !isAfterwards ? span.end() : end;
     if (!isScheduling(span)) {
       actions.add(span);
     }
@@ -121,7 +123,7 @@ final class Activity {
         .forEach(same -> same.forEach(each -> each.repeats = same));
   }
 
-  /// Output is compared without its digits, since a log line has a timestamp.
+  /// Output is compared without its timestamps.
   private static List<String> signature(List<Span> actions, boolean withResults) {
     return actions.stream()
         .map(

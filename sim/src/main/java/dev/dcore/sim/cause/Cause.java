@@ -159,6 +159,12 @@ public final class Cause {
                 .toList();
     for (Span each : chosen) {
       decisive.add(each);
+      if (chosen.size() == preemptions.size()) {
+        overtakers(each)
+            .filter(it -> it.kind() == Kind.STEPS || Sql.writes(it))
+            .findFirst()
+            .ifPresent(it -> clues.add(Clues.overtaking(each, it)));
+      }
       int index = Collections.binarySearch(spans, each);
       Stream.of(
               adjacentSteps(each, spans.subList(0, index).reversed()),

@@ -54,6 +54,18 @@ final class Clues {
     return clues;
   }
 
+  static Clue overtaking(Span preemption, Span other) {
+    String text =
+        "overtaken: while %s %s, %s %s%s"
+            .formatted(
+                preemption.lane(),
+                Phrases.located(preemption),
+                other.caller().lane(),
+                other.kind() == Kind.STATEMENT ? "runs " : "",
+                Phrases.located(other));
+    return new Clue(text, List.of(preemption, other));
+  }
+
   /// Finds lost updates: an activity reads a row, another commits a change to it, and the first
   /// then sets the same column to a constant.
   static List<Clue> staleWrites(List<Activity> activities) {

@@ -106,15 +106,17 @@ final class Relevance {
   /// Returns the first activities that were under way at a fault's victim, or ran into the fault.
   List<Activity> hitBy(Span fault) {
     String victim = fault.lane().machine();
-    return activities.stream()
-        .filter(
-            each ->
-                each.start().nanos() <= fault.end().nanos()
-                    && each.end().nanos() >= fault.start().nanos() - JUST_BEFORE_NANOS)
-        .filter(each -> !each.isInternal() && (victim.equals("network") || each.involves(victim)))
-        .sorted(Comparator.comparing(each -> !isHarmed(each, fault)))
-        .limit(FEW)
-        .toList();
+    List<Activity> met =
+        activities.stream()
+            .filter(
+                each ->
+                    each.start().nanos() <= fault.end().nanos()
+                        && each.end().nanos() >= fault.start().nanos() - JUST_BEFORE_NANOS)
+            .filter(
+                each -> !each.isInternal() && (victim.equals("network") || each.involves(victim)))
+            .toList();
+    List<Activity> harmed = met.stream().filter(each -> isHarmed(each, fault)).limit(FEW).toList();
+    return harmed.isEmpty() ? met.stream().limit(1).toList() : harmed;
   }
 
   private static boolean isHarmed(Activity activity, Span fault) {
@@ -139,6 +141,9 @@ final class Relevance {
     List<Activity> suspects =
         ranked().stream().filter(each -> each.repeats.size() == 1).limit(FEW).toList();
     for (Activity suspect : suspects) {
+      if (2 * of(suspect) < of(suspects.getFirst())) {
+        break;
+      }
       activities.stream()
           .filter(
               each ->

@@ -69,7 +69,8 @@ final class Rows {
             .forEach(
                 draft ->
                     equal
-                        .computeIfAbsent(draft.text + draft.line, _ -> new ArrayList<>())
+                        .computeIfAbsent(
+                            each.lane().machine() + draft.text + draft.line, _ -> new ArrayList<>())
                         .add(draft));
       }
     }
@@ -151,7 +152,8 @@ final class Rows {
                   thread(span) + text + (span.isOpen() ? "" : " for " + Phrases.duration(span))));
       case STEPS -> List.of(atStart(span, thread(span) + text));
       case DEATH -> span.hasFailed() ? List.of(atStart(span, "fails: " + text)) : List.of();
-      case FILE, ERROR, FAULT, PROCESS -> List.of(atStart(span, text));
+      case FAULT -> List.of(atStart(span, text.replaceAll("(?<=:\\d{1,6}) from ", " < ")));
+      case FILE, ERROR, PROCESS -> List.of(atStart(span, text));
     };
   }
 

@@ -148,7 +148,7 @@ final class OpenFile {
     } finally {
       maps.refresh(metadata, from, start + bytes.length);
     }
-    trace(() -> "writes to " + metadata.describe(key), bytes);
+    trace(() -> "writes to " + currentName(), bytes);
     position(offset < 0 ? start + bytes.length : position);
     if (syncEveryWrite) {
       sync();
@@ -168,13 +168,17 @@ final class OpenFile {
       trace(
           () ->
               (length == from ? "truncates " : "extends ")
-                  + metadata.describe(key)
+                  + currentName()
                   + " to "
                   + length
                   + " bytes");
       maps.refresh(metadata, from, to);
     }
     position(Math.min(position, length));
+  }
+
+  private String currentName() {
+    return Keys.name(Objects.requireNonNullElse(metadata.renamedTo, key));
   }
 
   private void trace(Supplier<String> change, byte... data) {
@@ -212,7 +216,7 @@ final class OpenFile {
     try {
       sync.run(mayFail);
       metadata.unsynced.clear();
-      var _ = ThreadObserver.current().onFile(() -> "syncs " + metadata.describe(key));
+      var _ = ThreadObserver.current().onFile(() -> "syncs " + currentName());
       calls.note("syncs " + metadata.describe(key), false);
       calls.onStep(DiskUser.Step.AFTER_SYNC, Keys.name(key));
     } catch (IOException e) {

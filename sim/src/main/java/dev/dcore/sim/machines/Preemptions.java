@@ -4,10 +4,12 @@ import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.campaign.Decimals;
+import dev.dcore.sim.loading.OwnFrames;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.threads.SimThread;
+import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.jvm.Collector;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -212,9 +214,20 @@ final class Preemptions {
     } else {
       lastResumeNanos = Math.max(lastResumeNanos, resumeNanos);
     }
-    String place = line + (pause.endsWhenIdle() ? " for up to " : " for ");
+    String place = withOwnLine(line) + (pause.endsWhenIdle() ? " for up to " : " for ");
     simulation.observer().preempted(process, describe(place, pause.nanos()));
     return pause.nanos();
+  }
+
+  /// Names the user's line in place of a library's. That takes another stack walk, so only a shrunk
+  /// run does it.
+  private String withOwnLine(String line) {
+    return simulation.log().isRestricted() && OwnFrames.callerOfHook().isEmpty()
+        ? OwnFrames.innermost(1).stream()
+            .map(own -> Stacks.lineOf(own) + " (inside " + line.split(" ", 2)[0] + ")")
+            .findFirst()
+            .orElse(line)
+        : line;
   }
 
   private String describe(String place, long nanos) {

@@ -141,7 +141,7 @@ public record Shrunk<P extends Plan<P>>(
             : draws.size() > DRAWS_MAX
                 ? "; it also has small delays"
                 : "; besides, " + String.join(", and ", draws);
-    return "  shrunk to %s: %d of its %d surprises are left%s\n"
+    return "  shrunk to %s, with %d of its %d surprises%s\n"
             .formatted(
                 faults == 0 ? "no fault" : Plural.of(faults, "fault"),
                 smallest.surprises().size(),
@@ -171,8 +171,11 @@ public record Shrunk<P extends Plan<P>>(
             smallest.surprises().size(),
             originalSurprises));
     text.append(timedOut ? "  shrinking timed out, so the run may not be minimal\n" : "");
-    text.append("  again with: ").append(plan.replay(seed)).append('\n');
-    return text.toString();
+    return text + replay();
+  }
+
+  String replay() {
+    return "  again with: " + plan.replay(seed) + "\n";
   }
 
   /// Formats at most [#LINES_MAX] events. If there are too many, individual random choices are

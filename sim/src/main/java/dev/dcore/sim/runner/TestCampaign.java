@@ -79,12 +79,19 @@ public final class TestCampaign {
     Summary explained = summary.with(shrunk, timeout);
     String report =
         ShownText.lines(
-            explained.text(true) + (shrunk == null ? "" : "\n" + shrunk.text()) + save(explained));
+            explained.text(true)
+                + (shrunk == null ? "" : describe(shrunk, explained))
+                + save(explained));
     if (!summary.passed()) {
       throw new AssertionError(report.stripTrailing());
     }
     System.err.print("dcore: " + report);
     return campaign.whyAllSkipped();
+  }
+
+  /// A run that is only partly shrunk lists mostly noise, which would bury the explanation.
+  private static String describe(Shrunk<TargetPlan> shrunk, Summary summary) {
+    return shrunk.timedOut() && !summary.cause().isEmpty() ? shrunk.replay() : "\n" + shrunk.text();
   }
 
   private TargetPlan plan(FaultChoice faults, Preemption preemption) {

@@ -50,6 +50,10 @@ public final class Spans {
     return span.end().order() == ticks - 1;
   }
 
+  public long nowNanos() {
+    return clock.getAsLong();
+  }
+
   Span.Time tick() {
     return new Span.Time(ticks++, clock.getAsLong());
   }

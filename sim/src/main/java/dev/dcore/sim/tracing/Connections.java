@@ -7,10 +7,12 @@ import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.ThreadObserver.Socket;
 import java.net.SocketAddress;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class Connections {
   /// Older requests are forgotten. They may be encrypted, and then never show on a connection.
   private static final int ANNOUNCED_MAX = 256;
+
+  /// A read that times out within this time only checks whether a pooled connection is alive.
+  private static final long PROBE_NANOS = 5_000_000;
 
   /// How the JDK prints an `HttpRequest`.
   private static final Pattern REQUEST = Pattern.compile("http://[^/? ]+/?(\\S*) (\\w+)");
@@ -38,6 +43,9 @@ final class Connections {
 
   /// The request for which each thread's last read has found no reply.
   private final Map<Integer, @Nullable Span> awaited = new TreeMap<>();
+
+  /// When each thread began to wait for data, in nanoseconds.
+  private final Map<Integer, Long> waitsSince = new TreeMap<>();
 
   /// @param isRealServer tests a machine's name
   Connections(Spans spans, Callers callers, Predicate<String> isRealServer) {
@@ -66,11 +74,15 @@ final class Connections {
     }
   }
 
-  /// Called when the running thread gives up its request.
-  void onError() {
+  /// Called when the running thread gives up its request. Returns false if that was only a probe.
+  boolean onError(Throwable error) {
     int thread = callers.thread().number();
     announced.removeIf(each -> each.caller.lane().number() == thread);
-    awaited.remove(thread);
+    Span request = awaited.remove(thread);
+    Long since = waitsSince.remove(thread);
+    boolean isAnswered = request != null && !request.isOpen() && !request.hasFailed();
+    return !(error instanceof SocketTimeoutException
+        && (isAnswered || (since != null && spans.nowNanos() - since < PROBE_NANOS)));
   }
 
   private Caller senderOf(Payload request) {
@@ -106,6 +118,9 @@ final class Connections {
   void onRead(Socket socket, int count) {
     Conversation conversation = conversations.get(socket.client());
     awaited.remove(callers.thread().number());
+    waitsSince.compute(
+        callers.thread().number(),
+        (_, since) -> count > 0 ? null : Objects.requireNonNullElse(since, spans.nowNanos()));
     if (conversation != null && socket.isServerEnd()) {
       conversation.onServerRead(count);
     } else if (conversation != null) {

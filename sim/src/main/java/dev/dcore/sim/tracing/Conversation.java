@@ -76,7 +76,7 @@ final class Conversation {
   }
 
   private boolean isComplete(Exchange exchange) {
-    long age = exchange.request.end().nanos() - exchange.request.start().nanos();
+    long age = spans.nowNanos() - exchange.request.start().nanos();
     return exchange.answer.length() > 0 || (exchange.question.head() == null && age > BURST_NANOS);
   }
 

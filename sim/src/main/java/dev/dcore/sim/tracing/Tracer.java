@@ -291,8 +291,12 @@ public final class Tracer implements Observer, ThreadObserver {
   @Override
   public void onException(Throwable exception) {
     if (Exceptions.isNetworkError(exception)) {
-      onThread(connections::onError);
-      onThread(() -> exceptions.onNetworkError(exception));
+      onThread(
+          () -> {
+            if (connections.onError(exception)) {
+              exceptions.onNetworkError(exception);
+            }
+          });
     }
   }
 
