@@ -4,9 +4,12 @@ import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.evidence.Count;
 import dev.dcore.sim.sockets.Connection;
+import dev.dcore.sim.spans.Lane;
+import dev.dcore.sim.spans.SessionSpans;
 import dev.dcore.sim.story.Unexplored;
 import dev.dcore.sim.threads.Order;
 import dev.dcore.sim.threads.RealThread;
+import dev.dcore.sim.tracing.Tracer;
 import java.net.SocketAddress;
 import java.util.Arrays;
 import java.util.Map;
@@ -29,6 +32,9 @@ public final class RealServer {
     this.world = world;
     this.machine = machine;
     this.thread = new RealThread(world.carrier());
+    if (Tracer.current() instanceof Tracer tracer) {
+      tracer.onRealServer(machine.process.name());
+    }
     world.programFaults().aimed().addDatabase(machine.process);
   }
 
@@ -114,6 +120,13 @@ public final class RealServer {
   /// Returns the client's host name. This bypasses DNS, so DNS faults cannot affect it.
   public String hostOf(SocketAddress client) {
     return connectionOf(client).map(Connection::clientHost).orElse("a client");
+  }
+
+  /// Returns the receiver of a new session's statements. Use it outside [#call].
+  ///
+  /// @param name such as `orders #1`
+  public SessionSpans session(SocketAddress client, String name) {
+    return world.waits().session(new Lane(machine.process.name(), name, 0), client, hostOf(client));
   }
 
   /// Adds a reply to the run's trace hash, so that a nondeterministic server is detected.
