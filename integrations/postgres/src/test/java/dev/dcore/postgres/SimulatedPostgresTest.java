@@ -262,7 +262,7 @@ final class SimulatedPostgresTest {
             .getMessage();
     for (String line :
         List.of(
-            "main #2: waits for a lock: " + UPDATE + 1,
+            "main #2: waits for a row lock, blocked by main #1: " + UPDATE + 1,
             "main #1: commit",
             "main #2: " + UPDATE + "1 -> UPDATE 1",
             "select $1, $2, $3 [7, -12345.60, '",

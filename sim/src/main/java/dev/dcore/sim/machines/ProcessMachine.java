@@ -249,6 +249,7 @@ public final class ProcessMachine extends Machine {
   public void stop() {
     incarnation().end();
     files.onProcessEnded();
+    world.waits().onStopped(process.name());
     if (!simulation.network().hasPower(process.index())) {
       tree.losePower(this::onDataLoss);
       host.onPowerLoss();

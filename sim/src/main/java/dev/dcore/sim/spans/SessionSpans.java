@@ -84,10 +84,10 @@ public final class SessionSpans {
   }
 
   /// Called when the session ends, also by a crash of the server.
-  public void onClosed() {
+  public void onClosed(String reason) {
     closed = true;
-    endBatch("the session ends");
-    endTransaction("rolled back, because the session ends", true);
+    endBatch(reason);
+    endTransaction("rolled back, because " + reason, true);
   }
 
   private void endBatch(String result) {

@@ -56,6 +56,13 @@ public final class Waits {
     return sessions.getLast();
   }
 
+  /// Ends the sessions of a machine whose process has stopped.
+  public void onStopped(String machine) {
+    sessions.stream()
+        .filter(each -> each.lane().machine().equals(machine))
+        .forEach(each -> each.onClosed("the server crashes"));
+  }
+
   /// Describes each session that holds an awaited lock, is in a statement, or has an open
   /// transaction.
   public List<Clue> ofSessions() {

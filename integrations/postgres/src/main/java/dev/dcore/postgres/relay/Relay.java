@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import jdk.net.ExtendedSocketOptions;
+import org.jspecify.annotations.Nullable;
 
 /// The simulated process that stands in for a PostgreSQL server. Its single thread relays bytes
 /// between simulated clients and real PostgreSQL backend processes. The sessions take turns, so
@@ -91,6 +92,9 @@ final class Relay {
     }
     if (next != null && next.dueMicros() <= nowMicros) {
       next.takeTurn();
+      for (Session each : sessions.values()) {
+        each.afterTurnOf(next);
+      }
       selector.selectNow();
     } else {
       await(next == null ? limitMicros : Math.min(limitMicros, next.dueMicros()));
@@ -140,6 +144,10 @@ final class Relay {
       Session session = new Session(database, new Client(socket, selector), this);
       sessions.put(session.pid, session);
     }
+  }
+
+  @Nullable Session session(int pid) {
+    return sessions.get(pid);
   }
 
   void deliver(Backend.Signal signal) {

@@ -4,6 +4,7 @@ import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.postgres.server.Backend;
 import dev.dcore.postgres.server.Backend.State;
+import dev.dcore.sim.spans.SessionSpans;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -40,6 +41,7 @@ final class Session {
   final Client client;
   private final Database database;
   private final Relay relay;
+  private final SessionSpans spans;
   private final Transcript transcript;
   private final long seed;
   private final Choice slow;
@@ -51,7 +53,7 @@ final class Session {
   /// Null until the client has sent its startup message.
   private @Nullable Backend backend;
 
-  private @Nullable String host;
+  private Backend.@Nullable LockWait lockWait;
   private State state = State.READING;
 
   /// The signals to deliver in the next turn, with one bit per signal number.
@@ -71,9 +73,11 @@ final class Session {
     this.database = database;
     this.client = client;
     this.relay = relay;
+    String name = database.realServer.hostOf(client.address) + " #" + number;
+    this.spans = database.realServer.session(client.address, name);
     this.transcript =
         new Transcript(
-            line -> database.realServer.show(host + " #" + number + ": " + line), database::review);
+            spans, line -> database.realServer.show(name + ": " + line), database::review);
     this.workLimit = new WorkLimit(database.realServer, transcript);
     Choices sessionChoices = database.realServer.choices().of("session-" + number);
     this.seed = sessionChoices.choice("random").bits() + number;
@@ -125,6 +129,26 @@ final class Session {
     } else {
       state = State.EXITED;
     }
+    if (state == State.EXITED) {
+      transcript.onExit();
+    }
+  }
+
+  /// If a lock has several holders, its waiter is not woken when the first releases it.
+  void afterTurnOf(Session other) {
+    if (backend != null && lockWait != null && lockWait.blockerPid() == other.pid && signals == 0) {
+      observe(database.realServer.call(backend::inspectLockWait));
+    }
+  }
+
+  private void observe(Backend.@Nullable LockWait current) {
+    if (current == null) {
+      spans.onLockWaitEnded();
+    } else if (!current.equals(lockWait)) {
+      Session blocker = relay.session(current.blockerPid());
+      transcript.onLockWait(current.description(), blocker == null ? null : blocker.spans);
+    }
+    lockWait = current;
   }
 
   private void onStartup(byte[] message) {
@@ -137,10 +161,7 @@ final class Session {
         relay.deliver(new Backend.Signal(words.getInt(8), SIGINT));
         state = State.EXITED;
       }
-      default -> {
-        host = database.realServer.hostOf(client.address);
-        relay.rejection().ifPresentOrElse(this::reject, () -> connect(message));
-      }
+      default -> relay.rejection().ifPresentOrElse(this::reject, () -> connect(message));
     }
   }
 
@@ -188,11 +209,7 @@ final class Session {
             isAtEndOfInput());
     Backend.Result result = database.realServer.call(() -> running.run(turn));
     transcript.onOutput(result.output());
-    if (result.state() == State.LOCKED && state != State.LOCKED) {
-      transcript.onLockWait();
-    } else if (result.state() == State.EXITED) {
-      transcript.onExit();
-    }
+    observe(result.lockWait());
     result.boundaries().forEach(each -> database.transactions.on(pid, each));
     relay.spend(result.workMicros());
     signals = 0;

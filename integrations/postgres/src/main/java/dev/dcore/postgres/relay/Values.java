@@ -3,8 +3,9 @@ package dev.dcore.postgres.relay;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.StringJoiner;
+import java.util.List;
 import java.util.regex.Pattern;
 
 /// Formats the arguments and rows in PostgreSQL's messages as short text, for [Transcript].
@@ -46,28 +47,33 @@ final class Values {
     return types;
   }
 
-  /// Formats the values of a Bind or DataRow message. A long list keeps its last values, because in
-  /// an UPDATE they usually identify the row.
-  static String row(ByteBuffer body, int[] formats, int[] types) {
-    StringJoiner text = new StringJoiner(", ");
+  /// Returns the values of a Bind or DataRow message, as SQL literals.
+  static List<String> row(ByteBuffer body, int[] formats, int[] types) {
+    List<String> literals = new ArrayList<>();
     int count = body.getChar();
     for (int i = 0; i < count; i++) {
       int length = body.getInt();
       ByteBuffer value = body.slice(body.position(), Math.max(0, length));
       body.position(body.position() + value.remaining());
-      if (i >= FIRST_VALUES && i < count - LAST_VALUES) {
-        if (i == FIRST_VALUES) {
-          text.add("…");
-        }
-      } else if (length < 0) {
-        text.add("null");
+      if (length < 0) {
+        literals.add("null");
       } else if (formats.length > 0 && formats[Math.min(i, formats.length - 1)] != 0) {
-        text.add(quoted(BinaryValue.text(value, i < types.length ? types[i] : 0)));
+        literals.add(quoted(BinaryValue.text(value, i < types.length ? types[i] : 0)));
       } else {
-        text.add(quoted(new String(value.array(), value.arrayOffset(), length, UTF_8)));
+        literals.add(quoted(new String(value.array(), value.arrayOffset(), length, UTF_8)));
       }
     }
-    return text.toString();
+    return literals;
+  }
+
+  /// A long list keeps its last values, because in an UPDATE they usually identify the row.
+  static String joined(List<String> values) {
+    int count = values.size();
+    return count <= FIRST_VALUES + LAST_VALUES
+        ? String.join(", ", values)
+        : joined(values.subList(0, FIRST_VALUES))
+            + ", …, "
+            + joined(values.subList(count - LAST_VALUES, count));
   }
 
   static String quoted(String text) {

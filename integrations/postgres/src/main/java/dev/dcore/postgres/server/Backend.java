@@ -12,7 +12,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// Controls a backend, the real PostgreSQL process that serves one connection. The process runs
 /// only during a call of [#run] (a "turn"), and reports when it is about to wait. This class
@@ -30,6 +32,7 @@ import java.util.function.IntPredicate;
 /// report    WAITS      | work | wait event | deadline    ends the turn
 ///           SIGNALS    | work | pid        | signal      signals another backend
 ///           WROTE      | work | 0          | 0           the request has committed a write
+///           BLOCKED    | work | pid        | lock type   precedes a wait for a lock
 ///           EXITS      | work | 0          | 0           the backend has released its locks
 ///           BEGINS, COMMITS or ROLLS_BACK, likewise      a boundary of a transaction
 /// ```
@@ -47,6 +50,7 @@ public final class Backend {
   private static final int BEGINS = 4;
   private static final int COMMITS = 5;
   private static final int ROLLS_BACK = 6;
+  private static final int BLOCKED = 7;
 
   // PostgreSQL's wait events. The highest byte is their class.
   private static final int CLIENT_READ = 0x06000000;
@@ -81,6 +85,23 @@ public final class Backend {
   /// A backend's simulated process id and addresses, and the seed for its random numbers.
   public record Identity(int pid, long seed, InetSocketAddress server, InetSocketAddress client) {}
 
+  /// What a backend is waiting for.
+  ///
+  /// @param blockerPid a session that holds the lock or is ahead in its queue, or 0 if there is
+  ///   none
+  /// @param type PostgreSQL's `LockTagType`
+  public record LockWait(int blockerPid, int type) {
+    public String description() {
+      return switch (type) {
+        case 0 -> "a table lock";
+        case 4, 5, 7 -> "a row lock";
+        case 6 -> "the end of a transaction";
+        case 10 -> "an advisory lock";
+        default -> "a lock";
+      };
+    }
+  }
+
   /// A signal for another backend.
   public record Signal(int pid, int number) {}
 
@@ -112,7 +133,8 @@ public final class Backend {
       byte[] output,
       List<Signal> signals,
       List<Boundary> boundaries,
-      boolean committed) {}
+      boolean committed,
+      @Nullable LockWait lockWait) {}
 
   final int pid;
   private final SocketChannel client;
@@ -152,12 +174,24 @@ public final class Backend {
     } else if (turn.hangsUp) {
       client.shutdownOutput();
     }
+    long wallMicros = ChronoUnit.MICROS.between(Instant.EPOCH, turn.now);
+    send(turn.monotonicMicros, wallMicros, turn.signals, turn.rowSeed, turn.clientGone ? 1 : 0);
+    return awaitEndOfTurn();
+  }
+
+  /// Makes a [State#LOCKED] backend report its wait again. It gets neither time nor signals, so it
+  /// does not advance.
+  public LockWait inspectLockWait() throws IOException {
+    send(0, 0, 0, 0, 0);
+    return Objects.requireNonNull(awaitEndOfTurn().lockWait);
+  }
+
+  private Result awaitEndOfTurn() throws IOException {
     var output = new ByteArrayOutputStream();
     List<Signal> signals = new ArrayList<>();
     List<Boundary> boundaries = new ArrayList<>();
     boolean committed = false;
-    long wallMicros = ChronoUnit.MICROS.between(Instant.EPOCH, turn.now);
-    send(turn.monotonicMicros, wallMicros, turn.signals, turn.rowSeed, turn.clientGone ? 1 : 0);
+    LockWait lockWait = null;
     while (true) {
       int kind = (int) readReport();
       long work = words.getLong();
@@ -168,7 +202,14 @@ public final class Backend {
           drain(output);
           if (first != CLIENT_WRITE && !(first == CLIENT_READ && unsent.hasRemaining())) {
             return new Result(
-                stateOf(first), work, second, output.toByteArray(), signals, boundaries, committed);
+                stateOf(first),
+                work,
+                second,
+                output.toByteArray(),
+                signals,
+                boundaries,
+                committed,
+                lockWait);
           }
           send(0, 0, 0, 0, 0);
         }
@@ -182,7 +223,8 @@ public final class Backend {
               output.toByteArray(),
               signals,
               boundaries,
-              committed);
+              committed,
+              lockWait);
         }
         case SIGNALS -> {
           if (second == 0) {
@@ -191,6 +233,7 @@ public final class Backend {
             signals.add(new Signal(first, (int) second));
           }
         }
+        case BLOCKED -> lockWait = new LockWait(first, (int) second);
         case WROTE -> committed = true;
         case BEGINS -> boundaries.add(Boundary.BEGIN);
         case COMMITS -> boundaries.add(Boundary.COMMIT);

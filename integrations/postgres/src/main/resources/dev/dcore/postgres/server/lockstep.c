@@ -32,8 +32,8 @@ extern void (*ClientAuthentication_hook)(Port *, int);
 extern const char *GetBackendTypeDesc(int), *pgstat_get_wait_event(uint32_t);
 extern void XLogFlush(uint64_t);
 
-/* Wait events. Only the last is PostgreSQL's. */
-enum { RUNNABLE, WORKING, SPINNING, CLIENT_READ = 0x06000000 };
+/* Wait events. The last two are PostgreSQL's. LOCK is a class, with the lock's type in its low byte. */
+enum { RUNNABLE, WORKING, SPINNING, LOCK = 0x03000000, CLIENT_READ = 0x06000000 };
 
 enum {
   PID_BASE = 5000000, /* Above Linux's limit, so a simulated id never names a real process. */
@@ -108,6 +108,7 @@ static void rest(uint32_t event, int64_t deadline) {
     reported_commit = XactLastCommitEnd;
     report(WROTE, 0, 0);
   }
+  if ((event & ~0xff) == LOCK) report(BLOCKED, blocker_of(identity.pid), event & 0xff);
   report(WAITS, event, deadline < alarm_at ? deadline : alarm_at);
   struct Turn next;
   receive(&next, sizeof next);

@@ -20,7 +20,7 @@
 #define MATCHES(text, patterns) (!fnmatch("@(" patterns ")", text, FNM_EXTMATCH))
 
 /* The kinds of reports; see Backend.java. */
-enum { WAITS, SIGNALS, WROTE, EXITS, BEGINS, COMMITS, ROLLS_BACK };
+enum { WAITS, SIGNALS, WROTE, EXITS, BEGINS, COMMITS, ROLLS_BACK, BLOCKED };
 
 #pragma GCC visibility push(hidden)
 /* lockstep.c */
@@ -32,6 +32,7 @@ uint64_t next_random(uint64_t *state);
 /* statements.c */
 void hook_statements(void);
 void begin_request(uint64_t row_seed);
+int blocker_of(int pid);
 
 /* rights.c */
 void hook_rights(void);

@@ -1,6 +1,6 @@
 /*
  * Follows a backend through its statements. It yields before a statement, between rows and before
- * a commit, charges virtual time for the work, and reports transactions.
+ * a commit, charges virtual time for the work, and reports transactions and blockers.
  */
 #include "lockstep.h"
 
@@ -8,6 +8,10 @@
 typedef struct { int tag; uint16_t flags; } Slot;
 typedef struct Node { int tag; void *plan, *state; Slot *(*next_row)(struct Node *); } Node;
 typedef struct { void *others[11]; Node *root; } Query;
+
+/* An ArrayType of integers without nulls. An empty one has no dimensions. */
+typedef struct { int size, dimensions, offset, type, length, lower_bound, first; } Integers;
+
 typedef void Utility(void *, const char *, bool, int, void *, void *, void *, void *);
 
 extern uint64_t XactLastRecEnd;
@@ -19,6 +23,9 @@ extern const char *GetCommandTagName(int);
 extern uint32_t GetTopTransactionIdIfAny(void);
 extern void RegisterXactCallback(void (*)(int, void *), void *);
 extern void **find_rendezvous_variable(const char *);
+extern void *CurrentMemoryContext, *AllocSetContextCreateInternal(void *, const char *, size_t, size_t, size_t);
+extern void MemoryContextDelete(void *);
+extern uintptr_t pg_blocking_pids(void *), DirectFunctionCall1Coll(uintptr_t (*)(void *), uint32_t, uintptr_t);
 enum { EVENT_COMMIT = 0, EVENT_ABORT = 2, EVENT_PREPARE = 4, EVENT_PRE_COMMIT = 5, SLOT_EMPTY = 2 };
 
 enum {
@@ -122,6 +129,17 @@ static void on_transaction(int event, void *unused) {
     in_transaction = false;
     report(event == EVENT_ABORT ? ROLLS_BACK : COMMITS, 0, 0);
   }
+}
+
+/* Returns 0 if no session blocks the process. This reads no catalog, so it changes nothing. */
+int blocker_of(int pid) {
+  void *outer = CurrentMemoryContext;
+  void *scratch = CurrentMemoryContext = AllocSetContextCreateInternal(outer, "blockers", 0, 1024, 8192);
+  Integers *pids = (Integers *) DirectFunctionCall1Coll(pg_blocking_pids, 0, pid);
+  int blocker = pids->dimensions ? pids->first : 0;
+  CurrentMemoryContext = outer;
+  MemoryContextDelete(scratch);
+  return blocker;
 }
 
 void hook_statements(void) {

@@ -7,6 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.postgres.SimulatedPostgres;
 import dev.dcore.sim.program.Simulated;
+import dev.dcore.sim.spans.Caller;
+import dev.dcore.sim.spans.Lane;
+import dev.dcore.sim.spans.SessionSpans;
+import dev.dcore.sim.spans.Spans;
 import java.nio.ByteBuffer;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -68,7 +72,9 @@ final class ValuesTest {
   @Test
   void describedTypesApplyToArgumentsAndRows() {
     List<String> lines = new ArrayList<>();
-    Transcript transcript = new Transcript(lines::add, (_, _) -> {});
+    var spans =
+        new SessionSpans(new Spans(() -> 0), new Lane("db", "main #1", 0), () -> Caller.on("main"));
+    Transcript transcript = new Transcript(spans, lines::add, (_, _) -> {});
     String int4 = "\0\0\0\27";
     String seventy = "\0\1\0\0\0\4\0\0\0F";
     String binary = "\0\1\0\1";
