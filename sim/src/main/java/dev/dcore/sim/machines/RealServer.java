@@ -10,6 +10,7 @@ import dev.dcore.sim.story.Unexplored;
 import dev.dcore.sim.threads.Order;
 import dev.dcore.sim.threads.RealThread;
 import dev.dcore.sim.tracing.Tracer;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Arrays;
 import java.util.Map;
@@ -118,14 +119,16 @@ public final class RealServer {
   }
 
   /// Returns the client's host name. This bypasses DNS, so DNS faults cannot affect it.
-  public String hostOf(SocketAddress client) {
-    return connectionOf(client).map(Connection::clientHost).orElse("a client");
+  public String hostOf(InetSocketAddress client) {
+    return client.getAddress().isLoopbackAddress()
+        ? machine.process.name()
+        : world.network().nameOf(client.getAddress()).orElse("a client");
   }
 
   /// Returns the receiver of a new session's statements. Use it outside [#call].
   ///
   /// @param name such as `orders #1`
-  public SessionSpans session(SocketAddress client, String name) {
+  public SessionSpans session(InetSocketAddress client, String name) {
     return world.waits().session(new Lane(machine.process.name(), name, 0), client, hostOf(client));
   }
 

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -127,6 +128,14 @@ public final class IpNetwork {
         .filter(Connection::isIntact)
         .distinct()
         .toList();
+  }
+
+  /// Returns the name of the host that has this address now.
+  public Optional<String> nameOf(InetAddress address) {
+    return hosts.stream()
+        .filter(host -> host.address().equals(address))
+        .map(host -> host.name)
+        .findFirst();
   }
 
   /// Injects lost replies. A *reply* is a server's first write after a read.
