@@ -225,7 +225,8 @@ final class Transcript {
     while (!requests.isEmpty() && requests.element().type == 'E') {
       requests.remove(); // After an error, the server skips all requests up to the Sync.
     }
-    if (requests.poll() instanceof Request sync && sync.span != null && sync.span.isOpen()) {
+    Request sync = requests.poll();
+    if (sync != null && sync.span != null && sync.span.isOpen()) {
       sync.span.finish("prepared", List.of(), false);
     }
     inTransaction = status != 'I';
@@ -272,7 +273,8 @@ final class Transcript {
       fields.put((char) field, Values.shortened(Messages.string(body), SQL_CHARACTERS_MAX));
     }
     String text = fields.get('S') + " " + fields.get('C') + " " + fields.get('M');
-    if (fields.get('D') instanceof String detail) {
+    String detail = fields.get('D');
+    if (detail != null) {
       text += ": " + detail.replace('\n', ' ');
     }
     if (DEADLOCK.equals(fields.get('C'))) {
