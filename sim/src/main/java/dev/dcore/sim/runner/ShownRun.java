@@ -11,6 +11,7 @@ import dev.dcore.sim.spans.Explanation;
 import dev.dcore.sim.spans.ExplanationJson;
 import dev.dcore.sim.story.Story;
 import dev.dcore.sim.tracing.Tracer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param observers null if the run could not be replayed
 record ShownRun(RunResult run, @Nullable Observers observers) {
+  /// How much of a run that timed out is replayed.
+  private static final long HANG_NANOS = Duration.ofMinutes(10).toNanos();
+
   /// The observers that recorded the run.
   ///
   /// @param recording records all events and messages, for the HTML report
@@ -38,17 +43,35 @@ record ShownRun(RunResult run, @Nullable Observers observers) {
     }
   }
 
-  /// Runs a seed again, and records it. If the original run timed out, it is returned without a
-  /// replay.
+  /// Runs a seed again, and records it. A run that timed out keeps its result. If it had simulated
+  /// a long time, it has probably hung early while timers kept firing, so its beginning is
+  /// recorded.
   static ShownRun replay(RunResult original, TargetPlan plan, RunLimit limit) {
-    return original.timedOut() ? new ShownRun(original, null) : of(original.seed(), plan, limit);
+    if (!original.timedOut()) {
+      return of(original.seed(), plan, limit);
+    }
+    if (!plan.isProgram() || original.nanos() < 2 * HANG_NANOS) {
+      return new ShownRun(original, null);
+    }
+    return new ShownRun(
+        original,
+        of(original.seed(), plan, limit, simulation -> Tracer.stopAt(simulation, HANG_NANOS))
+            .observers);
   }
 
   /// Runs a seed, and records it.
   static ShownRun of(long seed, TargetPlan plan, RunLimit limit) {
+    return of(seed, plan, limit, _ -> {});
+  }
+
+  private static ShownRun of(
+      long seed, TargetPlan plan, RunLimit limit, Consumer<Simulation> prepare) {
     AtomicReference<@Nullable Observers> attachedObservers = new AtomicReference<>();
     RunResult run =
-        limit.run(plan.trial(seed, simulation -> attachedObservers.set(Observers.of(simulation))));
+        limit.run(
+            plan.trial(
+                seed,
+                prepare.andThen(simulation -> attachedObservers.set(Observers.of(simulation)))));
     Observers observers = run.timedOut() ? null : attachedObservers.get();
     if (observers != null && !run.passed()) {
       // Add the failure to the timeline.
@@ -60,7 +83,7 @@ record ShownRun(RunResult run, @Nullable Observers observers) {
   /// Returns the events that led to the result, merged in time order with the last `messages`
   /// network messages. If the run has no recorded messages, its last output lines are used instead.
   List<String> lines(int messages) {
-    if (observers == null) {
+    if (observers == null || run.timedOut()) {
       return run.recentEvents();
     }
     Deque<String> messageLines = new ArrayDeque<>(RunText.messages(observers.recording, messages));
@@ -100,7 +123,20 @@ record ShownRun(RunResult run, @Nullable Observers observers) {
 
   /// Formats the run's outcome with its cause first, and then the last `messages` events.
   String text(int messages) {
-    if (!isExplained()) {
+    if (run.timedOut() && observers != null) {
+      return "\n"
+          + run.failure()
+          + "\n  seed "
+          + run.seed()
+          + ", replayed up to "
+          + Phrases.seconds(HANG_NANOS)
+          + " s:\n"
+          + indented(observers.story.account(run.failure()))
+          + "  when it was stopped, at "
+          + Phrases.seconds(run.nanos())
+          + " s:\n"
+          + run.details().indent(2);
+    } else if (!isExplained()) {
       return FindingsText.describeRun(
           run, Stream.concat(cause().stream(), lines(messages).stream()).toList());
     }

@@ -24,9 +24,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +75,14 @@ public final class Tracer implements Observer, ThreadObserver {
       carrier.observer = tracer;
       simulation.observe(Observer.both(simulation.observer(), tracer));
     }
+  }
+
+  /// Has the program that is about to start on this thread end as a hang, at this virtual time.
+  public static void stopAt(Simulation simulation, long nanos) {
+    Carrier carrier = Objects.requireNonNull(Carrier.current());
+    simulation
+        .queue()
+        .at(nanos, () -> carrier.fail("the run has not ended", new TimeoutException()));
   }
 
   /// Returns the tracer of the caller's run, or null if that is not traced.
