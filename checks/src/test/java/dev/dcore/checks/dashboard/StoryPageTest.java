@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.testing.Needs;
+import dev.dcore.kernel.testing.Soak;
 import dev.dcore.sim.cause.Cause;
 import dev.dcore.sim.picture.Recording;
 import dev.dcore.sim.picture.RunPage;
@@ -193,11 +194,13 @@ class StoryPageTest {
   }
 
   @Test
-  void aHundredThousandEventsNeedFewElements() throws Exception {
-    open(1400, 33_334);
-    tab.value("showView('story'); $('steps').scrollTop = (20000 - 17) * 3 * List.ROW");
-    tab.await("one('.bar', '/orders/20000') !== undefined");
+  @Tag("soak")
+  void aLongRunNeedsFewElements() throws Exception {
+    int events = Soak.size("dcore.report.events", 6_000, 100_000);
+    open(1400, events / 3);
+    tab.value("showView('story'); $('steps').scrollTop = (1000 - 17) * 3 * List.ROW");
+    tab.await("one('.bar', '/orders/1000') !== undefined");
 
-    assertHolds("story.rows.length > 100000 && all('*').length < 1000");
+    assertHolds("story.rows.length > " + events + " && all('*').length < 1000");
   }
 }

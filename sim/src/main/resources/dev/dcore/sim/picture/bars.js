@@ -6,18 +6,18 @@
 class Bars {
   static NAMES = 216;
   static AXIS = 24;
-  static TRACK = 27;
+  static TRACK_MIN = 26;
+  static TRACK_MAX = 40;
   static HEIGHT = 19;
   static GAP = 5;
-  static LETTER = 6.7;
   static TICK = 80;
 
   constructor(box, trace, choose) {
-    Object.assign(this, { box, trace, choose });
+    Object.assign(this, { box, trace, choose, pen: document.createElement('canvas').getContext('2d') });
   }
 
   draw(spans, chosenSpan) {
-    const focused = this.bars?.values().find(bar => bar.element === document.activeElement)?.span;
+    const focused = [...this.bars?.values() ?? []].find(bar => bar.element === document.activeElement)?.span;
     this.bars = new Map(this.withContext(spans).map(span => [span, { span, label: this.trace.brief(span) }]));
     const bars = [...this.bars.values()];
     const edges = this.placeInTime(bars);
@@ -45,9 +45,11 @@ class Bars {
   placeInTime(bars) {
     const edges = bars.flatMap(bar => [{ bar, side: 'left', ...bar.span.start }, { bar, side: 'right', ...bar.span.end }])
       .sort((a, b) => a.nanos - b.nanos || a.order - b.order);
+    this.pen.font = `600 12px ${getComputedStyle(this.box).fontFamily}`;
+    bars.forEach(bar => bar.wanted = this.pen.measureText(bar.label).width + 14);
     const place = (labelMax, gap) => edges.reduce((x, edge) => {
       const { bar, side } = edge;
-      const wanted = Math.min(bar.label.length * Bars.LETTER + 16, labelMax * (bar.span.decisive ? 3 : 1));
+      const wanted = Math.min(bar.wanted, labelMax * (bar.span.decisive ? 3 : 1));
       return edge.x = bar[side] = Math.max(x + gap, side === 'right' ? bar.left + wanted : 0);
     }, Bars.NAMES);
     const right = this.box.clientWidth - 18;
@@ -78,21 +80,24 @@ class Bars {
     }
     const rank = lane => lane.machine === 'main' ? 0 : this.trace.databases.has(lane.machine) ? 2 : 1;
     const sorted = [...lanes.keys()].sort((a, b) => rank(a) - rank(b) || a.machine.localeCompare(b.machine));
+    const trackCount = sorted.reduce((count, lane) => count + Math.max(1, lanes.get(lane).length), 0);
+    const track = Math.max(Bars.TRACK_MIN, Math.min(Bars.TRACK_MAX, Math.floor(innerHeight / 3 / trackCount)));
+    this.box.style.setProperty('--track', `${track}px`);
     this.middles = new Map();
     let top = Bars.AXIS;
     const rows = sorted.map((lane, i) => {
       const isFirst = lane.machine !== sorted[i - 1]?.machine;
       const name = group('p', '', element('b', isFirst ? lane.machine : ''), element('span', lane.thread));
       const row = group('div', isFirst ? 'lane first' : 'lane', name);
-      const height = Math.max(1, lanes.get(lane).length) * Bars.TRACK;
+      const height = Math.max(1, lanes.get(lane).length) * track;
       name.title = `${lane.machine} ${lane.thread}`;
       name.style.width = `${Bars.NAMES}px`;
       row.style.height = `${height}px`;
-      this.middles.set(lane, top + Bars.TRACK / 2);
+      this.middles.set(lane, top + track / 2);
       top += height;
       return row;
     });
-    bars.forEach(bar => bar.y = this.middles.get(bar.span.lane) + bar.track * Bars.TRACK);
+    bars.forEach(bar => bar.y = this.middles.get(bar.span.lane) + bar.track * track);
     return rows;
   }
 
@@ -109,7 +114,7 @@ class Bars {
       if (x >= free && x + Bars.TICK <= edges.at(-1).x + 16 && text !== ticks.at(-1)?.textContent) {
         ticks.push(element('time', text));
         ticks.at(-1).style.left = `${x}px`;
-        free = x + Math.max(Bars.TICK, text.length * Bars.LETTER + 12);
+        free = x + Math.max(Bars.TICK, this.pen.measureText(text).width + 12);
       }
     }
     return ticks.length > 0 ? [element('small', 'in order, not to scale'), ...ticks] : [];
@@ -143,7 +148,7 @@ class Bars {
   button(bar, isChosen) {
     const { span, left, right, y, isFrame } = bar;
     const height = Bars.HEIGHT + (isFrame ? 6 : 0);
-    const flags = { frame: isFrame, decisive: span.decisive, failed: span.failed, open: span.open, chosen: isChosen };
+    const flags = { frame: isFrame, decisive: span.decisive, culprit: span.culprit, failed: span.failed, open: span.open, chosen: isChosen };
     bar.element = element('button', isFrame ? '' : bar.label, {
       className: ['bar', span.kind, this.trace.colour(span), ...Object.keys(flags).filter(name => flags[name])].join(' '),
       title: describe(span),

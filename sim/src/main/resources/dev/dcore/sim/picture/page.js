@@ -74,7 +74,7 @@ function showHead() {
   document.title = run.title;
   $('title').textContent = run.title;
   const errors = run.errors === 0 ? '' : `, with ${run.errors} application or disk ${run.errors === 1 ? 'error' : 'errors'}`;
-  const length = run.steps ? `${run.end / 1e6 - 1} steps` : run.when(run.end, 1);
+  const length = run.steps ? `${run.end / 1e6 - 1} steps` : took(run.end);
   $('verdict').textContent = `${run.broken.length > 0 ? 'failed' : 'passed'}, ${length}${errors}`;
   $('broken').append(...run.broken.map(i => {
     const time = `${run.when(run.from[i])}: `;

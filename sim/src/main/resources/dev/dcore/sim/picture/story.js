@@ -69,7 +69,7 @@ class Story {
   row(at) {
     const { span, times, decisive, nanos = span.start.nanos, machine = span.lane.machine, text = describe(span),
       line = span.line, label = this.trace.letter(span) } = this.rows[at];
-    const row = group('p', `${span.kind} ${this.trace.colour(span)}${decisive ? ' decisive' : ''}`,
+    const row = group('p', `${span.kind} ${this.trace.colour(span)}${decisive ? ' decisive' : ''}${span.culprit ? ' culprit' : ''}`,
       element('time', seconds(nanos / 1e3)),
       element('i', label ?? ''),
       element('b', machine, { title: machine }),

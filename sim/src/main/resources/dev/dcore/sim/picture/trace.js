@@ -2,6 +2,9 @@
 class Trace {
   static HUES = 6;
 
+  /** This many equal requests are a poll. Two are more likely a retry. */
+  static POLLS_MIN = 3;
+
   /** `failure` is the failure's message, whose values the labels keep. */
   constructor({ spans, rows, clues, threadDump }, failure, endNanos) {
     const byId = new Map(spans.map(span => [span.id, span]));
@@ -31,6 +34,8 @@ class Trace {
     this.letters = new Map(this.cause.map(row => [row.span.root, row.label]));
     this.mentioned = new Set(failure.match(VALUE)?.map(unquoted));
     this.cause.forEach(row => row.span.decisive ||= row.decisive);
+    // A clue names its subject first, such as the stale write.
+    this.clues.slice(0, 1).forEach(({ spans: [subject] }) => subject && (subject.culprit = true));
   }
 
   letter(span) {
@@ -57,7 +62,8 @@ class Trace {
   find(query, withInternals) {
     const value = /^".+"$/.test(query) && wholeValue(query.slice(1, -1));
     const terms = query.toLowerCase().split(/\s+/).filter(Boolean);
-    const matches = span => value ? value.test(contentOf(span)) : terms.every(term => wordsOf(span).includes(term));
+    const matches = span => value ? value.test(contentOf(span)) || query === `"${span.lane.thread}"`
+      : terms.every(term => wordsOf(span).includes(term));
     const times = this.times ??= this.countRepeats();
     return this.spans
       .filter(span => (withInternals || span.decisive || (times.has(span.root) && (query || !isInternal(span)))) && matches(span))
@@ -67,20 +73,20 @@ class Trace {
   /** Folds the trees of spans that ask the same and get the same answer. Maps the first root of each series to its length. */
   countRepeats() {
     const outline = (span, part) => span.children.reduce((text, each) => isScheduling(each) ? text : text + outline(each, part), part(span));
-    const times = new Map();
-    const series = new Map();
+    const series = [];
+    const latest = new Map();
     for (const root of this.spans.filter(span => !span.parent)) {
       const question = root.caller.machine + outline(root, span => `${span.text} ${span.arguments} ${span.line}\n`);
       const answer = outline(root, span => `${span.result} ${span.returned}\n`);
-      const last = series.get(question);
+      const last = latest.get(question);
       if (last?.answer === answer && !this.letters.has(root) && !['fault', 'process', 'file'].includes(root.kind)) {
-        times.set(last.root, times.get(last.root) + 1);
+        last.roots.push(root);
       } else {
-        series.set(question, { root, answer });
-        times.set(root, 1);
+        series.push([root]);
+        latest.set(question, { roots: series.at(-1), answer });
       }
     }
-    return times;
+    return new Map(series.flatMap(roots => roots.length < Trace.POLLS_MIN ? roots.map(root => [root, 1]) : [[roots[0], roots.length]]));
   }
 }
 
