@@ -250,6 +250,10 @@ final class TcpEnd implements ThreadObserver.Socket {
     return established;
   }
 
+  boolean isClosed() {
+    return closed;
+  }
+
   boolean isBroken() {
     return failure != null;
   }
