@@ -10,6 +10,7 @@ class Bars {
   static TRACK_MAX = 40;
   static HEIGHT = 19;
   static GAP = 5;
+  static LABEL_MIN = 48;
   static TICK = 80;
 
   constructor(box, trace, choose) {
@@ -29,16 +30,20 @@ class Bars {
     this.bars.get(focused)?.element.focus();
   }
 
-  /** Adds what contains the spans, their lock waits, and what they point at. A recorded call stands for its only request. */
+  /** Adds what contains the spans, their lock waits, and what they point at. */
   withContext(spans) {
     const all = new Set(spans);
     for (const span of all) {
       [span.parent, span.link, span.children.findLast(child => child.kind === 'lock_wait' || child.kind === 'handler')]
         .forEach(other => other && all.add(other));
     }
-    return [...all]
-      .filter(span => !(span.kind === 'request' && span.parent?.kind === 'call' && span.parent.children.length === 1))
-      .sort((a, b) => a.id - b.id);
+    return [...all].filter(span => span.decisive || span.failed || !Bars.isImplied(span)).sort((a, b) => a.id - b.id);
+  }
+
+  /** A recorded call stands for its only request, and a transaction for its beginning. */
+  static isImplied({ kind, parent, text }) {
+    return (parent?.kind === 'call' && kind === 'request' && parent.children.length === 1)
+      || (parent?.kind === 'transaction' && /^begin/i.test(text));
   }
 
   /** Sets each bar's left and right. Labels give up width together, the decisive ones last. */
@@ -49,12 +54,12 @@ class Bars {
     bars.forEach(bar => bar.wanted = this.pen.measureText(bar.label).width + 14);
     const place = (labelMax, gap) => edges.reduce((x, edge) => {
       const { bar, side } = edge;
-      const wanted = Math.min(bar.wanted, labelMax * (bar.span.decisive ? 3 : 1));
+      const wanted = Math.min(bar.wanted, bar.span.decisive ? labelMax * 4 + 60 : bar.span.kind === 'call' ? labelMax * 3 : labelMax);
       return edge.x = bar[side] = Math.max(x + gap, side === 'right' ? bar.left + wanted : 0);
     }, Bars.NAMES);
     const right = this.box.clientWidth - 18;
     let labelMax = 320;
-    while (place(labelMax, Bars.GAP) > right && labelMax > 24) {
+    while (place(labelMax, Bars.GAP) > right && labelMax > 12) {
       labelMax -= 4;
     }
     let gap = Bars.GAP;
@@ -62,6 +67,7 @@ class Bars {
       gap += 0.5;
     }
     place(labelMax, gap);
+    bars.filter(bar => bar.span.open).forEach(bar => bar.right = edges.at(-1).x);
     return edges;
   }
 
@@ -149,7 +155,7 @@ class Bars {
     const { span, left, right, y, isFrame } = bar;
     const height = Bars.HEIGHT + (isFrame ? 6 : 0);
     const flags = { frame: isFrame, decisive: span.decisive, culprit: span.culprit, failed: span.failed, open: span.open, chosen: isChosen };
-    bar.element = element('button', isFrame ? '' : bar.label, {
+    bar.element = element('button', isFrame || right - left < Math.min(bar.wanted - 1, Bars.LABEL_MIN) ? '' : bar.label, {
       className: ['bar', span.kind, this.trace.colour(span), ...Object.keys(flags).filter(name => flags[name])].join(' '),
       title: describe(span),
       onclick: () => this.choose(span),

@@ -32,10 +32,9 @@ class List {
 
   reveal(index) {
     const { box } = this;
-    const top = index * List.ROW;
-    if (this.wraps) {
-      box.firstElementChild.children[index].scrollIntoView({ block: 'nearest' });
-    } else if (top < box.scrollTop || top + List.ROW > box.scrollTop + box.clientHeight) {
+    const row = this.wraps && box.firstElementChild.children[index];
+    const [top, height] = row ? [row.offsetTop, row.offsetHeight] : [index * List.ROW, List.ROW];
+    if (top < box.scrollTop || top + height > box.scrollTop + box.clientHeight) {
       box.scrollTop = top - box.clientHeight * 0.6;
     }
     this.draw();

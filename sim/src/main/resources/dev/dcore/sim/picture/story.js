@@ -43,6 +43,7 @@ class Story {
   showCause() {
     $('query').value = '';
     this.show(this.trace.cause, true);
+    this.list.reveal(Math.max(0, this.rows.findIndex(row => row.span.culprit)));
   }
 
   showAll() {

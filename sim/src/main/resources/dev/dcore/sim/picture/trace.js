@@ -32,7 +32,7 @@ class Trace {
     this.cause = rows.map(row => ({ line: '', ...row, span: byId.get(row.span) })).filter(row => row.span);
     this.hasCause = this.cause.length + clues.length > 0;
     this.letters = new Map(this.cause.map(row => [row.span.root, row.label]));
-    this.mentioned = new Set(failure.match(VALUE)?.map(unquoted));
+    this.mentioned = new Set([failure, ...this.cause.filter(row => row.span.kind === 'call').map(row => row.text)].join(' ').match(VALUE)?.map(unquoted));
     this.cause.forEach(row => row.span.decisive ||= row.decisive);
     // A clue names its subject first, such as the stale write.
     this.clues.slice(0, 1).forEach(({ spans: [subject] }) => subject && (subject.culprit = true));
@@ -47,7 +47,7 @@ class Trace {
     return this.letter(span) ? `hue${(this.letter(span).charCodeAt(0) - 'A'.charCodeAt(0)) % Trace.HUES}` : '';
   }
 
-  /** A short label. A statement keeps its verb, the values that the failure mentions, and its table. */
+  /** A short label. A statement keeps its verb, the values that the failure or its calls mention, and its table. */
   brief(span) {
     const [, verb, table] = span.kind === 'statement'
       && span.text.match(/^(select(?=.* from )|insert|update|delete)(?:(?<=update)|.*? from| into) ([\w."]+)/i) || [];

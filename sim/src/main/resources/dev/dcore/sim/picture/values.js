@@ -1,11 +1,11 @@
 // Finds the values in a text, such as an order's id, so that the reader can follow one.
 
-/** Matches a quoted string, or a word with a digit that is no line, duration, count of rows, placeholder or SQL alias. */
+/** Matches a quoted string, or a word with a digit that is no line, port, duration, count of rows, placeholder or SQL alias. */
 const VALUE = new RegExp([
   /(?<!\w)'(?:[^']|'')+'/,
   /"[^"]+"(?!:)/,
   /(?<=[?&]\w+=)[^&\s]+/,
-  /(?<![\w$#.-]|\.\w+:|(?:SELECT|UPDATE|DELETE|INSERT|INSERT 0) )(?![a-z]+\d_\d)(?=[\w-]*\d)[\w-]+(?:\.\d+)*(?![\w-]|\.\w| m?s\b)/,
+  /(?<![\w$#.-]|\w:|\d < |(?:SELECT|UPDATE|DELETE|INSERT|INSERT 0) )(?![a-z]+\d_\d)(?=[\w-]*\d)[\w-]+(?:\.\d+)*(?![\w-]|\.\w| m?s\b)/,
 ].map(each => each.source).join('|'), 'g');
 
 /** Undoes the encoding of URLs and forms. */
