@@ -41,7 +41,8 @@ final class Clues {
   static List<Clue> unsyncedWrites(List<Span> spans) {
     List<Clue> clues = new ArrayList<>();
     for (Span each : spans) {
-      if (each.kind() == Kind.FILE && each.link() instanceof Span loss) {
+      Span loss = each.link();
+      if (each.kind() == Kind.FILE && loss != null) {
         String text =
             "not synced before the power loss at %s s: %s %s"
                 .formatted(
@@ -72,9 +73,8 @@ final class Clues {
     Map<String, List<Update>> byTable = new TreeMap<>();
     for (Activity activity : activities) {
       for (Span each : activity.actions) {
-        if (Sql.is(each, "update")
-            && Sql.writes(each)
-            && Sql.commitOf(each) instanceof Span.Time commit) {
+        Span.Time commit = Sql.commitOf(each);
+        if (Sql.is(each, "update") && Sql.writes(each) && commit != null) {
           Update update = new Update(activity, each, Sql.key(each), commit);
           Sql.tables(each).stream()
               .limit(1)

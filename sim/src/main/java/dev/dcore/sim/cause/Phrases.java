@@ -35,17 +35,19 @@ public final class Phrases {
   /// Returns all that is known of a span, on one line.
   public static String inFull(Span span) {
     boolean isStatement = span.kind() == Kind.STATEMENT;
+    Span parent = span.parent();
+    Span link = span.link();
     return "%s #%d%s %s %s: "
             .formatted(
                 Decimals.of(span.start().nanos(), 1_000_000_000, 6),
                 span.id(),
-                span.parent() instanceof Span it ? " in #" + it.id() : "",
+                parent != null ? " in #" + parent.id() : "",
                 span.lane(),
                 span.kind().name().toLowerCase(Locale.ROOT))
         + (isStatement ? Sql.withArguments(span) : span.text())
         + (span.result() == null ? "" : " -> " + span.result())
         + (isStatement && !span.returned().isEmpty() ? " " + span.returned() : "")
-        + (span.link() instanceof Span it ? ", see #" + it.id() : "")
+        + (link != null ? ", see #" + link.id() : "")
         + (span.isOpen()
             ? ", unfinished"
             : nanosOf(span) == 0 || span.kind() == Kind.FAULT ? "" : ", " + duration(span))

@@ -57,7 +57,8 @@ final class Rows {
   void add(Activity activity, int times) {
     Map<Span, List<Span>> children = new TreeMap<>();
     for (Span each : activity.actions) {
-      if (each.parent() instanceof Span parent) {
+      Span parent = each.parent();
+      if (parent != null) {
         children.computeIfAbsent(parent, _ -> new ArrayList<>()).add(each);
       }
     }
@@ -87,9 +88,10 @@ final class Rows {
 
   /// Whether a handler has only sent a reply that arrived, so that its request's row says it all.
   private static boolean isPlainHandler(Span span, Map<Span, List<Span>> children) {
+    Span request = span.parent();
     return span.kind() == Kind.HANDLER
         && !children.containsKey(span)
-        && span.parent() instanceof Span request
+        && request != null
         && isPrompt(request)
         && Objects.equals(request.result(), span.result());
   }
@@ -100,7 +102,7 @@ final class Rows {
 
   /// Lower ranks are kept first.
   private int rank(Span span) {
-    if (decisive.contains(span) || span.parent() == null && span.kind() == Kind.REQUEST) {
+    if (decisive.contains(span) || (span.parent() == null && span.kind() == Kind.REQUEST)) {
       return 0;
     }
     return switch (span.kind()) {
@@ -127,12 +129,13 @@ final class Rows {
               : List.of();
       case STATEMENT -> ofStatement(span, children);
       case LOCK_WAIT -> {
+        Span blocker = span.link();
         String holder =
-            span.link() instanceof Span it
+            blocker != null
                 ? ", blocked by the session \""
-                    + it.lane().name()
+                    + blocker.lane().name()
                     + '"'
-                    + Phrases.inParentheses(it.line())
+                    + Phrases.inParentheses(blocker.line())
                 : "";
         yield List.of(
             new Draft(
@@ -178,9 +181,9 @@ final class Rows {
 
   private static List<Draft> ofHandler(Span handler) {
     List<Draft> drafts = new ArrayList<>();
+    Span request = handler.parent();
     boolean isLate =
-        handler.parent() instanceof Span request
-            && handler.start().nanos() - request.start().nanos() > PROMPT_NANOS;
+        request != null && handler.start().nanos() - request.start().nanos() > PROMPT_NANOS;
     if (isLate || handler.result() == null) {
       drafts.add(
           new Draft(

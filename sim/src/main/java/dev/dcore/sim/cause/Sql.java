@@ -40,15 +40,17 @@ final class Sql {
 
   /// Whether the statement has changed a row.
   static boolean writes(Span span) {
+    String tag = span.result();
     return is(span, "insert", "update", "delete", "merge")
         && !span.hasFailed()
-        && span.result() instanceof String tag
+        && tag != null
         && !tag.endsWith(" 0");
   }
 
   /// Returns when others could first see a statement's change, or null if they never could.
   static Span.@Nullable Time commitOf(Span write) {
-    Span unit = write.parent() instanceof Span it && it.kind() == Kind.TRANSACTION ? it : write;
+    Span parent = write.parent();
+    Span unit = parent != null && parent.kind() == Kind.TRANSACTION ? parent : write;
     return unit.isOpen() || unit.hasFailed() ? null : unit.end();
   }
 

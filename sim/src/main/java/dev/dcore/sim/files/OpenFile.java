@@ -182,7 +182,8 @@ final class OpenFile {
   }
 
   private void trace(Supplier<String> change, byte... data) {
-    if (ThreadObserver.current().onFile(change, data) instanceof Span span) {
+    Span span = ThreadObserver.current().onFile(change, data);
+    if (span != null) {
       metadata.unsynced.add(span);
     }
   }

@@ -67,13 +67,16 @@ public final class OwnFrames {
   /// @param program the class of the run's `main`, for a process without a class path of its own
   public static List<StackTraceElement> in(
       StackTraceElement[] stack, Home process, Class<?> program) {
+    OwnJvm jvm = process.jvm();
     ClassPath classPath =
-        process.jvm() instanceof OwnJvm jvm && jvm.loader() instanceof ClassPath.Source source
+        jvm != null && jvm.loader() instanceof ClassPath.Source source
             ? source.classPath()
             : ClassPath.of(program);
-    return Stream.of(stack)
-        .filter(frame -> Stacks.isUsers(frame) && classPath.isOwn(frame.getClassName()))
-        .toList();
+    return Carrier.outside(
+        () ->
+            Stream.of(stack)
+                .filter(frame -> Stacks.isUsers(frame) && classPath.isOwn(frame.getClassName()))
+                .toList());
   }
 
   private static String locationOf(Class<?> type) {

@@ -9,6 +9,7 @@ import dev.dcore.sim.files.Overlay;
 import dev.dcore.sim.files.SimFiles;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.loading.MainMethod;
+import dev.dcore.sim.loading.OwnFrames;
 import dev.dcore.sim.loading.ReusableLoader;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Preemption;
@@ -28,6 +29,8 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated machine that can run any Java program, with its own network address and file system.
@@ -341,10 +344,16 @@ public final class ProcessMachine extends Machine {
       }
     }
 
-    private static String describe(Throwable thrown) {
+    private String describe(Throwable thrown) {
       Throwable cause = Stacks.rootCause(thrown);
       String first = cause.toString().lines().findFirst().orElse("");
-      return first + " (" + Stacks.line(cause.getStackTrace()) + ")";
+      StackTraceElement[] stack = cause.getStackTrace();
+      // The innermost line may be a library's.
+      Stream<String> own =
+          OwnFrames.in(stack, supervised, cause.getClass()).stream().limit(1).map(Stacks::lineOf);
+      return Stream.concat(Stream.of(Stacks.line(stack)), own)
+          .distinct()
+          .collect(Collectors.joining(" < ", first + " (", ")"));
     }
 
     private void reportFailure(String description) {

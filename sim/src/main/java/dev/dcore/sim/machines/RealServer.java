@@ -32,7 +32,8 @@ public final class RealServer {
     this.world = world;
     this.machine = machine;
     this.thread = new RealThread(world.carrier());
-    if (Tracer.current() instanceof Tracer tracer) {
+    Tracer tracer = Tracer.current();
+    if (tracer != null) {
       tracer.onRealServer(machine.process.name());
     }
     world.programFaults().aimed().addDatabase(machine.process);

@@ -170,16 +170,16 @@ final class ProgramRun {
   }
 
   private boolean hangs(World world) {
-    return thrown() instanceof Throwable thrown
-        ? Stacks.isTimeout(thrown)
-        : carrier.isAbandoned() || world.isStuck();
+    Throwable thrown = thrown();
+    return thrown != null ? Stacks.isTimeout(thrown) : carrier.isAbandoned() || world.isStuck();
   }
 
   /// Explains the run if it is traced.
   ///
   /// @return the failure's details, with the state of a hang unless the explanation has that
   private String explain(World world, String message, String details) {
-    boolean isDeadlock = carrier.failure() instanceof Carrier.Failure it && it.isDeadlock();
+    Carrier.Failure failure = carrier.failure();
+    boolean isDeadlock = failure != null && failure.isDeadlock();
     List<Clue> waits =
         new ArrayList<>(hangs(world) || isDeadlock ? world.waits().ofSessions() : List.of());
     Tracer tracer = Tracer.current();

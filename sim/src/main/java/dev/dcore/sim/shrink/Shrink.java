@@ -41,6 +41,11 @@ public final class Shrink {
   private final int jobs;
   private final DoubleSupplier budgetUsed;
   private final Consumer<Attempt> progress;
+
+  /// The short candidates that have not failed, with their time limits. The passes repeat many of
+  /// them.
+  private final Map<List<String>, Long> rejected = new LinkedHashMap<>();
+
   private Attempt smallest;
 
   private Shrink(
@@ -260,6 +265,9 @@ public final class Shrink {
   ///
   /// @return the index of that candidate, or -1 if there is none
   private int adoptFirstFailing(List<List<String>> candidates, long limitNanos) {
+    if (candidates.stream().allMatch(each -> rejected.getOrDefault(each, -1L) >= limitNanos)) {
+      return -1;
+    }
     List<Attempt> attempts =
         Workers.run(
             jobs,
@@ -270,6 +278,8 @@ public final class Shrink {
         smallest = attempts.get(i);
         progress.accept(smallest);
         return i;
+      } else if (candidates.get(i).size() <= READABLE_SURPRISES_MAX) {
+        rejected.put(candidates.get(i), limitNanos);
       }
     }
     return -1;

@@ -47,7 +47,8 @@ final class Payload {
   }
 
   boolean isHttpError() {
-    return head() instanceof String head && (head.startsWith("4") || head.startsWith("5"));
+    String head = head();
+    return head != null && (head.startsWith("4") || head.startsWith("5"));
   }
 
   private String body() {

@@ -148,8 +148,8 @@ public final class Tracer implements Observer, ThreadObserver {
   /// @param program the class of the run's `main`
   public void explain(String failure, List<Clue> hang, String threadDump, Class<?> program) {
     hasEnded = true;
-    exceptions.describe(
-        program, carrier.failure() instanceof Carrier.Failure it ? it.thrown() : null);
+    Carrier.Failure end = carrier.failure();
+    exceptions.describe(program, end != null ? end.thrown() : null);
     Cause cause = Cause.of(failure, blamed, hang, failure.isEmpty() ? List.of() : spans.all());
     simulation
         .observer()
@@ -235,8 +235,8 @@ public final class Tracer implements Observer, ThreadObserver {
     onThread(
         () -> {
           Caller caller = callers.current();
-          boolean isIdle =
-              caller.line() == null && caller.context() instanceof Span it && !it.isOpen();
+          Span context = caller.context();
+          boolean isIdle = caller.line() == null && context != null && !context.isOpen();
           String text =
               "is preempted" + (OwnFrames.callerOfHook().isEmpty() ? " inside a library" : "");
           preemptions.put(
@@ -271,7 +271,8 @@ public final class Tracer implements Observer, ThreadObserver {
   public void onPoint(int site) {
     onThread(
         () -> {
-          if (preemptions.remove(callers.thread().number()) instanceof Span preemption) {
+          Span preemption = preemptions.remove(callers.thread().number());
+          if (preemption != null) {
             preemption.finish();
           }
           steps.onPoint(site);

@@ -87,16 +87,16 @@ public final class Waits {
   }
 
   private static String stateOf(SessionSpans session, Span last) {
-    if (session.lockWait() instanceof Span wait) {
-      String holder =
-          session.holder() instanceof SessionSpans it
-              ? ", blocked by \"" + it.lane().name() + '"'
-              : "";
+    Span wait = session.lockWait();
+    if (wait != null) {
+      SessionSpans blocker = session.holder();
+      String holder = blocker != null ? ", blocked by \"" + blocker.lane().name() + '"' : "";
       return " has waited " + Phrases.duration(wait) + " for " + wait.text() + holder + ", in: ";
     } else if (last.isOpen()) {
       return " is running: ";
     }
-    return session.transaction() instanceof Span open
+    Span open = session.transaction();
+    return open != null
         ? " is idle in a transaction that has been open for "
             + Phrases.duration(open)
             + "; its last statement: "
@@ -116,11 +116,10 @@ public final class Waits {
       StackTraceElement[] stack = thread.stack();
       List<StackTraceElement> own = OwnFrames.in(stack, thread.home(), program);
       SimThread holder = holders.get(thread.number());
+      Span context = traced.callers().contextOf(thread);
       Span work =
-          traced.callers().contextOf(thread) instanceof Span it
-                  && it.isOpen()
-                  && it.lane().number() == thread.number()
-              ? it
+          context != null && context.isOpen() && context.lane().number() == thread.number()
+              ? context
               : null;
       if (own.isEmpty() && holder == null && work == null && !holders.containsValue(thread)) {
         continue;
@@ -147,7 +146,8 @@ public final class Waits {
   private static @Nullable Span awaitedBy(SimThread thread, Tracer traced, List<Span> all) {
     boolean readsSocket =
         Stream.of(thread.stack()).anyMatch(frame -> frame.getClassName().startsWith("sun.nio.ch."));
-    if (readsSocket && traced.connections().awaitedBy(thread) instanceof Span request) {
+    Span request = traced.connections().awaitedBy(thread);
+    if (readsSocket && request != null) {
       return request;
     }
     return all.reversed().stream()
