@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -59,7 +60,7 @@ public final class Cause {
   public static Cause of(String failure, List<Span> blamed, List<Clue> hang, List<Span> spans) {
     Cause cause = new Cause(spans);
     cause.score(failure, blamed, hang);
-    cause.showActivities();
+    cause.showActivities(blamed);
     cause.showFaults();
     cause.showPreemptions();
     return cause;
@@ -113,8 +114,16 @@ public final class Cause {
         .forEach(clues::add);
   }
 
-  private void showActivities() {
+  /// Each blamed call gets a row. If a clue explains one of them, only the clues' activities get
+  /// more.
+  private void showActivities(List<Span> blamed) {
+    blamed.forEach(each -> rows.add(each, activityOf.get(each)));
+    List<Activity> named = decisive.stream().map(activityOf::get).filter(Objects::nonNull).toList();
+    boolean isSolved = blamed.stream().map(activityOf::get).anyMatch(named::contains);
     for (Activity each : relevance.ranked()) {
+      if (isSolved && !named.contains(each)) {
+        continue;
+      }
       boolean standsOut =
           relevance.of(each) >= Relevance.SUSPECT && !each.repeats.getFirst().equals(each);
       if (rows.size() < ROWS_ENOUGH && (standsOut || Collections.disjoint(shown, each.repeats))) {

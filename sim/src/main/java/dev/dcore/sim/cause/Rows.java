@@ -63,7 +63,7 @@ final class Rows {
       }
     }
     Map<String, List<Draft>> equal = new LinkedHashMap<>();
-    for (Span each : activity.actions) {
+    for (Span each : essentials(activity)) {
       if (!isPlainHandler(each, children)) {
         List<Span> inner = children.getOrDefault(each, List.of());
         drafts(each, inner.stream().filter(it -> !isPlainHandler(it, children)).toList())
@@ -84,6 +84,30 @@ final class Rows {
         .sorted(Comparator.comparingInt(each -> rank(each.draft.span)))
         .limit(ACTIVITY_ROWS_MAX)
         .forEach(each -> entries.put(each.draft.time.order(), each));
+  }
+
+  /// Leaves out an ORM's many other statements, if a clue names some.
+  private List<Span> essentials(Activity activity) {
+    List<Span> statements =
+        activity.actions.stream().filter(each -> each.kind() == Kind.STATEMENT).toList();
+    List<Span> named = statements.stream().filter(decisive::contains).toList();
+    if (named.isEmpty() || statements.size() <= ACTIVITY_ROWS_MAX / 2) {
+      return activity.actions;
+    }
+    return activity.actions.stream()
+        .filter(
+            each ->
+                each.kind() != Kind.STATEMENT
+                    || each.hasFailed()
+                    || named.contains(each)
+                    || named.stream().anyMatch(write -> commits(each, write)))
+        .toList();
+  }
+
+  private static boolean commits(Span statement, Span write) {
+    return Sql.is(statement, "commit")
+        && Sql.writes(write)
+        && Objects.equals(statement.parent(), write.parent());
   }
 
   /// Whether a handler has only sent a reply that arrived, so that its request's row says it all.
@@ -116,11 +140,7 @@ final class Rows {
     String text = Phrases.of(span);
     return switch (span.kind()) {
       case CALL ->
-          span.isOpen()
-              ? List.of(atStart(span, "calls " + text))
-              : List.of(
-                  atStart(span, "calls " + text),
-                  atEnd(span, "ends its call: " + span.result(), null));
+          List.of(atStart(span, "calls " + text + (span.isOpen() ? "" : " -> " + span.result())));
       case REQUEST -> ofRequest(span, children);
       case HANDLER -> ofHandler(span);
       case TRANSACTION ->
@@ -152,7 +172,7 @@ final class Rows {
           List.of(
               atStart(
                   span,
-                  thread(span) + text + (span.isOpen() ? "" : " for " + Phrases.duration(span))));
+                  thread(span) + text + (span.isOpen() ? "" : ", for " + Phrases.duration(span))));
       case STEPS -> List.of(atStart(span, thread(span) + text));
       case DEATH -> span.hasFailed() ? List.of(atStart(span, "fails: " + text)) : List.of();
       case FAULT -> List.of(atStart(span, text.replaceAll("(?<=:\\d{1,6}) from ", " < ")));

@@ -28,6 +28,8 @@ final class Sql {
           "(?i)\\b(?:from|join|into|table|(?<!for |do )update) (?:\"?\\w+\"?\\.)?\"?(\\w+)");
   private static final Pattern COLUMNS =
       Pattern.compile("(?i)^(select ).{" + COLUMNS_CHARACTERS_MAX + ",}?( from )");
+  private static final Pattern JOINS =
+      Pattern.compile("(?i)( join ).{" + COLUMNS_CHARACTERS_MAX + ",}?( where )");
   private static final Pattern WHERE = Pattern.compile("(?i) where ");
 
   private Sql() {}
@@ -96,9 +98,10 @@ final class Sql {
             });
   }
 
-  /// Like [#withArguments], without a long list of columns.
+  /// Like [#withArguments], without a long list of columns or joins.
   static String abridged(Span statement) {
-    return COLUMNS.matcher(withArguments(statement)).replaceFirst("$1…$2");
+    String text = COLUMNS.matcher(withArguments(statement)).replaceFirst("$1…$2");
+    return JOINS.matcher(text).replaceFirst("$1…$2");
   }
 
   /// Such as ` -> SELECT 1 (7, 'paid')`. It is empty if it would only repeat the statement.

@@ -3,6 +3,7 @@ package dev.dcore.sim.machines;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.runtime.Preemption;
+import dev.dcore.sim.tracing.Tracer;
 import java.util.Objects;
 import java.util.function.Supplier;
 
@@ -62,7 +63,7 @@ final class ClockTicks {
         .observer()
         .preempted(
             process.machine == null ? null : process.machine.process,
-            ShownText.of("preempts \"" + thread + "\" at " + location + " until the clock ticks"));
+            ShownText.of("preempts \"" + thread + "\" at " + location + Tracer.UNTIL_TICK));
     return TICK_NANOS - process.now().getNano() % TICK_NANOS;
   }
 

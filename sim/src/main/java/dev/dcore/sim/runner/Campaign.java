@@ -194,12 +194,16 @@ public final class Campaign {
   /// some may have been seen only on reused classes. In that case the failure is also confirmed on
   /// freshly loaded classes.
   private ShownRun show(RunResult run, RunLimit runLimit) {
+    boolean isShown = !run.passed() || scope.isSingleSeed();
     boolean needsConfirmation = !run.passed() && findings.failed() > 1;
     return freshResult(
         run.seed(),
         guard.run(
             run.seed(),
-            () -> ShownRun.replay(run, plan, runLimit),
+            () ->
+                isShown
+                    ? ShownRun.replay(run, plan, runLimit)
+                    : new ShownRun(runLimit.run(plan.trial(run.seed())), null),
             rerun -> verdict(rerun.run()),
             rerun -> needsConfirmation || !run.equalTo(rerun.run())));
   }

@@ -156,7 +156,8 @@ public record Summary(
             : "");
   }
 
-  private boolean showsShrunk(ShownRun original) {
+  /// Whether the text shows the shrunk form of this run in its place.
+  boolean showsShrunk(ShownRun original) {
     return reduced != null
         && reduced.shrunk.seed() == original.run().seed()
         && original.isExplained();

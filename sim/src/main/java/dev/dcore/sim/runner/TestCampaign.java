@@ -89,9 +89,11 @@ public final class TestCampaign {
     return campaign.whyAllSkipped();
   }
 
-  /// A run that is only partly shrunk lists mostly noise, which would bury the explanation.
+  /// The list of surprises would only repeat an explanation, or bury it.
   private static String describe(Shrunk<TargetPlan> shrunk, Summary summary) {
-    return shrunk.timedOut() && !summary.cause().isEmpty() ? shrunk.replay() : "\n" + shrunk.text();
+    return summary.detailedRuns().stream().anyMatch(summary::showsShrunk)
+        ? shrunk.replay()
+        : "\n" + shrunk.text();
   }
 
   private TargetPlan plan(FaultChoice faults, Preemption preemption) {

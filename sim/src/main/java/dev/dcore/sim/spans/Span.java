@@ -50,6 +50,7 @@ public final class Span implements Comparable<Span> {
   private final Kind kind;
   private final Lane lane;
   private final Caller caller;
+  private final Span root;
   private final Time start;
   private String text;
   private List<String> arguments = List.of();
@@ -66,6 +67,8 @@ public final class Span implements Comparable<Span> {
     this.kind = kind;
     this.lane = lane;
     this.caller = caller;
+    Span parent = caller.context();
+    this.root = parent == null ? this : parent.root;
     this.text = ShownText.of(text);
     this.start = run.tick();
   }
@@ -94,10 +97,6 @@ public final class Span implements Comparable<Span> {
 
   /// The outermost span that contains this one, or else this one.
   public Span root() {
-    Span root = this;
-    for (Span next = parent(); next != null; next = next.parent()) {
-      root = next;
-    }
     return root;
   }
 

@@ -14,6 +14,7 @@ import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.spans.Explanation;
+import dev.dcore.sim.spans.Span;
 import dev.dcore.sim.spans.Span.Kind;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
@@ -68,6 +69,7 @@ public final class Story implements Observer {
   /// Matches a frame of a printed stack trace.
   private static final Pattern FRAME = Pattern.compile("at \\S+\\(.*\\).*|\\.\\.\\. \\d+ .*");
 
+  private static final Pattern HTTP_METHOD = Pattern.compile("[A-Z]+ ");
   private static final Pattern ERROR = Pattern.compile("(Exception|Error|ERROR|SEVERE|FATAL)\\b");
 
   /// One line of the timeline.
@@ -115,7 +117,14 @@ public final class Story implements Observer {
   /// Whether the explanation replaces the excerpt. It does not if the program has only printed, or
   /// if it runs dcore's nodes.
   public boolean isExplained() {
+    List<Span> requests =
+        explanation.spans().stream().filter(each -> each.kind() == Kind.REQUEST).toList();
+    long opaque =
+        requests.stream()
+            .filter(each -> each.line() == null && !HTTP_METHOD.matcher(each.text()).lookingAt())
+            .count();
     return !hasNodes
+        && 2 * opaque <= requests.size()
         && explanation.rows().stream()
             .map(row -> row.span().kind())
             .anyMatch(kind -> kind != Kind.OUTPUT && kind != Kind.FAULT && kind != Kind.PROCESS);

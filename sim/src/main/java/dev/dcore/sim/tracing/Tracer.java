@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 /// All its work happens [outside the simulation][Carrier#really], where it draws no identity hash,
 /// reads no simulated clock, and is not preempted.
 public final class Tracer implements Observer, ThreadObserver {
+  /// Ends the description of a preemption between two reads of the clock.
+  public static final String UNTIL_TICK = " until the clock ticks";
+
   private final Carrier carrier;
   private final Simulation simulation;
   private final Spans spans;
@@ -224,6 +227,11 @@ public final class Tracer implements Observer, ThreadObserver {
   @Override
   public void stopped(SimProcess process) {
     onProcess(process, "stops");
+    outside(
+        () ->
+            preemptions.values().stream()
+                .filter(each -> each.lane().machine().equals(process.name()))
+                .forEach(Span::finish));
   }
 
   private void onProcess(SimProcess process, String text) {
@@ -238,7 +246,9 @@ public final class Tracer implements Observer, ThreadObserver {
           Span context = caller.context();
           boolean isIdle = caller.line() == null && context != null && !context.isOpen();
           String text =
-              "is preempted" + (OwnFrames.callerOfHook().isEmpty() ? " inside a library" : "");
+              "is preempted"
+                  + (OwnFrames.callerOfHook().isEmpty() ? " inside a library" : "")
+                  + (description.endsWith(UNTIL_TICK) ? UNTIL_TICK : "");
           preemptions.put(
               caller.lane().number(),
               spans.start(Kind.PREEMPTION, isIdle ? caller.within(null) : caller, text));

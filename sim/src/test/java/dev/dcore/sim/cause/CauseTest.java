@@ -57,7 +57,7 @@ final class CauseTest {
     }
 
     void replies() {
-      session.onClosed();
+      session.onClosed("the session ends");
       handler.finish("200", List.of(), false);
       client.finish("200", List.of(), false);
     }
