@@ -114,8 +114,8 @@ public final class Story implements Observer {
     return explanation;
   }
 
-  /// Whether the explanation replaces the excerpt. It does not if the program has only printed, or
-  /// if it runs dcore's nodes.
+  /// Whether the explanation replaces the excerpt. It does not if the program has only printed, if
+  /// it runs dcore's nodes, or if libraries do most of the talking, since their logs then say more.
   public boolean isExplained() {
     List<Span> requests =
         explanation.spans().stream().filter(each -> each.kind() == Kind.REQUEST).toList();
