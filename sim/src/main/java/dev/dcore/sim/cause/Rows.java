@@ -57,12 +57,13 @@ final class Rows {
   void add(Activity activity, int times) {
     Map<Span, List<Span>> children = new TreeMap<>();
     for (Span each : activity.actions) {
-      if (each.parent() instanceof Span parent) {
+      Span parent = each.parent();
+      if (parent != null) {
         children.computeIfAbsent(parent, _ -> new ArrayList<>()).add(each);
       }
     }
     Map<String, List<Draft>> equal = new LinkedHashMap<>();
-    for (Span each : activity.actions) {
+    for (Span each : essentials(activity)) {
       if (!isPlainHandler(each, children)) {
         List<Span> inner = children.getOrDefault(each, List.of());
         drafts(each, inner.stream().filter(it -> !isPlainHandler(it, children)).toList())
@@ -85,11 +86,36 @@ final class Rows {
         .forEach(each -> entries.put(each.draft.time.order(), each));
   }
 
+  /// Leaves out an ORM's many other statements, if a clue names some.
+  private List<Span> essentials(Activity activity) {
+    List<Span> statements =
+        activity.actions.stream().filter(each -> each.kind() == Kind.STATEMENT).toList();
+    List<Span> named = statements.stream().filter(decisive::contains).toList();
+    if (named.isEmpty() || statements.size() <= ACTIVITY_ROWS_MAX / 2) {
+      return activity.actions;
+    }
+    return activity.actions.stream()
+        .filter(
+            each ->
+                each.kind() != Kind.STATEMENT
+                    || each.hasFailed()
+                    || named.contains(each)
+                    || named.stream().anyMatch(write -> commits(each, write)))
+        .toList();
+  }
+
+  private static boolean commits(Span statement, Span write) {
+    return Sql.is(statement, "commit")
+        && Sql.writes(write)
+        && Objects.equals(statement.parent(), write.parent());
+  }
+
   /// Whether a handler has only sent a reply that arrived, so that its request's row says it all.
   private static boolean isPlainHandler(Span span, Map<Span, List<Span>> children) {
+    Span request = span.parent();
     return span.kind() == Kind.HANDLER
         && !children.containsKey(span)
-        && span.parent() instanceof Span request
+        && request != null
         && isPrompt(request)
         && Objects.equals(request.result(), span.result());
   }
@@ -100,7 +126,7 @@ final class Rows {
 
   /// Lower ranks are kept first.
   private int rank(Span span) {
-    if (decisive.contains(span) || span.parent() == null && span.kind() == Kind.REQUEST) {
+    if (decisive.contains(span) || (span.parent() == null && span.kind() == Kind.REQUEST)) {
       return 0;
     }
     return switch (span.kind()) {
@@ -114,11 +140,7 @@ final class Rows {
     String text = Phrases.of(span);
     return switch (span.kind()) {
       case CALL ->
-          span.isOpen()
-              ? List.of(atStart(span, "calls " + text))
-              : List.of(
-                  atStart(span, "calls " + text),
-                  atEnd(span, "ends its call: " + span.result(), null));
+          List.of(atStart(span, "calls " + text + (span.isOpen() ? "" : " -> " + span.result())));
       case REQUEST -> ofRequest(span, children);
       case HANDLER -> ofHandler(span);
       case TRANSACTION ->
@@ -127,12 +149,13 @@ final class Rows {
               : List.of();
       case STATEMENT -> ofStatement(span, children);
       case LOCK_WAIT -> {
+        Span blocker = span.link();
         String holder =
-            span.link() instanceof Span it
+            blocker != null
                 ? ", blocked by the session \""
-                    + it.lane().name()
+                    + blocker.lane().name()
                     + '"'
-                    + Phrases.inParentheses(it.line())
+                    + Phrases.inParentheses(blocker.line())
                 : "";
         yield List.of(
             new Draft(
@@ -149,7 +172,7 @@ final class Rows {
           List.of(
               atStart(
                   span,
-                  thread(span) + text + (span.isOpen() ? "" : " for " + Phrases.duration(span))));
+                  thread(span) + text + (span.isOpen() ? "" : ", for " + Phrases.duration(span))));
       case STEPS -> List.of(atStart(span, thread(span) + text));
       case DEATH -> span.hasFailed() ? List.of(atStart(span, "fails: " + text)) : List.of();
       case FAULT -> List.of(atStart(span, text.replaceAll("(?<=:\\d{1,6}) from ", " < ")));
@@ -178,9 +201,9 @@ final class Rows {
 
   private static List<Draft> ofHandler(Span handler) {
     List<Draft> drafts = new ArrayList<>();
+    Span request = handler.parent();
     boolean isLate =
-        handler.parent() instanceof Span request
-            && handler.start().nanos() - request.start().nanos() > PROMPT_NANOS;
+        request != null && handler.start().nanos() - request.start().nanos() > PROMPT_NANOS;
     if (isLate || handler.result() == null) {
       drafts.add(
           new Draft(

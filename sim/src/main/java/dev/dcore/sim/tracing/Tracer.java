@@ -24,9 +24,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 /// All its work happens [outside the simulation][Carrier#really], where it draws no identity hash,
 /// reads no simulated clock, and is not preempted.
 public final class Tracer implements Observer, ThreadObserver {
+  /// Ends the description of a preemption between two reads of the clock.
+  public static final String UNTIL_TICK = " until the clock ticks";
+
   private final Carrier carrier;
   private final Simulation simulation;
   private final Spans spans;
@@ -73,6 +78,14 @@ public final class Tracer implements Observer, ThreadObserver {
       carrier.observer = tracer;
       simulation.observe(Observer.both(simulation.observer(), tracer));
     }
+  }
+
+  /// Has the program that is about to start on this thread end as a hang, at this virtual time.
+  public static void stopAt(Simulation simulation, long nanos) {
+    Carrier carrier = Objects.requireNonNull(Carrier.current());
+    simulation
+        .queue()
+        .at(nanos, () -> carrier.fail("the run has not ended", new TimeoutException()));
   }
 
   /// Returns the tracer of the caller's run, or null if that is not traced.
@@ -138,8 +151,8 @@ public final class Tracer implements Observer, ThreadObserver {
   /// @param program the class of the run's `main`
   public void explain(String failure, List<Clue> hang, String threadDump, Class<?> program) {
     hasEnded = true;
-    exceptions.describe(
-        program, carrier.failure() instanceof Carrier.Failure it ? it.thrown() : null);
+    Carrier.Failure end = carrier.failure();
+    exceptions.describe(program, end != null ? end.thrown() : null);
     Cause cause = Cause.of(failure, blamed, hang, failure.isEmpty() ? List.of() : spans.all());
     simulation
         .observer()
@@ -214,6 +227,11 @@ public final class Tracer implements Observer, ThreadObserver {
   @Override
   public void stopped(SimProcess process) {
     onProcess(process, "stops");
+    outside(
+        () ->
+            preemptions.values().stream()
+                .filter(each -> each.lane().machine().equals(process.name()))
+                .forEach(Span::finish));
   }
 
   private void onProcess(SimProcess process, String text) {
@@ -225,10 +243,12 @@ public final class Tracer implements Observer, ThreadObserver {
     onThread(
         () -> {
           Caller caller = callers.current();
-          boolean isIdle =
-              caller.line() == null && caller.context() instanceof Span it && !it.isOpen();
+          Span context = caller.context();
+          boolean isIdle = caller.line() == null && context != null && !context.isOpen();
           String text =
-              "is preempted" + (OwnFrames.callerOfHook().isEmpty() ? " inside a library" : "");
+              "is preempted"
+                  + (OwnFrames.callerOfHook().isEmpty() ? " inside a library" : "")
+                  + (description.endsWith(UNTIL_TICK) ? UNTIL_TICK : "");
           preemptions.put(
               caller.lane().number(),
               spans.start(Kind.PREEMPTION, isIdle ? caller.within(null) : caller, text));
@@ -261,7 +281,8 @@ public final class Tracer implements Observer, ThreadObserver {
   public void onPoint(int site) {
     onThread(
         () -> {
-          if (preemptions.remove(callers.thread().number()) instanceof Span preemption) {
+          Span preemption = preemptions.remove(callers.thread().number());
+          if (preemption != null) {
             preemption.finish();
           }
           steps.onPoint(site);
