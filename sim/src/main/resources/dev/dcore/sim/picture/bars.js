@@ -54,7 +54,7 @@ class Bars {
     bars.forEach(bar => bar.wanted = this.pen.measureText(bar.label).width + 14);
     const place = (labelMax, gap) => edges.reduce((x, edge) => {
       const { bar, side } = edge;
-      const wanted = Math.min(bar.wanted, bar.span.decisive ? labelMax * 4 + 60 : bar.span.kind === 'call' ? labelMax * 3 : labelMax);
+      const wanted = Math.min(bar.wanted, bar.span.decisive ? labelMax * 6 + 80 : bar.span.kind === 'call' ? labelMax * 3 : labelMax);
       return edge.x = bar[side] = Math.max(x + gap, side === 'right' ? bar.left + wanted : 0);
     }, Bars.NAMES);
     const right = this.box.clientWidth - 18;

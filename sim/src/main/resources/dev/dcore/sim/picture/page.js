@@ -87,7 +87,7 @@ function showHead() {
 async function open() {
   run = new Run((await unpack($('data'))).split('\n'));
   const trace = new Trace(JSON.parse(await unpack($('spans'))), run.broken.map(i => run.text[i]).join(' '), (run.end + 1) * 1e3);
-  if (trace.spans.length > 0) {
+  if (trace.spans.length > 0 || trace.hasCause) {
     story = new Story(trace, markTab);
     $('views').hidden = false;
     $('tabs').firstElementChild.hidden = !trace.hasCause;
@@ -97,7 +97,8 @@ async function open() {
   showReplay();
   showHistory();
   listenToKeys();
-  showView(trace.hasCause && story ? 'cause' : trace.spans.some(span => span.parent) ? 'story' : 'timeline');
+  const hasRequests = trace.spans.some(span => span.parent);
+  showView(trace.hasCause ? 'cause' : hasRequests && run.broken.length === 0 ? 'story' : 'timeline');
   document.body.dataset.ready = 'yes';
 }
 

@@ -117,7 +117,7 @@ class Story {
     add(span.kind === 'lock_wait' ? 'held by' : 'concerns', span.link && link(span.link), span.link?.lane.thread);
     add('result', span.open ? 'unfinished at the end of the run' : span.result);
     add('returned', ...values(span.returned));
-    add('values', ...values(span.kind === 'statement' ? [] : span.arguments));
+    add('follow', ...values(span.kind === 'statement' ? [] : span.arguments));
     add('thread', `${span.caller.machine} ${span.caller.thread}`);
     add('session', isSession && `${span.lane.machine} ${span.lane.thread}`);
     add('at', `${seconds(span.start.nanos / 1e3, 6)} s`, duration > 0 && `, for ${took(duration)}`);

@@ -2,6 +2,9 @@
 class Trace {
   static HUES = 6;
 
+  /** Messages that cause each other can form an endless chain, which is cut into pieces of this length. */
+  static DEPTH_MAX = 16;
+
   /** This many equal requests are a poll. Two are more likely a retry. */
   static POLLS_MIN = 3;
 
@@ -9,15 +12,17 @@ class Trace {
   constructor({ spans, rows, clues, threadDump }, failure, endNanos) {
     const byId = new Map(spans.map(span => [span.id, span]));
     const lanes = new Map();
+    // Threads with the same name share a lane, as after a restart.
     const intern = ({ machine, name, number }) => {
-      const key = `${machine} ${name} ${number}`;
+      const key = `${machine} ${name} ${number === 0}`;
       return lanes.get(key) ?? lanes.set(key, { machine, thread: name === machine && number === 0 ? '' : name }).get(key);
     };
     for (const span of spans) {
       span.kind = span.kind.toLowerCase();
       span.lane = intern(span.lane);
       span.caller = span.caller ? intern(span.caller) : span.lane;
-      span.parent = byId.get(span.parent);
+      span.depth = ((byId.get(span.parent)?.depth ?? -1) + 1) % Trace.DEPTH_MAX;
+      span.parent = span.depth > 0 ? byId.get(span.parent) : undefined;
       span.root = span.parent?.root ?? span;
       span.link = byId.get(span.link);
       span.open = span.end === undefined;
@@ -52,7 +57,7 @@ class Trace {
     const [, verb, table] = span.kind === 'statement'
       && span.text.match(/^(select(?=.* from )|insert|update|delete)(?:(?<=update)|.*? from| into) ([\w."]+)/i) || [];
     if (!verb) {
-      return describe(span);
+      return describe(span) + (span.kind === 'preemption' && span.line ? ` at ${span.line}` : '');
     }
     const values = new Set([...span.arguments, ...span.returned].filter(each => this.mentioned.has(unquoted(each))));
     return [verb, table, ...values].join(' ');
@@ -108,9 +113,10 @@ function withArguments(span) {
     : span.text;
 }
 
-/** Describes a span in one line, without a query's long list of columns. */
+/** Describes a span in one line, without a query's long lists of columns and joins. */
 function describe(span) {
-  const text = withArguments(span).replace(/^(select )(?:(?! from ).){40,}/i, '$1…');
+  const text = withArguments(span).replace(/^(select )(?:(?! from ).){40,}/i, '$1…')
+    .replace(/^(select .+? from .+?)(?: left| inner)? join .{40,}?( where )/i, '$1 …$2');
   const result = span.result && span.result !== span.text ? ` → ${span.result}` : '';
   const rows = span.kind === 'statement' && span.returned.length > 0 ? ` (${span.returned.join(', ')})` : '';
   return (span.kind === 'lock_wait' ? 'waits for ' : '') + text + result + rows;

@@ -3,8 +3,8 @@
 /** Matches a quoted string, or a word with a digit that is no line, port, duration, count of rows, placeholder or SQL alias. */
 const VALUE = new RegExp([
   /(?<!\w)'(?:[^']|'')+'/,
-  /"[^"]+"(?!:)/,
-  /(?<=[?&]\w+=)[^&\s]+/,
+  /(?<![\w"])"[^"{}=]+"(?![:\w])/,
+  /(?<=[?&"]\w+=)[^&\s"]+/,
   /(?<![\w$#.-]|\w:|\d < |(?:SELECT|UPDATE|DELETE|INSERT|INSERT 0) )(?![a-z]+\d_\d)(?=[\w-]*\d)[\w-]+(?:\.\d+)*(?![\w-]|\.\w| m?s\b)/,
 ].map(each => each.source).join('|'), 'g');
 
@@ -34,7 +34,8 @@ function withValues(text) {
   let done = 0;
   for (const { 0: literal, index } of text.matchAll(VALUE)) {
     const isEncoded = text[index - 1] === '=' && !/^['"]/.test(literal);
-    parts.push(text.slice(done, index), valueLink(literal, isEncoded ? decoded(`v=${literal}`).slice(2) : undefined));
+    const value = isEncoded ? decoded(`v=${literal}`).slice(2) : unquoted(literal);
+    parts.push(text.slice(done, index), literal.includes('…') ? literal : valueLink(literal, value));
     done = index + literal.length;
   }
   return [...parts, text.slice(done)];
