@@ -78,16 +78,34 @@ class Screenshots {
     String bank = find("(?s)```java\n(.*?)```", tutorial);
     Files.writeString(directory.resolve("Bank.java"), bank.replaceFirst(".*job\\.ackIn.*\n", ""));
     String command = find("\\./dcore (sim run .* --report run.html)", tutorial);
+    saveReport(
+        command,
+        680,
+        "showView('timeline'); $('search').value = 'booked'; filter()",
+        "failing-run.png");
+  }
+
+  @Test
+  @Needs("postgres")
+  void lostUpdate() throws Exception {
+    Files.copy(Path.of("src/test/resources/pictures/Shop.java"), directory.resolve("Shop.java"));
+    var driver = Class.forName("org.postgresql.Driver").getProtectionDomain().getCodeSource();
+    Files.copy(Path.of(driver.getLocation().toURI()), directory.resolve("driver.jar"));
+    String command = "sim run Shop.java --class-path driver.jar --runs 4 --report run.html";
+    saveReport(command, 800, "showView('cause')", "lost-update.png");
+  }
+
+  private void saveReport(String command, int height, String script, String name) throws Exception {
     Dcore.Ended ended = new Dcore(directory).runProcess(command.split(" "));
     assertEquals(1, ended.exitCode(), ended::toString);
 
     try (Browser browser = Browser.start(directory)) {
       Browser.Tab tab =
-          browser.open(directory.resolve("run.html").toUri().toString(), WIDTH, 640, 2);
+          browser.open(directory.resolve("run.html").toUri().toString(), WIDTH, height, 2);
       tab.await("document.body.dataset.ready");
       style(tab);
-      tab.value("$('search').value = 'booked'; filter()");
-      save(tab, "failing-run.png");
+      tab.value(script);
+      save(tab, name);
     }
   }
 

@@ -9,10 +9,13 @@ import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.service.Trial;
 import dev.dcore.sim.story.Caveat;
+import dev.dcore.sim.story.RunEnded;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
@@ -21,20 +24,23 @@ import org.junit.jupiter.api.Test;
 /// Tests [History], [Register] and [Workload] in simulated runs.
 class HistoryTest {
   private final List<String> warnings = new ArrayList<>();
+  private final Map<String, Boolean> reached = new TreeMap<>();
 
   private Simulated.Outcome attempt(long seed, Simulated.Program main) {
-    Observer caveats =
+    Observer notes =
         new Observer() {
           @Override
           public void noted(TraceEvent event) {
             if (event instanceof Caveat) {
               warnings.add(withoutLines(event.name()));
+            } else if (event instanceof RunEnded end) {
+              reached.putAll(end.evidence().reached());
             }
           }
         };
     FaultChoice none = new FaultChoice(List.of(), FaultChoice.Strength.NONE);
     return Simulated.attempt(
-        new Trial(seed, 0, none, run -> run.observe(Observer.both(run.observer(), caveats))), main);
+        new Trial(seed, 0, none, run -> run.observe(Observer.both(run.observer(), notes))), main);
   }
 
   private String verdict(Simulated.Program main) {
@@ -137,6 +143,8 @@ class HistoryTest {
             "the history of \"unread\" proves nothing, because no call returned a value",
             "the history of \"cut\" has calls that were not checked: wait for them, and then return from main"),
         warnings);
+    assertEquals(false, reached.get("a call in the history of \"empty\" returns a value"));
+    assertEquals(true, reached.get("a call in the history of \"cut\" returns a value"));
   }
 
   @Test
