@@ -99,18 +99,18 @@ public final class Tracer implements Observer, ThreadObserver {
   /// @return null if the run is not traced
   public static @Nullable Span startCall(String text) {
     Tracer tracer = current();
-    if (tracer == null || !tracer.isOnThread()) {
+    if (tracer == null || !tracer.mayRunUserCode()) {
       return null;
     }
     Span call = tracer.carrier.really(() -> tracer.start(Kind.CALL, text, Words.in(text).toList()));
-    tracer.onThread(() -> tracer.callers.enter(call));
+    tracer.outside(() -> tracer.callers.enter(call));
     return call;
   }
 
   public static void finishCall(@Nullable Span call, String result, boolean failed) {
     Tracer tracer = current();
-    if (tracer != null && call != null) {
-      tracer.onThread(
+    if (tracer != null && call != null && tracer.mayRunUserCode()) {
+      tracer.outside(
           () -> {
             call.finish(result, Words.in(result).toList(), failed);
             tracer.callers.enter(call.parent());
@@ -159,12 +159,16 @@ public final class Tracer implements Observer, ThreadObserver {
         .noted(new Explanation(cause.clues(), cause.rows(), spans.all(), threadDump));
   }
 
-  /// Whether the caller is a thread of the user's program.
-  private boolean isOnThread() {
+  /// Whether the caller is a thread that may run the user's code, if only as a node's handler.
+  private boolean mayRunUserCode() {
     return !hasEnded
         && carrier.where() == Where.THREAD
-        && !callers.thread().isOfNode()
         && !realServers.contains(carrier.home().name());
+  }
+
+  /// Whether the caller is a thread of the user's program.
+  private boolean isOnThread() {
+    return mayRunUserCode() && !callers.thread().isOfNode();
   }
 
   private void onThread(Runnable work) {
@@ -261,7 +265,9 @@ public final class Tracer implements Observer, ThreadObserver {
 
   @Override
   public void printed(String line) {
-    onThread(() -> start(Kind.OUTPUT, line, Words.in(line).toList()).finish());
+    if (mayRunUserCode()) {
+      outside(() -> start(Kind.OUTPUT, line, Words.in(line).toList()).finish());
+    }
   }
 
   @Override

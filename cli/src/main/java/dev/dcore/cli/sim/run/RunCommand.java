@@ -402,7 +402,9 @@ public final class RunCommand implements Callable<Integer> {
 
   /// The explanation to print if there is no run to shrink or to report.
   private static String whyNoRun(Summary summary) {
-    return summary.passed() ? "no run failed" : "the failing run timed out or is not reproducible";
+    return summary.findings().failed() == 0 && summary.findings().nondeterminism() == null
+        ? "no run failed"
+        : "the failing run timed out or is not reproducible";
   }
 
   private void writeReport(Summary summary) throws CommandFailed {
