@@ -81,12 +81,12 @@ class Screenshots {
     saveReport(
         command,
         680,
-        "showView('timeline'); $('search').value = 'booked'; filter()",
+        "$('search').value = 'booked'; filter()",
         "failing-run.png");
   }
 
   @Test
-  @Needs("postgres")
+  @Needs({"postgresql", "gcc", "libc6-dev"})
   void lostUpdate() throws Exception {
     Files.copy(Path.of("src/test/resources/pictures/Shop.java"), directory.resolve("Shop.java"));
     var driver = Class.forName("org.postgresql.Driver").getProtectionDomain().getCodeSource();
@@ -98,6 +98,7 @@ class Screenshots {
   private void saveReport(String command, int height, String script, String name) throws Exception {
     Dcore.Ended ended = new Dcore(directory).runProcess(command.split(" "));
     assertEquals(1, ended.exitCode(), ended::toString);
+    assertTrue(Files.exists(directory.resolve("run.html")), ended::toString);
 
     try (Browser browser = Browser.start(directory)) {
       Browser.Tab tab =

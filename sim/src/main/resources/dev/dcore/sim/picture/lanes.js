@@ -104,6 +104,7 @@ class Lanes {
     pen.clip();
     this.paintSpans();
     this.paintMoments();
+    this.paintLabels();
     this.paintOutput();
     this.paintMessageNames();
     this.paintBroken();
@@ -148,13 +149,14 @@ class Lanes {
         pen.fillRect(begin, y - thick / 2, 2, thick);
       }
     }
-    const told = seen.filter(i => run.kind[i] !== BROKEN && !run.isBeforeStart(i));
-    this.paintLabels(told, thick, right);
   }
 
   /** Labels the periods where there is room: faults above their lane, and leadership below. */
-  paintLabels(seen, thick, right) {
+  paintLabels() {
     const { run } = this;
+    const seen = run.spans.filter(i => this.visible(i) && run.kind[i] !== BROKEN && !run.isBeforeStart(i));
+    const thick = Math.min(this.lane * 0.7, 30);
+    const right = this.box.clientWidth;
     const taken = new Map();
     for (const i of seen.reverse()) {
       const leads = run.kind[i] === LEADER;

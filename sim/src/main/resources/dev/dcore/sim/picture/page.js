@@ -15,6 +15,14 @@ function showView(name) {
   }
 }
 
+/** What dcore's nodes do has no spans, so a run with nodes opens with its cause only if there is a clue. */
+function firstView(trace) {
+  if (trace.clues.length === 0 && run.protocol.includes('Swim')) {
+    return 'timeline';
+  }
+  return trace.hasCause ? 'cause' : trace.spans.some(span => span.parent) ? 'story' : 'timeline';
+}
+
 function markTab(name) {
   document.body.dataset.view = name;
   for (const tab of $('tabs').children) {
@@ -97,8 +105,7 @@ async function open() {
   showReplay();
   showHistory();
   listenToKeys();
-  const hasRequests = trace.spans.some(span => span.parent);
-  showView(trace.hasCause ? 'cause' : hasRequests && run.broken.length === 0 ? 'story' : 'timeline');
+  showView(firstView(trace));
   document.body.dataset.ready = 'yes';
 }
 
