@@ -92,7 +92,7 @@ class Screenshots {
     var driver = Class.forName("org.postgresql.Driver").getProtectionDomain().getCodeSource();
     Files.copy(Path.of(driver.getLocation().toURI()), directory.resolve("driver.jar"));
     String command = "sim run Shop.java --class-path driver.jar --runs 4 --report run.html";
-    saveReport(command, 800, "showView('cause')", "lost-update.png");
+    saveReport(command, 572, "showView('cause')", "lost-update.png");
   }
 
   private void saveReport(String command, int height, String script, String name) throws Exception {

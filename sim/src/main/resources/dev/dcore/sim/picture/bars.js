@@ -11,7 +11,6 @@ class Bars {
   static HEIGHT = 19;
   static GAP = 5;
   static LABEL_MIN = 48;
-  static TICK = 80;
 
   constructor(box, trace, choose) {
     Object.assign(this, { box, trace, choose, pen: document.createElement('canvas').getContext('2d') });
@@ -112,17 +111,18 @@ class Bars {
     return this.bars.get(ancestors(span).find(outer => outer.lane !== span.lane && this.bars.has(outer)));
   }
 
+  /** Labels the times where there is room, beginning with those after the longest pauses. */
   ticks(edges) {
-    const ticks = [];
-    let free = 0;
-    for (const { x, nanos } of edges) {
+    const pauses = edges.map((edge, i) => ({ ...edge, pause: edge.nanos - (edges[i - 1]?.nanos ?? -Infinity) }));
+    const taken = new Map();
+    for (const { x, nanos } of pauses.sort((a, b) => b.pause - a.pause)) {
       const text = `${seconds(nanos / 1e3)} s`;
-      if (x >= free && x + Bars.TICK <= edges.at(-1).x + 16 && text !== ticks.at(-1)?.textContent) {
-        ticks.push(element('time', text));
-        ticks.at(-1).style.left = `${x}px`;
-        free = x + Math.max(Bars.TICK, this.pen.measureText(text).width + 12);
+      const end = x + this.pen.measureText(text).width + 16;
+      if (!taken.has(text) && end <= edges.at(-1).x + 16 && [...taken.values()].every(other => other.end < x || end < other.x)) {
+        taken.set(text, { x, end });
       }
     }
+    const ticks = [...taken].map(([text, { x }]) => element('time', text, { style: `left: ${x}px` }));
     return ticks.length > 0 ? [element('small', 'in order, not to scale'), ...ticks] : [];
   }
 

@@ -35,7 +35,7 @@ class List {
     const row = this.wraps && box.firstElementChild.children[index];
     const [top, height] = row ? [row.offsetTop, row.offsetHeight] : [index * List.ROW, List.ROW];
     if (top < box.scrollTop || top + height > box.scrollTop + box.clientHeight) {
-      box.scrollTop = top - box.clientHeight * 0.6;
+      box.scrollTop = top - Math.floor(box.clientHeight * 0.6 / height) * height;
     }
     this.draw();
   }
