@@ -47,7 +47,8 @@ final class Activity {
     Map<Span, Activity> byRoot = new TreeMap<>();
     Map<Lane, Activity> rounds = new LinkedHashMap<>();
     for (Span span : spans) {
-      if (span.kind() == Kind.FAULT || span.kind() == Kind.PROCESS) {
+      boolean isHandled = span.kind() == Kind.DEATH && !span.hasFailed();
+      if (span.kind() == Kind.FAULT || span.kind() == Kind.PROCESS || isHandled) {
         continue;
       }
       Span root = span.root();

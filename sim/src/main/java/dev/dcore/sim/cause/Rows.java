@@ -174,7 +174,7 @@ final class Rows {
                   span,
                   thread(span) + text + (span.isOpen() ? "" : ", for " + Phrases.duration(span))));
       case STEPS -> List.of(atStart(span, thread(span) + text));
-      case DEATH -> span.hasFailed() ? List.of(atStart(span, "fails: " + text)) : List.of();
+      case DEATH -> List.of(atStart(span, "fails: " + text));
       case FAULT -> List.of(atStart(span, text.replaceAll("(?<=:\\d{1,6}) from ", " < ")));
       case FILE, ERROR, PROCESS -> List.of(atStart(span, text));
     };

@@ -135,6 +135,7 @@ final class CauseTest {
     for (int i = 0; i < 50; i++) {
       new Request("GET /ready").replies();
     }
+    spans.start(Kind.DEATH, Caller.on("main"), "the failure itself").finish();
 
     assertEquals(List.of(50), cause("never ready").rows().stream().map(Row::times).toList());
   }
