@@ -249,7 +249,7 @@ final class Rows {
 
   /// Returns the rows in order, with a letter for each activity.
   List<Row> labelled() {
-    List<@Nullable Activity> order =
+    List<Activity> order =
         entries.values().stream().map(Entry::activity).filter(Objects::nonNull).distinct().toList();
     List<Row> rows = new ArrayList<>();
     for (Entry entry : entries.values()) {

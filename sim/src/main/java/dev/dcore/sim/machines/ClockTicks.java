@@ -4,6 +4,7 @@ import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.tracing.Tracer;
+import java.time.temporal.ChronoField;
 import java.util.Objects;
 import java.util.function.Supplier;
 
@@ -64,7 +65,7 @@ final class ClockTicks {
         .preempted(
             process.machine == null ? null : process.machine.process,
             ShownText.of("preempts \"" + thread + "\" at " + location + Tracer.UNTIL_TICK));
-    return TICK_NANOS - process.now().getNano() % TICK_NANOS;
+    return TICK_NANOS - process.now().getLong(ChronoField.NANO_OF_SECOND) % TICK_NANOS;
   }
 
   /// A plain `main` has no JVM of its own, and may rely on exact virtual durations.
