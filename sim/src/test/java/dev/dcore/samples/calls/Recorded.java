@@ -11,12 +11,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class Recorded {
   private Recorded() {}
 
-  /// A model without locks, which the threads take turns to check.
+  /// A model without locks, which all threads run. If the detector saw that, `uses` would race.
   static final class Counter {
     private static final List<Integer> STEP = List.of(1);
+    static int uses;
     private int count;
 
     int next() {
+      uses++;
       count += STEP.getFirst();
       return count;
     }
@@ -70,7 +72,7 @@ public final class Recorded {
   record Order(int count, List<Size> sizes) {}
 
   /// Begins a write that never returns, or reads the order with the given count.
-  public static final class Process {
+  public static final class OneCall {
     public static void main(String[] arguments) throws Exception {
       @SuppressWarnings("unchecked")
       Register<Order> register = Simulated.shared("order", Register.class);

@@ -199,9 +199,9 @@ class HistoryTest {
         verdict(
             () -> {
               Simulated.share("order", Register.of("order", "none"));
-              Simulated.machine("a").start(Recorded.Process.class, "write", "1").awaitExit();
-              Simulated.machine("b").start(Recorded.Process.class, "read", "1").awaitExit();
-              Simulated.machine("c").start(Recorded.Process.class, "read", "2").awaitExit();
+              Simulated.machine("a").start(Recorded.OneCall.class, "write", "1").awaitExit();
+              Simulated.machine("b").start(Recorded.OneCall.class, "read", "1").awaitExit();
+              Simulated.machine("c").start(Recorded.OneCall.class, "read", "2").awaitExit();
             });
 
     assertTrue(verdict.matches(".*read returns Order.count=2.*count=1.*\\(Recorded\\)"), verdict);
