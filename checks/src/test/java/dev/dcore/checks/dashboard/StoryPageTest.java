@@ -188,7 +188,7 @@ class StoryPageTest {
       assertEquals(
           List.of(),
           tab.value(
-              "['.bar:not(:empty), #bars time, .lane p > *', '#steps p > *'].flatMap(overprinted)"));
+              "['.bar:not(.frame), #bars time, .lane p > *', '#steps p > *'].flatMap(overprinted)"));
       assertHolds("document.documentElement.scrollWidth <= innerWidth");
     }
   }
