@@ -3,6 +3,8 @@ package dev.dcore.sim.machines;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.runtime.Preemption;
+import dev.dcore.sim.tracing.Tracer;
+import java.time.temporal.ChronoField;
 import java.util.Objects;
 import java.util.function.Supplier;
 
@@ -20,7 +22,7 @@ final class ClockTicks {
 
   private final Incarnation process;
   private final World world;
-  private final IntTable<Site> sites;
+  private IntTable<Site> sites;
 
   /// The turn in which the process last read the clock.
   private long lastTurn = -1;
@@ -31,6 +33,10 @@ final class ClockTicks {
   ClockTicks(Incarnation process, String name) {
     this.process = process;
     this.world = process.world;
+    drawAs(name);
+  }
+
+  void drawAs(String name) {
     Choices ticks = world.simulation().choices("world").of(name).of("clock-ticks");
     this.sites = new IntTable<>(id -> new Site(id, ticks.choice(Integer.toUnsignedString(id))));
   }
@@ -58,8 +64,8 @@ final class ClockTicks {
         .observer()
         .preempted(
             process.machine == null ? null : process.machine.process,
-            ShownText.of("preempts \"" + thread + "\" at " + location + " until the clock ticks"));
-    return TICK_NANOS - process.now().getNano() % TICK_NANOS;
+            ShownText.of("preempts \"" + thread + "\" at " + location + Tracer.UNTIL_TICK));
+    return TICK_NANOS - process.now().getLong(ChronoField.NANO_OF_SECOND) % TICK_NANOS;
   }
 
   /// A plain `main` has no JVM of its own, and may rely on exact virtual durations.

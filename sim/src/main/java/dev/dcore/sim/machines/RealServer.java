@@ -4,9 +4,13 @@ import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.evidence.Count;
 import dev.dcore.sim.sockets.Connection;
+import dev.dcore.sim.spans.Lane;
+import dev.dcore.sim.spans.SessionSpans;
 import dev.dcore.sim.story.Unexplored;
 import dev.dcore.sim.threads.Order;
 import dev.dcore.sim.threads.RealThread;
+import dev.dcore.sim.tracing.Tracer;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Arrays;
 import java.util.Map;
@@ -29,6 +33,10 @@ public final class RealServer {
     this.world = world;
     this.machine = machine;
     this.thread = new RealThread(world.carrier());
+    Tracer tracer = Tracer.current();
+    if (tracer != null) {
+      tracer.onRealServer(machine.process.name());
+    }
     world.programFaults().aimed().addDatabase(machine.process);
   }
 
@@ -112,8 +120,17 @@ public final class RealServer {
   }
 
   /// Returns the client's host name. This bypasses DNS, so DNS faults cannot affect it.
-  public String hostOf(SocketAddress client) {
-    return connectionOf(client).map(Connection::clientHost).orElse("a client");
+  public String hostOf(InetSocketAddress client) {
+    return client.getAddress().isLoopbackAddress()
+        ? machine.process.name()
+        : world.network().nameOf(client.getAddress()).orElse("a client");
+  }
+
+  /// Returns the receiver of a new session's statements. Use it outside [#call].
+  ///
+  /// @param name such as `orders #1`
+  public SessionSpans session(InetSocketAddress client, String name) {
+    return world.waits().session(new Lane(machine.process.name(), name, 0), client, hostOf(client));
   }
 
   /// Adds a reply to the run's trace hash, so that a nondeterministic server is detected.
