@@ -35,11 +35,11 @@ import org.jspecify.annotations.Nullable;
 /// Invariant: a contender becomes a holder only when fewer than `permits` competing keys are older
 /// than its own.
 ///
-/// After waiting, a contender must also check that its own key still exists. If the key were gone,
-/// the next contender could take the lock at the same time. Normally the check is a read. The first
-/// waiter in a queue avoids that read: it watches the whole queue instead of just its predecessor,
-/// so it would have seen the deletion of its own key. This shortcut is used only after a short wait
-/// ([#WATCH_TRUST_NANOS]).
+/// Unless the transaction that creates its key finds the lock free, a contender must also check
+/// that this key still exists. If the key were gone, the next contender could take the lock at the
+/// same time. Normally the check is a read. The first waiter in a queue avoids that read: it
+/// watches the whole queue instead of just its predecessor, so it would have seen the deletion of
+/// its own key. This shortcut is used only after a short wait ([#WATCH_TRUST_NANOS]).
 ///
 /// Enqueueing is idempotent, so it is retried when its outcome is unknown. But a delayed request
 /// could create the key after the contender has given up, and block the queue until the session
@@ -439,9 +439,9 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
     List<KvItem> ahead =
         found.items().stream().filter(item -> item.createRevision() < createRevision).toList();
     if (ahead.size() < place.permits() && !found.more()) {
-      // If the key has been in the queue for a while, it may have been deleted, so confirm that it
-      // exists. That is the case after a wait, and possibly after a retried enqueue.
-      if (waited || (place.looks() && state == State.READING)) {
+      // Only the transaction that created the key proves that it has not been deleted.
+      boolean mayBeDeleted = state == State.READING;
+      if (mayBeDeleted) {
         confirm(nowNanos, effects);
       } else {
         hold(nowNanos, effects);

@@ -125,6 +125,19 @@ final class ClaimTest {
   }
 
   @Test
+  void aSeparateFirstReadOfTheQueueDoesNotProveThatItsKeyStayed() {
+    KeyRange queue = KeyRange.ofPrefix(Bytes.utf8("q/w/"));
+    claim = new Claim(new Claim.Place(OWN, Bytes.utf8("guard"), OWN, queue, 1, lease, false), 0);
+    claim.step(0, new HolderInput.Begin(), effects::add);
+    var enqueue = (HolderEffect.Execute) effects.remove();
+    KvAnswer created = keys.execute(0, enqueue.command());
+    write(KvOp.Delete.of(OWN));
+    step(new HolderInput.Answered(enqueue.request(), created));
+
+    assertEquals(List.of("read", "read", "ended"), done);
+  }
+
+  @Test
   void aWaiterWhoseKeyWasDeletedLetsNoLateRequestCreateItAgain() {
     write(new KvOp.Put(HOLDER, HOLDER));
     KvMutation late = timeOutEnqueue();

@@ -67,10 +67,7 @@ final class LockUsers {
 
   void run(Map<String, Object> figures) throws NodeFailed, InterruptedException {
     site.start(programs, this::launch);
-    // Delete waiting contenders' keys only if the server can read and write in one transaction.
-    // Otherwise a contender writes its key and reads the queue in two steps, and a deletion between
-    // those steps is unsafe. The manual documents this limitation for ZooKeeper.
-    if (site.hasFaults() && site.readsInWrites) {
+    if (site.hasFaults()) {
       Choice victim = site.choices.choice("evicted");
       site.repeat("evict", EVICT_MEAN_NANOS, () -> evict(victim));
     }

@@ -54,10 +54,10 @@ class ContentionMutantsTest {
               "return true;",
               49),
           new Mutant(
-              "first-read-of-the-queue-vouches-for-the-key-on-every-store",
+              "first-read-of-the-queue-vouches-for-the-key",
               CLAIM,
-              "if (waited || (place.looks() && state == State.READING)) {",
-              "if (waited) {",
+              "boolean mayBeDeleted = state == State.READING;",
+              "boolean mayBeDeleted = waited;",
               238),
           new Mutant(
               "repeated-request-makes-another-place",
