@@ -17,8 +17,8 @@ import dev.dcore.kernel.service.DurableKeys.Edit;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Service;
+import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.transport.MalformedFrame;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -70,7 +70,7 @@ public final class Courier implements Service {
   public record Read(String channel, KeyRange range, int limit) implements Question<List<Entry>> {
     /// Reads a single key.
     public static Read ofKey(String channel, byte[] key) {
-      return new Read(channel, new KeyRange(key, Arrays.copyOf(key, key.length + 1)), 1);
+      return new Read(channel, KvOp.only(key), 1);
     }
   }
 

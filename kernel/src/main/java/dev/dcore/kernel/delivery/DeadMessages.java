@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// A dead letter is *unsure* while it is unknown whether the receiver handled it. Each letter
 /// belongs to a *route*, the outbox's state for one receiver and channel.
 final class DeadMessages {
+  static final String OLDER_COPY =
+      "the sender's files are an older copy, and the receiver is already past this message number:"
+          + " if the message was sent before that copy was restored, it may have been handled";
+
   private static final byte[] EMPTY_VALUE = {};
 
   /// The in-memory summary of a dead letter. The message itself is read from storage when needed.
@@ -80,7 +84,8 @@ final class DeadMessages {
 
   /// Updates a route's unsure dead letters from a receipt, in which the receiver reports the last
   /// message that it handled. Letters that were handled are deleted. The others stop being unsure,
-  /// unless the receiver is still busy and may yet handle them.
+  /// unless the receiver is still busy and may yet handle them. If the files are an older copy, the
+  /// receipt does not prove that a letter was handled, so the letter stays.
   ///
   /// @return the edits that persist the result
   List<Edit> settle(Route route, Receipt receipt) {
@@ -91,11 +96,24 @@ final class DeadMessages {
         route.unsure.remove(number);
         edits.add(OutboxKeys.delete(UNSURE, number));
       }
-      if (handled && remove(number) != null) {
+      if (number <= route.reused) {
+        blameOlderCopy(route, number);
+      } else if (handled && remove(number) != null) {
         edits.add(OutboxKeys.delete(DEAD, number));
       }
     }
     return edits;
+  }
+
+  /// Replaces a letter's reason. Each letter gets a write of its own, because it may fill one.
+  private void blameOlderCopy(Route route, long number) {
+    byte[] saved = keys.get(DEAD, number);
+    if (saved != null && remove(number) != null) {
+      KeptMessages letter = KeptMessages.read(saved);
+      List<Edit> edits = new ArrayList<>();
+      add(route, letter.with(letter.items(), OLDER_COPY), false, edits);
+      keys.write(edits, _ -> {});
+    }
   }
 
   long bytes() {

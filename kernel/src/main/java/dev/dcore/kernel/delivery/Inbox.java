@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```text
 /// key                                        value
-/// w sender:16 channel:length+text to:text    the number of the last handled message
+/// w sender:16 channel:length+text to:text    the number of the last handled message, then its
+///                                            generation unless that is 0
 /// k channel:length+text key                  a value written by the channel's handlers
 /// ```
 final class Inbox {
@@ -56,6 +57,9 @@ final class Inbox {
     long turn;
     // The number of the last message that was handled and saved.
     long handled;
+    // The highest generation that was handled and saved, and that of the latest arrival.
+    long generation;
+    long arrivedGeneration;
 
     /// The id of the arrival that the application is handling, or 0 if there is none.
     long ticket;
@@ -70,10 +74,12 @@ final class Inbox {
     // Replies to the latest shipment; null once the reply has been sent.
     @Nullable Consumer<Outcome> reply;
 
-    RouteState(byte[] key, String channel, long handled) {
+    RouteState(byte[] key, String channel, byte @Nullable [] saved) {
       this.key = key;
       this.channel = channel;
-      this.handled = handled;
+      this.handled = saved == null ? 0 : Bytes.getLong(saved, 0);
+      this.generation =
+          saved == null || saved.length == Long.BYTES ? 0 : Bytes.getLong(saved, Long.BYTES);
     }
   }
 
@@ -160,6 +166,7 @@ final class Inbox {
       return;
     }
     route.ticket = ++lastTicket;
+    route.arrivedGeneration = shipment.generation();
     routesByTicket.put(route.ticket, route);
     timers.set(route.ticket, RECEIPT_NANOS);
     List<Item> unhandled = items.subList(first, route.full ? first + 1 : items.size());
@@ -186,8 +193,7 @@ final class Inbox {
   private RouteState loadRoute(RouteId name) {
     byte[] routeName = Bytes.utf8(name.channel().length() + " " + name.channel() + name.to());
     byte[] key = Bytes.joined(senderPrefix(name.sender()), routeName);
-    byte[] handled = keys.read().get(key);
-    return new RouteState(key, name.channel(), handled == null ? 0 : Bytes.getLong(handled, 0));
+    return new RouteState(key, name.channel(), keys.read().get(key));
   }
 
   /// Saves the application's progress on an arrival.
@@ -224,14 +230,17 @@ final class Inbox {
     }
     valueBytes += growth;
     long through = Math.max(route.handled, handled.through());
+    long generation = Math.max(route.generation, route.arrivedGeneration);
     byte[] number = Bytes.ofLong(through);
-    edits.add(new Edit(route.key, number));
+    byte[] progress = generation == 0 ? number : Bytes.joined(number, Bytes.ofLong(generation));
+    edits.add(new Edit(route.key, progress));
     keys.write(
         edits,
         failure -> {
           storageFailure = failure.isEmpty() ? null : failure;
           if (failure.isEmpty()) {
             route.handled = through;
+            route.generation = generation;
             end(route, handled);
           }
           saved.accept(failure);
@@ -243,7 +252,14 @@ final class Inbox {
   private void refuse(RouteState route, long number, String reason) {
     release(route);
     answer(
-        route, new Receipt(route.handled, false, route.single ? number : 0, reason, route.single));
+        route,
+        new Receipt(
+            route.handled,
+            false,
+            route.single ? number : 0,
+            reason,
+            route.single,
+            route.generation));
   }
 
   private void end(RouteState route, Courier.Handled handled) {
@@ -262,7 +278,9 @@ final class Inbox {
   /// Sends a receipt. `failed` is the number of the message whose handler failed. If none did, it
   /// is 0 and the reason is empty.
   private static void answer(RouteState route, long failed, String reason) {
-    answer(route, new Receipt(route.handled, route.ticket != 0, failed, reason, false));
+    answer(
+        route,
+        new Receipt(route.handled, route.ticket != 0, failed, reason, false, route.generation));
   }
 
   private static void answer(RouteState route, Receipt receipt) {

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 /// The first shipment after this node starts is also a probe, for two reasons. First, a stored
 /// batch is deleted only as a whole, so part of it may already have been handled. Second, the
 /// receipt reveals whether the data directory was replaced by an older copy: the receiver then
-/// reports message numbers that this node has no record of sending.
+/// reports a message number or a [generation][Route#generation] that this node has no record of.
 ///
 /// A member can be addressed by name or by id, so it has two routes per channel. To preserve order,
 /// only the route with the lower pending message number may send.
@@ -74,10 +74,6 @@ final class Outbox {
 
   /// A message becomes a dead letter after this many handler failures: about 20 s with backoff.
   private static final int FAILURES_MAX = 10;
-
-  private static final String REUSED =
-      "the sender's files are an older copy, and the receiver has already handled this message"
-          + " number: retry the message only if it was sent after that copy was restored";
 
   private final Host host;
   private final OutboxKeys keys;
@@ -178,7 +174,7 @@ final class Outbox {
   void forget(Set<String> receivers) {
     forgotten.addAll(receivers);
     routes.values().removeIf(route -> forgotten.contains(route.name.to()) && route.isUnused());
-    keys.deleteLimits(name -> forgotten.contains(name.to()) && !routes.containsKey(name));
+    keys.deleteRoutes(name -> forgotten.contains(name.to()) && !routes.containsKey(name));
     forgotten.retainAll(new TreeSet<>(routes.keySet().stream().map(Route.Name::to).toList()));
   }
 
@@ -365,6 +361,11 @@ final class Outbox {
       write(route, List.of(OutboxKeys.liftLimit(route.name)), () -> {});
       return;
     }
+    if (!route.needsProbe && route.generation % 2 == 1) {
+      route.generation++;
+      write(route, List.of(OutboxKeys.putGeneration(route)), () -> {});
+      return;
+    }
     route.inFlight = true;
     byte[] messages = route.needsProbe ? NOTHING : gather(route, sendLimit);
     Shipment shipment =
@@ -374,7 +375,8 @@ final class Outbox {
             ++shipmentSequence,
             route.next(),
             route.failures,
-            messages);
+            messages,
+            route.generation);
     host.call(
         to.id(),
         Courier.SUBJECT,
@@ -420,12 +422,16 @@ final class Outbox {
       return;
     }
     route.lastError = receipt.reason().isEmpty() ? null : receipt.reason();
-    if (receipt.handled() > Math.max(route.highest, route.reused)) {
-      route.reused = receipt.handled();
+    boolean missedDeadLetters = receipt.generation() > route.generation;
+    if (missedDeadLetters || receipt.handled() > Math.max(route.highest, route.reused)) {
+      route.reused = Math.max(route.reused, receipt.handled());
       keys.skipThrough(route.reused);
       giveUpReused(route);
     }
     settle(route, receipt);
+    if (missedDeadLetters && !receipt.busy()) {
+      route.generation = receipt.generation() | 1;
+    }
     route.needsProbe = receipt.busy();
     if (receipt.failed() > 0 && receipt.failed() == route.next()) {
       route.failures++;
@@ -504,13 +510,13 @@ final class Outbox {
         });
   }
 
-  /// Turns pending messages into dead letters if the receiver has already handled their numbers.
-  /// That happens after the data directory was replaced by an older copy. The receiver would drop
-  /// these messages as duplicates, and they would appear to have been handled.
+  /// Turns pending messages into dead letters if the receiver is already past their numbers. That
+  /// happens after the data directory was replaced by an older copy. The receiver would drop these
+  /// messages as duplicates, and they would appear to have been handled.
   private void giveUpReused(Route route) {
     for (Batch batch : List.copyOf(route.waiting.headMap(route.reused, true).values())) {
       if (batch.next <= route.reused) {
-        giveUp(batch, Math.min(batch.last, route.reused), REUSED, false);
+        giveUp(batch, Math.min(batch.last, route.reused), DeadMessages.OLDER_COPY, false);
       }
     }
   }
@@ -539,6 +545,8 @@ final class Outbox {
     byte[] saved = Invariant.present(keys.get(WAITING, batch.key), "a pending batch is missing");
     KeptMessages messages = KeptMessages.read(saved);
     List<Edit> edits = new ArrayList<>();
+    route.generation |= 1;
+    edits.add(OutboxKeys.putGeneration(route));
     List<Long> numbers = new ArrayList<>();
     List<Item> rest = new ArrayList<>();
     for (Item item : messages.items()) {
@@ -592,7 +600,8 @@ final class Outbox {
   }
 
   private Route route(Route.Name name) {
-    return routes.computeIfAbsent(name, _ -> new Route(name, keys.sentBefore(name)));
+    return routes.computeIfAbsent(
+        name, _ -> new Route(name, keys.sentBefore(name), keys.generation(name)));
   }
 
   private @Nullable Member member(String nameOrId) {

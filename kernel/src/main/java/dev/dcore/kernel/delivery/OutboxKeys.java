@@ -15,6 +15,8 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// u number  marks a dead letter that the receiver may have handled
 /// s route   the route's limit: no message with a higher number was sent on it
 /// s         the limit of routes without their own key; files of release 0.2 lack it
+/// g route   the route's generation; 0 if missing
+/// x number  the first of the skipped numbers that end with this one
 /// ```
 ///
 /// Messages that arrive during a write are saved together in the next write (group commit). Those
@@ -50,6 +54,8 @@ final class OutboxKeys {
   static final byte DEAD = 'd';
   static final byte UNSURE = 'u';
 
+  private static final byte SKIPPED = 'x';
+  private static final byte[] GENERATION = {'g'};
   private static final byte[] EPOCH = {'e'};
   private static final byte[] LAST = {'n'};
   private static final byte[] SENT = {'s'};
@@ -114,6 +120,10 @@ final class OutboxKeys {
   private final DurableKeys keys;
   private final Consumer<List<KeptMessages>> onBatchesSaved;
   private final Deque<Unsaved> unsaved = new ArrayDeque<>();
+
+  /// Maps the last number of each range that [#skipThrough] has skipped to its first.
+  private final NavigableMap<Long, Long> skipped = new TreeMap<>();
+
   private boolean saving;
   private long epoch;
   private long last;
@@ -140,6 +150,9 @@ final class OutboxKeys {
       last = Bytes.getLong(number, 0);
     }
     lastNumberAtStartup = last;
+    for (Entry each : list(SKIPPED, 0, Integer.MAX_VALUE)) {
+      skipped.put(number(each), Bytes.getLong(each.value(), 0));
+    }
     lowerLimits();
   }
 
@@ -171,7 +184,7 @@ final class OutboxKeys {
   /// Returns the highest message number that this node may have sent on a route before its last
   /// restart.
   long sentBefore(Route.Name route) {
-    byte[] routeLimit = keys.read().get(limitKey(route));
+    byte[] routeLimit = keys.read().get(routeKey(SENT, route));
     byte[] saved = routeLimit == null ? keys.read().get(SENT) : routeLimit;
     // Cap the result, because the write that lowered the limit at startup may not be visible yet.
     return saved == null
@@ -181,38 +194,59 @@ final class OutboxKeys {
 
   /// Returns an edit that sets the route's limit to infinity until the node restarts.
   static Edit liftLimit(Route.Name route) {
-    return new Edit(limitKey(route), Bytes.ofLong(UNLIMITED));
+    return new Edit(routeKey(SENT, route), Bytes.ofLong(UNLIMITED));
   }
 
-  void deleteLimits(Predicate<Route.Name> obsolete) {
-    KeyRange limits = KeyRange.ofPrefix(SENT).after(SENT);
-    for (Entry each : keys.read().list(limits, Integer.MAX_VALUE, OrderedView.Order.ASCENDING)) {
+  long generation(Route.Name route) {
+    byte[] saved = keys.read().get(routeKey(GENERATION, route));
+    return saved == null ? 0 : Bytes.getLong(saved, 0);
+  }
+
+  static Edit putGeneration(Route route) {
+    return new Edit(routeKey(GENERATION, route.name), Bytes.ofLong(route.generation));
+  }
+
+  void deleteRoutes(Predicate<Route.Name> obsolete) {
+    deleteRoutes(SENT, obsolete);
+    deleteRoutes(GENERATION, obsolete);
+  }
+
+  private void deleteRoutes(byte[] kind, Predicate<Route.Name> obsolete) {
+    KeyRange routes = KeyRange.ofPrefix(kind).after(kind);
+    for (Entry each : keys.read().list(routes, Integer.MAX_VALUE, OrderedView.Order.ASCENDING)) {
       if (obsolete.test(routeOf(each.key()))) {
         write(List.of(new Edit(each.key(), null)), _ -> {});
       }
     }
   }
 
-  private static Route.Name routeOf(byte[] limitKey) {
-    String text = new String(limitKey, StandardCharsets.UTF_8);
+  private static Route.Name routeOf(byte[] routeKey) {
+    String text = new String(routeKey, StandardCharsets.UTF_8);
     int start = text.indexOf(' ') + 1;
     int end = start + Integer.parseInt(text.substring(SENT.length, start - 1));
     return new Route.Name(text.substring(start, end), text.substring(end));
   }
 
-  private static byte[] limitKey(Route.Name route) {
+  private static byte[] routeKey(byte[] kind, Route.Name route) {
     String channel = route.channel();
-    return Bytes.joined(SENT, Bytes.utf8(channel.length() + " " + channel + route.to()));
+    return Bytes.joined(kind, Bytes.utf8(channel.length() + " " + channel + route.to()));
   }
 
-  /// Ensures that new messages get numbers above this one.
+  /// Ensures that new messages get numbers above this one. These files know nothing about the
+  /// messages that had the skipped numbers.
   void skipThrough(long number) {
-    last = Math.max(last, number);
+    if (number > last) {
+      skipped.put(number, last + 1);
+      Edit range = new Edit(key(SKIPPED, number), Bytes.ofLong(last + 1));
+      last = number;
+      write(List.of(range, new Edit(LAST, Bytes.ofLong(last))), _ -> {});
+    }
   }
 
   /// Whether this number has been assigned in the current epoch.
   boolean wasAssigned(long number) {
-    return epoch < number && number <= last;
+    Map.Entry<Long, Long> gap = skipped.ceilingEntry(number);
+    return epoch < number && number <= last && (gap == null || number < gap.getValue());
   }
 
   // --------------------------------------------------------------------------------------- writes

@@ -74,9 +74,16 @@ final class Route {
   /// before new messages are sent; see [OutboxKeys].
   boolean limitLifted;
 
-  /// Normally 0. If the sender's files were replaced by an older copy, the receiver may report that
-  /// it has handled a number above [#highest]. This field then stores that number. The receiver
-  /// would drop any new message up to that number as a duplicate.
+  /// Reveals files that predate a dead letter, which a cumulative receipt would report as handled.
+  /// A dead letter makes the generation odd, and it rises to an even number before further messages
+  /// are sent. Both steps are saved first, so the receiver reports a higher generation only if the
+  /// files are an older copy. That copy's own dead letters cannot hide the difference, because the
+  /// second step follows a receipt.
+  long generation;
+
+  /// Normally 0. If a receipt reveals that the sender's files are an older copy, this is the last
+  /// number that the receiver has handled. It may have skipped messages up to that number, and
+  /// would drop new ones as duplicates.
   long reused;
 
   boolean inFlight;
@@ -98,9 +105,10 @@ final class Route {
   /// Why the last shipment was not fully handled, or null.
   @Nullable String lastError;
 
-  Route(Name name, long sentBefore) {
+  Route(Name name, long sentBefore, long generation) {
     this.name = name;
     this.highest = sentBefore;
+    this.generation = generation;
   }
 
   boolean isUnused() {

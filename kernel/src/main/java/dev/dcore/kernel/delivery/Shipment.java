@@ -13,7 +13,15 @@ import dev.dcore.kernel.transport.RecordCodec;
 /// @param failures how many times handlers have failed on message `next`
 /// @param messages the encoded [KeptMessages], or an empty array if the shipment only asks for a
 ///   receipt
-record Shipment(String channel, String to, long turn, long next, int failures, byte[] messages) {
+/// @param generation the [Route#generation] of the messages; 0 up to release 0.5
+record Shipment(
+    String channel,
+    String to,
+    long turn,
+    long next,
+    int failures,
+    byte[] messages,
+    long generation) {
   /// The maximum total size of a shipment's messages. This much data takes a few milliseconds to
   /// transfer.
   static final int BYTES_MAX = 1 << 20;
@@ -26,6 +34,7 @@ record Shipment(String channel, String to, long turn, long next, int failures, b
           .number(4, Shipment::next)
           .number(5, Shipment::failures)
           .bytes(6, Shipment::messages)
+          .number(7, Shipment::generation)
           .build(
               in ->
                   new Shipment(
@@ -34,7 +43,8 @@ record Shipment(String channel, String to, long turn, long next, int failures, b
                       in.number(3),
                       in.number(4),
                       in.integer(5),
-                      in.bytes(6)));
+                      in.bytes(6),
+                      in.number(7)));
 
   /// The receiver's progress on a route at the time of its reply.
   ///
@@ -43,7 +53,9 @@ record Shipment(String channel, String to, long turn, long next, int failures, b
   /// @param failed the number of the message that failed, or 0
   /// @param reason why the receiver stopped, or empty
   /// @param refused whether a retry of the failed message is pointless
-  record Receipt(long handled, boolean busy, long failed, String reason, boolean refused) {
+  /// @param generation the highest generation of a handled message
+  record Receipt(
+      long handled, boolean busy, long failed, String reason, boolean refused, long generation) {
     static final RecordCodec<Receipt> CODEC =
         RecordCodec.<Receipt>of("receipt")
             .number(1, Receipt::handled)
@@ -51,8 +63,16 @@ record Shipment(String channel, String to, long turn, long next, int failures, b
             .number(3, Receipt::failed)
             .text(4, Receipt::reason)
             .flag(5, Receipt::refused)
+            .number(6, Receipt::generation)
             .build(
-                in -> new Receipt(in.number(1), in.flag(2), in.number(3), in.text(4), in.flag(5)));
+                in ->
+                    new Receipt(
+                        in.number(1),
+                        in.flag(2),
+                        in.number(3),
+                        in.text(4),
+                        in.flag(5),
+                        in.number(6)));
 
     /// Reasons are truncated, because they are stored with dead letters.
     private static final int REASON_CHARS_MAX = 256;

@@ -29,6 +29,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests reliable messages with little storage space, failing disks and lost files.
 class CourierTroublesTest {
@@ -210,9 +212,18 @@ class CourierTroublesTest {
   /// to 3, but the restored files record only message 1.
   private void putBackAnOlderCopy() {
     long _ = sendAndRun(value("a", 1));
+    SortedMap<String, byte[]> copy = copyMessages();
+    long _ = sendAndRun(value("a", 1), value("a", 1));
+    putBack(copy);
+  }
+
+  private SortedMap<String, byte[]> copyMessages() {
     SortedMap<String, byte[]> copy = new TreeMap<>(sender.disk().image());
     copy.keySet().removeIf(name -> !name.startsWith("messages-"));
-    long _ = sendAndRun(value("a", 1), value("a", 1));
+    return copy;
+  }
+
+  private void putBack(SortedMap<String, byte[]> copy) {
     sender.kill();
     SortedMap<String, byte[]> files = new TreeMap<>(sender.disk().image());
     files.keySet().removeIf(name -> name.startsWith("messages-"));
@@ -265,6 +276,49 @@ class CourierTroublesTest {
 
     assertTrue(fateOf(2).contains("in time"), fateOf(2));
     assertTrue(fateOf(3).contains("older copy"), fateOf(3));
+  }
+
+  /// Message 2 expires, and the receiver handles message 3. The copy has message 2 as pending, or
+  /// as a dead letter that may have been handled.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 70})
+  void aDeadLetterIsNotReportedAsHandledByAnOlderCopy(int copiedAfterSeconds) {
+    long _ = sendAndRun(value("a", 1));
+    receiver.kill();
+    assertEquals("", send(receiver.name(), Duration.ofMinutes(1).toNanos()));
+    assertEquals("", send(receiver.name(), HOUR));
+    cluster.runFor(Duration.ofSeconds(copiedAfterSeconds));
+    SortedMap<String, byte[]> copy = copyMessages();
+    cluster.runFor(Duration.ofSeconds(70));
+    sender.losePower();
+    sender.start();
+    receiver.start();
+    cluster.runFor(Duration.ofMinutes(1));
+    assertEquals("", fateOf(3));
+    receiver.losePower();
+    receiver.start();
+
+    putBack(copy);
+    sender.start();
+    cluster.runFor(Duration.ofMinutes(1));
+
+    assertTrue(fateOf(2).contains("older copy"), fateOf(2));
+    assertEquals(4, cluster.ask(sender, new Courier.Revive(2, true)).orElseThrow());
+    assertEquals("", fateOf(4));
+    assertEquals(List.of(1L, 3L, 4L), received);
+  }
+
+  @Test
+  void aMessageThatAnOlderCopyLacksIsNotReportedAsHandled() {
+    putBackAnOlderCopy();
+    sender.start();
+    assertEquals(2, sendAndRun(value("b", 1)));
+    assertEquals("there is no message 3", fateOf(3));
+    sender.kill();
+    sender.start();
+
+    assertEquals("", fateOf(sendAndRun(value("b", 1))));
+    assertEquals("there is no message 3", fateOf(3));
   }
 
   @Test

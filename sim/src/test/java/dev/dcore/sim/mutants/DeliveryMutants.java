@@ -44,7 +44,7 @@ final class DeliveryMutants {
           new Mutant(
               "what-was-handled-is-not-saved",
               INBOX,
-              "edits.add(new Edit(route.key, number));",
+              "edits.add(new Edit(route.key, progress));",
               "route.handled = through;",
               2),
           new Mutant(
