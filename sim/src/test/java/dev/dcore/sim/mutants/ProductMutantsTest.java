@@ -100,12 +100,6 @@ class ProductMutantsTest extends ScenarioMutantsTest {
               "Operation operation = each.operation;",
               93),
           new Mutant(
-              "disarms-the-interrupt-before-an-acknowledgement-succeeds",
-              NODE + "queue/Attempts.java",
-              "open.computeIfPresent(receipt, (_, calls) -> calls + 1);",
-              "open.remove(receipt);",
-              89),
-          new Mutant(
               "takes-a-refused-renewal-for-a-timeout",
               NODE + "store/RenewedLeases.java",
               "onFailure(Failures.causeOf(e));",

@@ -55,24 +55,7 @@ final class JobQueueTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void anAcknowledgementThatGetsNoAnswerLeavesTheInterruptArmed(boolean release) throws Exception {
-    LocalCluster cluster = LocalCluster.start(3);
-    int follower = cluster.leader() % 3 + 1;
-    JobQueue<String> queue = cluster.node(follower).queue("jobs", String.class);
-    BlockingQueue<String> said = new LinkedBlockingQueue<>();
-    var _ = queue.put("long").get();
-    Duration visibility = Duration.ofSeconds(3);
-
-    var _ =
-        queue.work(
-            (text, job) -> {
-              cluster.cutOff(follower);
-              var _ = release ? job.release(Duration.ZERO) : job.ack();
-              waiting(said, new Semaphore(0)).handle(text, job);
-            },
-            visibility);
-
-    assertEquals("attempt 1", said.take());
-    assertEquals("interrupted", said.poll(visibility.toSeconds(), TimeUnit.SECONDS));
+    UnansweredAck.run(release);
   }
 
   @ParameterizedTest
