@@ -113,18 +113,16 @@ final class KnownHolders implements Service {
 
   /// Adds a holder, and runs `onSaved` once the list is durable.
   void add(Holder holder, Runnable onSaved) {
-    save(Stream.concat(holders.stream(), Stream.of(holder)).distinct().toList(), onSaved);
+    holders =
+        Stream.concat(holders.stream(), Stream.of(holder)).distinct().limit(HOLDERS_MAX).toList();
+    disk.save(encode(holders), onSaved);
   }
 
   void replace(List<Holder> next) {
     if (!next.equals(holders)) {
-      save(next, () -> {});
+      holders = next.stream().limit(HOLDERS_MAX).toList();
+      disk.saveIfPossible(encode(holders)); // After a restart, the leader sends the list again.
     }
-  }
-
-  private void save(List<Holder> next, Runnable onSaved) {
-    holders = next.stream().limit(HOLDERS_MAX).toList();
-    disk.save(encode(holders), onSaved);
   }
 
   private void forget(NodeId lost) {

@@ -10,13 +10,14 @@ import dev.dcore.kernel.persistence.SlotPairInput;
 import dev.dcore.kernel.service.DurableValue;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Stores a single value durably for a service, in the two files `service-NAME.0` and
 /// `service-NAME.1`.
 ///
 /// Invariant: a save's callback runs only when its value, or a later one, is durable. At most one
-/// write is in flight, and saves that arrive meanwhile are coalesced. A failed write halts the
-/// node.
+/// write is in flight, and saves that arrive meanwhile are coalesced. A failed write is never
+/// retried, and halts the node as soon as a callback depends on it.
 final class SavedValue implements DurableValue {
   private static final String PREFIX = "service-";
   private static final int MAGIC = 0x44435356;
@@ -30,6 +31,7 @@ final class SavedValue implements DurableValue {
   private boolean loaded;
   private boolean saving;
   private boolean dirty;
+  private @Nullable String failure;
 
   /// The callbacks of the saves that are waiting for the next write.
   private List<Runnable> waiting = new ArrayList<>();
@@ -75,14 +77,31 @@ final class SavedValue implements DurableValue {
 
   @Override
   public void save(byte[] next, Runnable onSaved) {
+    set(next);
+    waiting.add(onSaved);
+    haltIfStuck();
+    writeIfIdle();
+  }
+
+  @Override
+  public void saveIfPossible(byte[] next) {
+    set(next);
+    writeIfIdle();
+  }
+
+  private void set(byte[] next) {
     requireLoaded();
     if (next.length > BYTES_MAX) {
       throw new IllegalArgumentException("a value can have at most " + BYTES_MAX + " bytes");
     }
     value = next;
     dirty = true;
-    waiting.add(onSaved);
-    writeIfIdle();
+  }
+
+  private void haltIfStuck() {
+    if (failure != null && (!loaded || !inFlight.isEmpty() || !waiting.isEmpty())) {
+      loop.halt(PREFIX + name + " cannot be saved: " + failure);
+    }
   }
 
   private void writeIfIdle() {
@@ -112,8 +131,10 @@ final class SavedValue implements DurableValue {
         inFlight.forEach(queue::handle);
         writeIfIdle();
       }
-      case SlotPairEffect.StoreFailed(String reason) ->
-          loop.halt(PREFIX + name + " cannot be saved: " + reason);
+      case SlotPairEffect.StoreFailed(String reason) -> {
+        failure = reason;
+        haltIfStuck();
+      }
       case SlotPairEffect.ReadSlot _,
           SlotPairEffect.WriteSlot _,
           SlotPairEffect.SyncSlot _,

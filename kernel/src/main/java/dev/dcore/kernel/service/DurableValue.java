@@ -1,6 +1,7 @@
 package dev.dcore.kernel.service;
 
 import dev.dcore.kernel.annotations.Api;
+import dev.dcore.kernel.annotations.Internal;
 
 /// A value that a service stores in its node's data directory, which survives crashes and power
 /// losses. After a crash it holds either the last saved value or the value that was being saved.
@@ -20,4 +21,13 @@ public interface DurableValue {
   ///   value to other nodes before then, because a crash could still undo it
   /// @throws IllegalArgumentException if the value is larger than [#BYTES_MAX]
   void save(byte[] value, Runnable saved);
+
+  /// Like [#save], for a value that the service can learn again. If the disk fails, the node keeps
+  /// running, and the value stays in memory only.
+  ///
+  /// @hidden
+  @Internal
+  default void saveIfPossible(byte[] value) {
+    save(value, () -> {});
+  }
 }

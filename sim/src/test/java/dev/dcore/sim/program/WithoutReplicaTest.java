@@ -37,6 +37,8 @@ import dev.dcore.node.UpdateWatch;
 import dev.dcore.node.assembly.MemberNode;
 import dev.dcore.node.etcd.EtcdWatchStream;
 import dev.dcore.node.monitoring.Health;
+import dev.dcore.sim.machines.World;
+import dev.dcore.sim.persistence.SimDisk;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -385,6 +387,25 @@ class WithoutReplicaTest {
           assertEquals(7, limit.get());
           voter.halt();
           Simulated.await("it does not follow", ofMinutes(1), () -> limit.get() == 0);
+        });
+  }
+
+  @Test
+  void itKeepsRunningIfItsDiskHasNoRoomForTheListOfVoters() {
+    simulate(
+        () -> {
+          ready(start("v1", builder -> builder.expect(1)));
+          Node member = member("m");
+          member.keyValues().put("a", "a");
+          SimDisk disk = World.current().simulation().processes().getLast().disk();
+          disk.capacity(0);
+          assertFalse(disk.image().containsKey("service-store-holders.1"));
+          Thread.sleep(ofSeconds(30));
+
+          member.keyValues().put("a", "b");
+          member.halt();
+          disk.capacity(Long.MAX_VALUE);
+          assertEquals(Optional.of("b"), ready(member("m")).keyValues().get("a"));
         });
   }
 
