@@ -505,7 +505,8 @@ public abstract class Node implements Dcore {
   public abstract Subscription onStop(AutoCloseable action);
 
   /// Returns a future that completes when this node has stopped. It fails with [NodeFailed] if the
-  /// node stopped because of a failure.
+  /// node stopped because of a failure. Each call returns a new future, which the node retains
+  /// until it stops, so to poll, keep one.
   public abstract CompletableFuture<Void> whenDown();
 
   /// Shuts down gracefully. The node stops taking new work, lets running handlers finish, and hands

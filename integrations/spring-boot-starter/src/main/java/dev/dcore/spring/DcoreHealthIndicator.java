@@ -3,6 +3,8 @@ package dev.dcore.spring;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Node;
 import java.util.List;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
@@ -10,6 +12,9 @@ import org.springframework.boot.health.contributor.Health;
 /// member has stopped.
 final class DcoreHealthIndicator extends AbstractHealthIndicator {
   private final Dcore dcore;
+
+  /// Requested only once, because the member retains each such future.
+  private volatile @Nullable Future<Void> down;
 
   DcoreHealthIndicator(Dcore dcore) {
     super("The health check of dcore failed");
@@ -21,7 +26,7 @@ final class DcoreHealthIndicator extends AbstractHealthIndicator {
     health.withDetail("name", dcore.name());
     if (dcore instanceof Node node) {
       health.withDetail("address", node.address().toString());
-      if (node.whenDown().isDone()) {
+      if (isDown(node)) {
         String detail = node.phaseDetail();
         health
             .down()
@@ -35,5 +40,14 @@ final class DcoreHealthIndicator extends AbstractHealthIndicator {
     } else {
       health.outOfService().withDetail("reasons", problems);
     }
+  }
+
+  private boolean isDown(Node node) {
+    Future<Void> known = down;
+    if (known == null) {
+      known = node.whenDown();
+      down = known;
+    }
+    return known.isDone();
   }
 }
