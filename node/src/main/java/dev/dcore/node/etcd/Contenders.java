@@ -5,7 +5,6 @@ import dev.dcore.io.platform.OrderedSet;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.kernel.etcd.EtcdFailed;
-import dev.dcore.kernel.etcd.EtcdKeys;
 import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.etcd.EtcdRequest.Compare;
 import dev.dcore.kernel.etcd.EtcdRequest.Op;
@@ -15,6 +14,7 @@ import dev.dcore.kernel.etcd.EtcdRequest.Txn;
 import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.etcd.KeyValue;
 import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvUpdate;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.WatchOptions;
@@ -92,10 +92,6 @@ final class Contenders {
 
   static KeyRange queue(byte[] name) {
     return KeyRange.ofPrefix(Bytes.joined(name, new byte[] {'/'}));
-  }
-
-  static KeyRange singleKey(byte[] key) {
-    return EtcdKeys.range(key, new byte[0]);
   }
 
   /// Starts a watch of the changes after a revision. The caller must end it.
@@ -275,7 +271,7 @@ final class Contenders {
                 new Position(
                     lookup.revision(), position.key, position.createRevision, position.lease)));
       } else {
-        KeyRange predecessor = singleKey(rangeResult(lookup, 0).getFirst().key());
+        KeyRange predecessor = KvOp.only(rangeResult(lookup, 0).getFirst().key());
         then(
             watch(predecessor, Math.max(lookup.revision(), lastUpdateRevision)),
             notices -> onWatching(position, notices));

@@ -6,6 +6,7 @@ import dev.dcore.kernel.etcd.EtcdResponse;
 import dev.dcore.kernel.etcd.KeyValue;
 import dev.dcore.kernel.store.KvChange;
 import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvUpdate;
 import dev.dcore.node.etcd.EtcdElections.Leader;
 import java.util.ArrayDeque;
@@ -115,7 +116,7 @@ public final class ElectionObserver implements AutoCloseable {
     }
     KeyValue leader = found.kvs().getFirst();
     report(new Leader(found.revision(), leader));
-    return contenders.watch(Contenders.singleKey(leader.key()), after);
+    return contenders.watch(KvOp.only(leader.key()), after);
   }
 
   private synchronized void onWatching(KvStore.Batches<KvUpdate> updates) {
