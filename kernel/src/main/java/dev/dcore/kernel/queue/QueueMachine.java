@@ -22,6 +22,7 @@ import dev.dcore.kernel.transport.MalformedFrame;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// The state machine of job queues. A worker takes a job and must finish it within a visibility
 /// timeout, or another worker gets it. After its last attempt a job is *dead*, and stays until a
@@ -93,6 +94,18 @@ public final class QueueMachine implements StateMachine, Metered {
     return job.body().length
         + indexEntryBytes
         + (job.id().isEmpty() ? 0 : indexEntryBytes + 2L * Bytes.utf8(job.id()).length);
+  }
+
+  /// A job is released even if its failure cannot be recorded.
+  @Override
+  public byte @Nullable [] withoutOptionalData(byte[] command) {
+    try {
+      return QueueMessages.COMMANDS.decode(command) instanceof QueueCommand.Fail fail
+          ? QueueMessages.COMMANDS.encode(QueueState.releaseOf(fail))
+          : null;
+    } catch (MalformedFrame _) {
+      return null;
+    }
   }
 
   private static boolean isCancellation(byte[] command) {

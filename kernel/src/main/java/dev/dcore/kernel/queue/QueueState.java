@@ -309,8 +309,11 @@ final class QueueState {
     if (findHeld(fail.queue(), fail.number(), fail.taken()) != null) {
       var _ = state.overwrite(failure(fail.queue(), fail.number()), Bytes.utf8(fail.failure()));
     }
-    return release(
-        new QueueCommand.Release(fail.queue(), fail.number(), fail.taken(), fail.delayNanos()));
+    return release(releaseOf(fail));
+  }
+
+  static QueueCommand.Release releaseOf(QueueCommand.Fail fail) {
+    return new QueueCommand.Release(fail.queue(), fail.number(), fail.taken(), fail.delayNanos());
   }
 
   QueueAnswer giveBack(QueueCancellation.GiveBack back) {

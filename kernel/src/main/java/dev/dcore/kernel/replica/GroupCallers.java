@@ -363,13 +363,14 @@ final class GroupCallers {
           && !each.internal
           && blockedReason.isEmpty()) {
         postpone(each);
-      } else if (!rejectIfRefused(each, operation, bytes, commonAbilities, blockedReason)
+      } else if (validate(each, operation, bytes, commonAbilities, blockedReason)
+              instanceof Operation valid
           && !rejectIfOutOfOrder(each)) {
         Caller caller =
             each.internal
                 ? each.caller
                 : results.observed(retries.track(each.operation, each.caller));
-        bytes += propose(nowNanos, caller, operation, allowed);
+        bytes += propose(nowNanos, caller, valid, allowed);
         Operation trim = results.trimDue();
         if (trim != null) {
           bytes += propose(nowNanos, Caller.NONE, trim, allowed);
@@ -438,14 +439,16 @@ final class GroupCallers {
     return !refusal.isEmpty() && refusal.code() == ErrorCode.UNSUPPORTED;
   }
 
-  private boolean rejectIfRefused(
+  /// Returns the operation or its [substitute][ReplicatedState#substitute]. If neither may be
+  /// proposed, answers the caller and returns null.
+  private @Nullable Operation validate(
       Proposal proposal,
       Operation operation,
       long bytesInFlight,
       Abilities commonAbilities,
       String blockedReason) {
     if (proposal.internal) {
-      return false;
+      return operation;
     }
     if (!blockedReason.isEmpty() && operation instanceof Operation.OpenSession) {
       // Reply with a redirect, which clients retry. After a rejection, a client of release 0.2
@@ -455,16 +458,21 @@ final class GroupCallers {
               ? new ClientReply.NotLeader(
                   ErrorCode.UNAVAILABLE, Client.WRITES_WAIT + blockedReason, NodeId.NONE)
               : stopped);
-      return true;
+      return null;
     }
     Refusal refusal = state.codedRefusal(operation, bytesInFlight, commonAbilities);
-    if (refusal.isEmpty() && !blockedReason.isEmpty() && operation instanceof Operation.Execute) {
+    Operation valid =
+        refusal.isEmpty()
+            ? operation
+            : state.substitute(proposal.operation, bytesInFlight, commonAbilities);
+    if (valid instanceof Operation.Execute && !blockedReason.isEmpty()) {
+      valid = null;
       refusal = new Refusal(ErrorCode.UNAVAILABLE, Client.WRITES_WAIT + blockedReason);
     }
-    if (!refusal.isEmpty()) {
+    if (valid == null) {
       proposal.caller.answer(new ClientReply.Rejected(refusal.code(), refusal.sentence()));
     }
-    return !refusal.isEmpty();
+    return valid;
   }
 
   // --------------------------------------------------------------------------------------- answers

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// the expected value, the caller knows that swaps are not supported, and must write the key with a
 /// second command. The caller's later writes can overtake that command, so a leader whose store has
 /// not reached [#VERSION] yet [translates][#translate] each swap instead.
+///
+/// A mismatch is no error, even if the write lacks space or rights. To find it in the order of the
+/// caller's writes, whoever refuses the write executes the swap's [#comparison] in its place.
 @Internal
 public final class KvSwap {
   /// A special lease id, which means that the key keeps its current lease.
@@ -50,6 +53,24 @@ public final class KvSwap {
             new KvCompare(key, KvCompare.Target.VERSION, KvCompare.Relation.LESS, 0, mark)),
         List.of(new KvOp.Put(key, value, keepsLease ? 0 : lease)),
         List.of(new KvOp.Get(key)));
+  }
+
+  /// Returns a swap without its write: a transaction that reads the key, and succeeds if the key
+  /// has the expected value. Returns null for any other command.
+  public static KvMutation.@Nullable Txn comparison(KvMutation command) {
+    if (!(command instanceof KvMutation.Txn swap && is(swap))
+        || swap.otherwise().stream().anyMatch(KvMutation.class::isInstance)) {
+      return null;
+    }
+    KvCompare expected = swap.compares().getFirst();
+    return new KvMutation.Txn(
+        List.of(expected), List.of(new KvOp.Get(expected.key())), swap.otherwise());
+  }
+
+  /// Like [#comparison(KvMutation)], for an encoded command.
+  static byte @Nullable [] comparisonIn(byte[] command) {
+    KvMutation comparison = isIn(command) ? comparison(decode(command)) : null;
+    return comparison == null ? null : KvMessages.MUTATIONS.encode(comparison);
   }
 
   /// Returns whether an encoded command is a swap.

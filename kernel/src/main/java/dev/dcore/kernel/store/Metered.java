@@ -2,12 +2,13 @@ package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.persistence.state.Entry;
+import org.jspecify.annotations.Nullable;
 
 /// Implemented by built-in state machines whose records count towards storage
 /// [quotas][QuotaMachine]. Each record belongs to a named object, such as a queue, and is charged
 /// to every quota whose prefix matches that name.
 ///
-/// The results of replicated commands depend on both methods. A later release must therefore never
+/// The results of replicated commands depend on all methods. A later release must therefore never
 /// change what they return, or replicas would diverge.
 @Internal
 public interface Metered {
@@ -19,4 +20,11 @@ public interface Metered {
   /// charged separately. The charge must not grow when a consumer makes progress. Otherwise a queue
   /// that has reached its quota could never be drained.
   long meteredBytes(Entry record);
+
+  /// Returns the command to execute in place of one whose data the store cannot keep.
+  ///
+  /// @return null if the command is useless without its data, and must be refused
+  default byte @Nullable [] withoutOptionalData(byte[] command) {
+    return null;
+  }
 }

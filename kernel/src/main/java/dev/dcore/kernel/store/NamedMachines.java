@@ -117,6 +117,16 @@ public final class NamedMachines implements StateMachine {
     return encodedAnswer;
   }
 
+  /// See [Metered#withoutOptionalData].
+  byte @Nullable [] withoutOptionalData(byte[] command) {
+    Request request = Request.of(command);
+    if (request == null || !(named.get(request.name) instanceof Metered machine)) {
+      return null;
+    }
+    byte[] body = machine.withoutOptionalData(request.body);
+    return body == null ? null : request(request.name, body);
+  }
+
   boolean isForUserMachine(byte[] command) {
     Request request = Request.of(command);
     return request != null && named.get(request.name) instanceof UserMachine;
@@ -265,9 +275,10 @@ public final class NamedMachines implements StateMachine {
   }
 
   /// Returns whether every replica runs a release later than 0.5, as shown by command version 7.
-  /// See [#replicasAreUpgraded].
+  /// Both the validation and the effect of a command may depend on it.
   public static boolean replicasAreAfter05(StateReader state) {
-    return state instanceof StateHistory history && history.storeVersion() >= 7;
+    StateReader applied = state instanceof StateWriter writer ? writer.before() : state;
+    return applied instanceof StateHistory history && history.storeVersion() >= 7;
   }
 
   private static String feature(String name, int version) {

@@ -468,6 +468,42 @@ public final class ReplicatedState {
         isOversized(execute.command())
             ? KvSwap.translateOversized(execute.command(), reader())
             : KvSwap.translate(execute.command(), reader());
+    return withCommand(execute, command);
+  }
+
+  /// Returns the part of a refused operation that the leader proposes in its place: the
+  /// [comparison][KvSwap#comparison] of a swap, or a command [without its optional
+  /// data][Metered#withoutOptionalData]. If the client sent that part itself, its later writes
+  /// could overtake it.
+  ///
+  /// @return null if the refusal stands
+  public @Nullable Operation substitute(
+      Operation refused, long bytesInFlight, Abilities abilities) {
+    if (!hasKeyValues() || !(refused instanceof Operation.Execute execute)) {
+      return null;
+    }
+    StateReader reader = reader(bytesInFlight, abilities);
+    Refusal refusal = machine.codedRefusal(execute.command(), reader);
+    // Agents of releases 0.4 and 0.5 would audit a successful comparison as a write.
+    boolean hasOldAudit = version == KvSwap.VERSION - 1 || version == KvSwap.VERSION;
+    byte[] command = hasOldAudit ? null : KvSwap.comparisonIn(execute.command());
+    if (command == null && refusal.code() != ErrorCode.LIMIT_EXCEEDED) {
+      command = withoutOptionalData(execute);
+    }
+    if (refusal.isEmpty() || command == null) {
+      return null;
+    }
+    Operation.Execute substitute = withCommand(execute, command);
+    return refusal(substitute, reader).isEmpty() ? substitute : null;
+  }
+
+  private byte @Nullable [] withoutOptionalData(Operation.Execute execute) {
+    return machine instanceof NamedMachines named
+        ? named.withoutOptionalData(execute.command())
+        : null;
+  }
+
+  private static Operation.Execute withCommand(Operation.Execute execute, byte[] command) {
     return new Operation.Execute(
         execute.session(), execute.sequence(), execute.firstIncomplete(), command);
   }
@@ -571,6 +607,10 @@ public final class ReplicatedState {
     String quotaError = quotas.charge(execute.command(), writer, enforceQuotas);
     List<Change> changes = writer.changes();
     if (!quotaError.isEmpty()) {
+      byte[] smaller = withoutOptionalData(execute);
+      if (smaller != null && NamedMachines.replicasAreAfter05(writer)) {
+        return onNewCommand(position, now, withCommand(execute, smaller), inSession, enforceQuotas);
+      }
       changes.clear();
       if (inSession) {
         sessions.refuse(position, execute, quotaError, changes);

@@ -211,7 +211,7 @@ final class StoreJobs implements JobPort {
     }
     String text = FailureText.bounded(failure);
     var fail = new QueueCommand.Fail(queue, receipt.job(), receipt.taken(), nanos, text);
-    // If the store is too old or too full to record the failure text, release the job without it.
+    // Up to release 0.5, a store that cannot record the text refuses the whole command.
     return held(calls.change(fail))
         .exceptionallyCompose(
             error ->

@@ -11,9 +11,12 @@ import dev.dcore.kernel.queue.AckAndTake;
 import dev.dcore.kernel.queue.QueueMachine;
 import dev.dcore.kernel.store.KvAddition;
 import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.KvSwap;
 import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.WatchMessages;
@@ -85,10 +88,14 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
     try {
       return write.kind() == Kind.EXECUTE
           && KvMessages.ANSWERS.decode(answer) instanceof KvAnswer.Decided decided
-          && decided.answers().stream().allMatch(KvAnswer.Found.class::isInstance);
+          && onlyRead(decided);
     } catch (MalformedFrame _) {
       return false;
     }
+  }
+
+  static boolean onlyRead(KvAnswer.Decided decided) {
+    return decided.answers().stream().allMatch(KvAnswer.Found.class::isInstance);
   }
 
   CompletableFuture<byte[]> submit(
@@ -116,8 +123,9 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
     return switch (call.kind()) {
       case EXECUTE -> {
         KvMutation mutation = KvMessages.MUTATIONS.decode(body);
-        require(refusal(mutation, leases, listener));
-        yield execute(mutation).thenApply(KvMessages.ANSWERS::encode);
+        Refusal refusal = refusal(mutation, leases, listener);
+        var answer = refusal.isEmpty() ? execute(mutation) : onDenied(mutation, refusal, rights);
+        yield answer.thenApply(KvMessages.ANSWERS::encode);
       }
       case ADD -> {
         KvAddition addition = KvMessages.ADDITIONS.decode(body);
@@ -153,6 +161,41 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
       }
       case UNKNOWN -> refuse(ErrorCode.UNSUPPORTED, "the agent is older than this client");
     };
+  }
+
+  /// Executes as much of a denied [KvSwap] as the caller may, before its later writes. That is the
+  /// comparison, and also the write if it names a foreign lease that the key already has.
+  ///
+  /// @throws DcoreException with the denial, for any other command
+  private CompletableFuture<KvAnswer> onDenied(
+      KvMutation command, Refusal denial, CallRights rights) throws DcoreException {
+    KvMutation.Txn comparison = KvSwap.comparison(command);
+    if (comparison == null
+        || !rights.refusal(comparison).isEmpty()
+        || !(keys() instanceof GroupStore)) {
+      throw new DcoreException(denial.code(), denial.sentence());
+    }
+    List<KvOp> write = ((KvMutation.Txn) command).then();
+    while (true) {
+      KvAnswer compared = await(() -> execute(comparison));
+      if (!(compared instanceof KvAnswer.Decided match && match.succeeded())) {
+        return CompletableFuture.completedFuture(compared);
+      }
+      List<KvCompare> unchanged =
+          ((KvAnswer.Found) match.answers().getFirst())
+              .items().stream()
+                  .map(item -> KvCompare.revisionIs(item.key(), item.revision()))
+                  .toList();
+      KvMutation byRevision = new KvMutation.Txn(unchanged, write, List.of());
+      if (!rights.refusal(byRevision).isEmpty()) {
+        return CompletableFuture.completedFuture(compared);
+      }
+      KvAnswer written = await(() -> execute(byRevision));
+      if (!(written instanceof KvAnswer.Decided decided) || decided.succeeded()) {
+        return CompletableFuture.completedFuture(written);
+      }
+      // Another caller has written the key meanwhile, perhaps with the same value.
+    }
   }
 
   private static void require(Refusal check) throws DcoreException {

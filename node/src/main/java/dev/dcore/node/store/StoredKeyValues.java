@@ -134,30 +134,52 @@ public final class StoredKeyValues extends KeyValues {
     private final byte[] expected;
     private final byte[] value;
     private final long lease;
+    private final KvMutation.Txn swap;
 
     Swap(byte[] key, byte[] expected, byte[] value, long lease) {
       this.key = key;
       this.expected = expected;
       this.value = value;
       this.lease = lease;
+      this.swap = KvSwap.of(key, expected, value, lease);
     }
 
     CompletableFuture<KvAnswer.Decided> execute() {
-      return transact(KvSwap.of(key, expected, value, lease))
-          .exceptionallyCompose(this::onFailed)
-          .thenCompose(this::onDecided);
+      return transact(swap).exceptionallyCompose(this::onFailed).thenCompose(this::onDecided);
     }
 
-    /// Reads the key if the write was refused for lack of space or permission. If the key does not
-    /// have the expected value, nothing needed to be written, so the caller gets a mismatch instead
-    /// of the error.
+    /// Handles a refusal that came without a [comparison][KvSwap#comparison], as in an older or
+    /// external store. If the value differs, the caller gets a mismatch instead of the error.
     private CompletableFuture<KvAnswer.Decided> onFailed(Throwable failure) {
       ErrorCode code = ErrorCode.of(failure);
-      if (code != ErrorCode.LIMIT_EXCEEDED
-          && code != ErrorCode.STORE_FULL
-          && code != ErrorCode.PERMISSION_DENIED) {
-        return CompletableFuture.failedFuture(failure);
+      if (code == ErrorCode.STORE_FULL) {
+        // A store that accepts a swap which cannot match has refused this one because it matched.
+        return transact(new KvMutation.Txn(List.of(never(), never()), swap.then(), List.of()))
+            .handle((_, refused) -> refused == null)
+            .thenCompose(
+                matched -> matched ? CompletableFuture.failedFuture(failure) : read(failure, code));
       }
+      return code == ErrorCode.LIMIT_EXCEEDED || code == ErrorCode.PERMISSION_DENIED
+          ? read(failure, code)
+          : CompletableFuture.failedFuture(failure);
+    }
+
+    /// The comparison that is always false. In second place, it marks a transaction as a swap.
+    private KvCompare never() {
+      return swap.compares().getLast();
+    }
+
+    /// Fails with the reason why the write was refused. The store repeats that reason for a
+    /// transaction that contains the write but never runs it, unless it has room again.
+    private CompletableFuture<KvAnswer.Decided> failAsRefused() {
+      return transact(new KvMutation.Txn(List.of(never()), swap.then(), List.of()))
+          .thenCompose(
+              _ ->
+                  CompletableFuture.failedFuture(
+                      new GroupFailed(ErrorCode.STORE_FULL, "the store was full; try again")));
+    }
+
+    private CompletableFuture<KvAnswer.Decided> read(Throwable failure, ErrorCode code) {
       return query(new KvQuery.Get(key, 0), ReadLevel.LINEARIZABLE)
           .handle(
               (found, readFailure) -> {
@@ -185,6 +207,9 @@ public final class StoredKeyValues extends KeyValues {
     private CompletableFuture<KvAnswer.Decided> onDecided(KvAnswer.Decided decided) {
       if (!(decided.answers().getFirst() instanceof KvAnswer.Found found && matches(found))) {
         return CompletableFuture.completedFuture(decided);
+      }
+      if (decided.succeeded()) {
+        return failAsRefused(); // Only the comparison was executed.
       }
       KvItem current = found.items().getFirst();
       long next = lease == KvSwap.KEPT_LEASE ? KvMachine.keeping(current.lease()) : lease;
