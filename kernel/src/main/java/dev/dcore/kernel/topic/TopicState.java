@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
+import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.NamedRules;
 import dev.dcore.kernel.store.StateReader;
 import dev.dcore.kernel.store.StateWriter;
@@ -305,11 +306,18 @@ final class TopicState {
   /// taken. It therefore assumes that such a lease began at the time of the restore, unless a
   /// reader has started or stopped since then.
   ///
+  /// A release may be delayed, and come from a reader that was replaced before the restore. So the
+  /// default lease is always waited out, once no replica of release 0.5 remains. A longer one is
+  /// not: it can last a year, and only a release can end it.
+  ///
   /// @param leaseNanos the duration to assume for that lease
   private long busyUntil(TopicSubscriber subscriber, long leaseNanos) {
     boolean seenSinceRestore =
         Math.abs(subscriber.reader()) >= era() || subscriber.untilNanos() == -era();
-    return Math.max(subscriber.untilNanos(), seenSinceRestore ? 0 : state.eraNanos() + leaseNanos);
+    boolean distrustsRelease =
+        era() > 0 && leaseNanos <= DEFAULT_LEASE_NANOS && NamedMachines.replicasAreAfter05(state);
+    boolean waits = !seenSinceRestore || distrustsRelease;
+    return Math.max(subscriber.untilNanos(), waits ? state.eraNanos() + leaseNanos : 0);
   }
 
   private long longestLease(String topic, String subscriber) {

@@ -345,6 +345,36 @@ class TopicMachineTest {
     assertTrue(follow(135, 0, 1, 10).reader() > 0, "each lease from before is over");
   }
 
+  /// The sender's lease may have expired before the restore, and passed to a reader that still
+  /// runs.
+  @Test
+  void delayedReleaseFromBeforeARestoreAdmitsNoReader() throws UnknownCommand {
+    apply(new Operation.AllowVersion(7));
+    upgrade();
+    long inBackup = follow(1, 0, 1, 30).reader();
+    restore(ERA);
+    for (long stale : List.of(inBackup, ERA - 1)) {
+      var _ = follow(2, stale, 1, 0);
+      assertEquals(0, follow(2, 0, 1, 10).reader());
+    }
+    var _ = topics.apply(3, new TopicCommand.Delete("t", "s"));
+    var _ = follow(3, inBackup, 1, 0);
+    assertEquals(0, follow(30, 0, 1, 10).reader());
+
+    var _ = follow(31, follow(31, 0, 1, 10).reader(), 1, 0);
+    assertTrue(follow(31, 0, 1, 10).reader() > ERA, "a release in this era counts");
+  }
+
+  @Test
+  void releaseStillEndsALongLeaseAfterARestore() throws UnknownCommand {
+    apply(new Operation.AllowVersion(7));
+    upgrade();
+    long reader = follow(1, 0, 1, 86_400).reader();
+    restore(ERA);
+    var _ = follow(2, reader, 1, 0);
+    assertTrue(follow(2, 0, 1, 86_400).reader() > ERA);
+  }
+
   @Test
   void restoredStoreWaitsOutTheLongestLeaseThatTheSubscriberHasHad() throws UnknownCommand {
     TopicCommand longer = new TopicCommand.Follow("t", "s", 0, 1, 600 * SECOND);
