@@ -27,7 +27,7 @@ class ContentionMutantsTest {
               SESSION,
               "extend(sent + ttl - ttl / PERIODS, effects);",
               "extend(sent + ttl, effects);",
-              4),
+              13),
           new Mutant(
               "leaves-without-forbidding-a-late-request-to-enter",
               CLAIM,
@@ -71,7 +71,7 @@ class ContentionMutantsTest {
               "io/src/main/java/dev/dcore/io/coordinators/ProtocolRunner.java",
               "if (held.state() == Future.State.SUCCESS && !ended.isDone()) {",
               "if (!ended.isDone()) {",
-              2));
+              1));
 
   /// Mutants that leave data behind after a service is removed.
   private static final List<Mutant> OF_THE_CATALOGUE =
