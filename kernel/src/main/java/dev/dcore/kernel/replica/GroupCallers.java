@@ -363,9 +363,11 @@ final class GroupCallers {
           && !each.internal
           && blockedReason.isEmpty()) {
         postpone(each);
-      } else if (validate(each, operation, bytes, commonAbilities, blockedReason)
-              instanceof Operation valid
-          && !rejectIfOutOfOrder(each)) {
+      } else {
+        Operation valid = validate(each, operation, bytes, commonAbilities, blockedReason);
+        if (valid == null || rejectIfOutOfOrder(each)) {
+          continue;
+        }
         Caller caller =
             each.internal
                 ? each.caller
