@@ -1,21 +1,16 @@
 package dev.dcore.kernel.wire;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.management.ThreadMXBean;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.testing.Fuzzing;
 import dev.dcore.kernel.testing.Soak;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,12 +22,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class HostileBytesTest {
   private static final int MUTATIONS = Soak.size("dcore.mutations", 500, 10_000);
 
-  /// Where Jazzer keeps the inputs that have broken a decoder.
-  private static final Path FINDINGS =
-      Path.of(
-          System.getProperty("basedir", ""),
-          "src/test/resources/dev/dcore/kernel/wire/DecodersFuzzITInputs");
-
   /// Bytes allocated per input byte, including garbage. The worst case is the smallest list
   /// element: a tag takes five bytes on the wire, but 500 for its record, strings, list slot and
   /// parsed data.
@@ -40,8 +29,6 @@ class HostileBytesTest {
 
   /// A fixed allowance for the decoder's own objects and its exception.
   private static final int ALLOCATED_BASE = 8 << 10;
-
-  private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   static List<HostileDecoder<?>> decoders() {
     return HostileDecoder.ALL;
@@ -56,14 +43,7 @@ class HostileBytesTest {
   @Test
   void theSeedsAndFindingsOfTheFuzzerBreakNoDecoder() throws IOException {
     HostileDecoder.seeds().forEach(HostileDecoder::decodeChosen);
-    if (Files.isDirectory(FINDINGS)) {
-      try (Stream<Path> files = Files.walk(FINDINGS)) {
-        for (Path file : files.filter(Files::isRegularFile).toList()) {
-          assertDoesNotThrow(
-              () -> HostileDecoder.decodeChosen(Files.readAllBytes(file)), file::toString);
-        }
-      }
-    }
+    Fuzzing.replayFindings(DecodersFuzzIT.class, HostileDecoder::decodeChosen);
   }
 
   @ParameterizedTest
@@ -72,7 +52,7 @@ class HostileBytesTest {
   void mutatedBytesAreRefusedOrReadAndCostLittle(HostileDecoder<?> decoder) {
     Choice choice = Choices.seeded(1, "hostile").choice(decoder.name());
     for (int i = 0; i < MUTATIONS; i++) {
-      byte[] bytes = mutated(decoder.good(), choice);
+      byte[] bytes = Fuzzing.mutated(decoder.good(), choice);
       boolean _ = decoder.accepts(bytes);
       assertCostsLittle(decoder, bytes);
     }
@@ -159,55 +139,15 @@ class HostileBytesTest {
   }
 
   private static void assertCostsLittle(HostileDecoder<?> decoder, byte[] bytes) {
-    long bound = (long) ALLOCATED_PER_BYTE_MAX * bytes.length + ALLOCATED_BASE;
-    long first = allocatedBy(decoder, bytes);
-    // The first run may include class loading and linking, so measure again if it is too high.
-    long allocated = first <= bound ? first : allocatedBy(decoder, bytes);
-    assertTrue(
-        allocated <= bound,
-        () -> decoder + " allocated " + allocated + " bytes for " + bytes.length);
-  }
-
-  private static long allocatedBy(HostileDecoder<?> decoder, byte[] bytes) {
-    long before = THREADS.getCurrentThreadAllocatedBytes();
-    try {
-      Object _ = decoder.decoder().decode(bytes);
-    } catch (MalformedFrame e) {
-      // Allocations for rejected input count too.
-    }
-    return THREADS.getCurrentThreadAllocatedBytes() - before;
-  }
-
-  private static byte[] mutated(byte[] good, Choice choice) {
-    byte[] bytes = good.clone();
-    int changes = 1 + choice.below(4);
-    for (int i = 0; i < changes; i++) {
-      bytes = mutatedOnce(bytes, choice);
-    }
-    return bytes;
-  }
-
-  private static byte[] mutatedOnce(byte[] bytes, Choice choice) {
-    if (bytes.length == 0) {
-      return new byte[] {(byte) choice.bits()};
-    }
-    int at = choice.below(bytes.length);
-    byte[] changed = bytes.clone();
-    switch (choice.below(6)) {
-      case 0 -> changed[at] ^= (byte) (1 << choice.below(8));
-      case 1 -> changed[at] = (byte) choice.bits();
-      case 2 -> changed[at] = (byte) 0xFF;
-      case 3 -> changed = Arrays.copyOf(bytes, at);
-      case 4 -> changed = spliced(bytes, at, choice.below(bytes.length));
-      default -> changed = spliced(bytes, at, at + 1);
-    }
-    return changed;
-  }
-
-  /// Returns the bytes before `to`, followed by the bytes starting at `from`.
-  private static byte[] spliced(byte[] bytes, int to, int from) {
-    byte[] joined = Arrays.copyOf(bytes, to + bytes.length - from);
-    System.arraycopy(bytes, from, joined, to, bytes.length - from);
-    return joined;
+    Object _ =
+        Fuzzing.allocatingAtMost(
+            (long) ALLOCATED_PER_BYTE_MAX * bytes.length + ALLOCATED_BASE,
+            () -> {
+              try {
+                return decoder.decoder().decode(bytes);
+              } catch (MalformedFrame e) {
+                return e; // Allocations for rejected input count too.
+              }
+            });
   }
 }
