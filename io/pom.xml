@@ -92,5 +92,28 @@
       <artifactId>jimfs</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.code-intelligence</groupId>
+      <artifactId>jazzer-junit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <!-- The only integration tests here are fuzzers. -->
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <argLine>${dcore.test.jvmFlags}</argLine>
+          <systemPropertyVariables>
+            <jazzer.instrument>dev.dcore.io.http.**,io.netty.handler.codec.http.**</jazzer.instrument>
+          </systemPropertyVariables>
+          <environmentVariables>
+            <JAZZER_FUZZ>1</JAZZER_FUZZ>
+          </environmentVariables>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -125,6 +125,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
               public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
                 if (message instanceof ByteBuf bytes) {
                   onBytes(bytes.readableBytes());
+                  if (discardsInput()) {
+                    bytes.release();
+                    return;
+                  }
                 }
                 super.channelRead(ctx, message);
               }
@@ -345,6 +349,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
     advance();
   }
 
+  /// Whether no further request or body is expected. The decoder must not see such input, because
+  /// no memory budget covers what it would buffer.
+  private boolean discardsInput() {
+    return state == State.ENDING || (state == State.STREAMING && parts == null);
+  }
+
   private void onBytes(int count) {
     if (state == State.WAITING) {
       headBytes += count;
@@ -461,6 +471,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
       onInputClosed();
       if (state != State.SERVING || pendingBody != null) {
         close();
+      } else {
+        endParts();
       }
     }
   }

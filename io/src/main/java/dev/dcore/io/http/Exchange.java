@@ -291,6 +291,10 @@ final class Exchange implements Runnable {
       }
       case Answer.Written written -> {
         requestMemory.close();
+        if (head.method().equals(HttpMethod.HEAD)) {
+          discard(written);
+          yield send(answer, new byte[0]);
+        }
         yield (written.endless() && !tryStream()) ? refuse(written) : send(answer, written);
       }
     };
@@ -306,14 +310,19 @@ final class Exchange implements Runnable {
     return head.method().equals(HttpMethod.GET);
   }
 
-  /// Sends a 503 instead of a streaming response. The stream's writer is still run once, on an
-  /// output that always fails, so that the writer releases its resources.
-  private boolean refuse(Answer.Written stream) throws IOException, InterruptedException {
+  /// Runs the writer of a body that is not sent. Its output always fails, so it releases its
+  /// resources.
+  private static void discard(Answer.Written stream) throws InterruptedException {
     try {
       stream.writer().write(new FailingOutput());
     } catch (IOException _) {
       // Expected: the output always fails.
     }
+  }
+
+  /// Sends a 503 instead of a streaming response.
+  private boolean refuse(Answer.Written stream) throws IOException, InterruptedException {
+    discard(stream);
     String message = noMemoryMessage(isGet() ? "another watch" : "another client");
     Answer refusal = port.handler().refusal(503, ErrorCode.OVERLOADED, message);
     return send(refusal, errorBody(refusal));

@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -56,11 +57,16 @@ public final class HttpPort implements AutoCloseable {
   /// arrives and again when it is encoded as a command.
   private static final int REQUEST_COPIES = 3;
 
+  /// Opens the source of a port's connections.
+  interface Binder {
+    Tcp.Listener bind(Consumer<Channel> accepted) throws IOException;
+  }
+
   private final ClientMemory memory;
   private final HttpLimits limits;
   private final Room requestBudget;
   private final ResponseBudget responseBudget;
-  private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
+  private final ExecutorService executor;
   private final Tcp.Listener server;
   private volatile @Nullable RequestHandler handler;
   private volatile @Nullable Supplier<SSLEngine> engines;
@@ -79,12 +85,23 @@ public final class HttpPort implements AutoCloseable {
 
   HttpPort(String name, HttpLimits limits, InetSocketAddress bind, ClientMemory memory)
       throws IOException {
+    this(
+        limits,
+        memory,
+        Executors.newVirtualThreadPerTaskExecutor(),
+        accepted -> Platform.current().tcp().listen(name, bind, ALLOCATOR, accepted));
+  }
+
+  /// @param executor runs each request's handler
+  HttpPort(HttpLimits limits, ClientMemory memory, ExecutorService executor, Binder binder)
+      throws IOException {
+    this.executor = executor;
     this.memory = memory;
     this.limits = limits;
     this.requestBudget =
         new Room(limits.workBytesMax(), memory.claim(ClientMemory.Use.REQUESTS), REQUEST_COPIES);
     this.responseBudget = new ResponseBudget(limits, memory);
-    this.server = Platform.current().tcp().listen(name, bind, ALLOCATOR, this::onAccepted);
+    this.server = binder.bind(this::onAccepted);
   }
 
   /// Binds the port.

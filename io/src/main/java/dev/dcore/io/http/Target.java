@@ -22,17 +22,16 @@ record Target(String path, List<Parameter> parameters) {
   ///
   /// @param text the target as received, with each byte represented by one character (ISO 8859-1)
   static Target parse(String text) throws RequestRefused {
-    String pathAndQuery = text;
-    int scheme = text.indexOf("://");
-    if (scheme > 0 && !text.startsWith("/")) {
-      int slash = text.indexOf('/', scheme + 3);
-      pathAndQuery = slash < 0 ? "/" : text.substring(slash);
+    int question = text.indexOf('?');
+    String path = question < 0 ? text : text.substring(0, question);
+    int scheme = path.indexOf("://");
+    if (scheme > 0 && !path.startsWith("/")) {
+      int slash = path.indexOf('/', scheme + 3);
+      path = slash < 0 ? "/" : path.substring(slash);
     }
-    int question = pathAndQuery.indexOf('?');
-    String path = question < 0 ? pathAndQuery : pathAndQuery.substring(0, question);
     List<Parameter> parameters = new ArrayList<>();
     if (question >= 0) {
-      for (String pair : pathAndQuery.substring(question + 1).split("&", -1)) {
+      for (String pair : text.substring(question + 1).split("&", -1)) {
         int equals = pair.indexOf('=');
         if (equals > 0) {
           String name = text(decoded(pair.substring(0, equals)));

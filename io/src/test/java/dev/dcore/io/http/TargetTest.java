@@ -55,4 +55,12 @@ class TargetTest {
       assertArrayEquals(bytes, Target.parse("/?k=" + encoded).parameters().getFirst().value());
     }
   }
+
+  @Test
+  void aSlashInTheQueryDoesNotBeginThePath() throws Exception {
+    Target target = Target.parse("http://here?x=/v1/kv");
+
+    assertEquals("/", target.path());
+    assertEquals("/v1/kv", Target.text(target.parameters().getFirst().value()));
+  }
 }
