@@ -69,6 +69,11 @@
       <artifactId>jimfs</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.code-intelligence</groupId>
+      <artifactId>jazzer-junit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -78,6 +83,21 @@
         <configuration>
           <!-- These tests run much code a few times: what C2 compiles does not pay off. -->
           <argLine>${dcore.test.jvmFlags} -XX:TieredStopAtLevel=1</argLine>
+        </configuration>
+      </plugin>
+      <plugin>
+        <!-- The only integration tests here are fuzzers. -->
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <argLine>${dcore.test.jvmFlags}</argLine>
+          <!-- Jazzer runs one search in a JVM, and skips the others. -->
+          <reuseForks>false</reuseForks>
+          <systemPropertyVariables>
+            <jazzer.instrument>dev.dcore.node.**,com.fasterxml.jackson.**</jazzer.instrument>
+          </systemPropertyVariables>
+          <environmentVariables>
+            <JAZZER_FUZZ>1</JAZZER_FUZZ>
+          </environmentVariables>
         </configuration>
       </plugin>
     </plugins>

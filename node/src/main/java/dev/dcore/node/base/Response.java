@@ -29,6 +29,12 @@ public final class Response {
   private static final int BODY_BYTES_MAX = 64 << 20;
 
   private static final int LINE_BYTES_MAX = 8 << 10;
+
+  /// The maximum number of status, header and trailer lines. Without it, a server that keeps
+  /// sending them would hold up a call forever.
+  private static final int LINES_MAX = 1_000;
+
+  private static final int OK = 200;
   private static final int CONFLICT = 409;
   private static final int BAD_GATEWAY = 502;
   private static final int UNAVAILABLE = 503;
@@ -46,6 +52,8 @@ public final class Response {
 
   private boolean chunked;
   private boolean viaProxy;
+  private boolean chunkRead;
+  private int lines;
 
   /// The maximum number of body bytes that remain; 0 at the end of the body.
   private long remaining;
@@ -57,23 +65,49 @@ public final class Response {
 
   private Response(InputStream in) throws IOException {
     this.in = in;
-    String[] parts = line(in).split(" ", 3);
-    if (parts.length < 2 || !parts[0].startsWith("HTTP/1.")) {
-      throw new IOException("the server does not speak HTTP");
+    int next = statusLine();
+    while (next < OK) { // A proxy may send interim responses, such as `100 Continue`.
+      skipFields();
+      next = statusLine();
     }
-    status = (int) number(parts[1]);
-    for (String line = line(in); !line.isEmpty(); line = line(in)) {
+    status = next;
+    for (String line = line(); !line.isEmpty(); line = line()) {
       int colon = line.indexOf(':');
       String value = line.substring(colon + 1).strip().toLowerCase(Locale.ROOT);
       switch (line.substring(0, Math.max(0, colon)).toLowerCase(Locale.ROOT)) {
-        case "content-length" -> length = number(value);
-        case "transfer-encoding" -> chunked = value.equals("chunked");
+        case "content-length" -> onLength(number(value));
+        case "transfer-encoding" -> onCoding(value);
         case "connection" -> connection = value;
         case "server", "via" -> viaProxy = true;
         default -> {}
       }
     }
     remaining = chunked || length < 0 ? Long.MAX_VALUE : length;
+  }
+
+  private int statusLine() throws IOException {
+    String[] parts = line().split(" ", 3);
+    requireHttp(parts.length >= 2 && parts[0].startsWith("HTTP/1.") && parts[1].length() == 3);
+    return (int) number(parts[1]);
+  }
+
+  private void onLength(long declared) throws IOException {
+    requireHttp(!hasLength() || length == declared);
+    length = declared;
+  }
+
+  private void onCoding(String coding) throws IOException {
+    if (coding.equals("chunked")) {
+      chunked = true;
+    } else if (!coding.equals("identity")) {
+      throw new IOException("the response has a Transfer-Encoding other than chunked");
+    }
+  }
+
+  private void skipFields() throws IOException {
+    while (!line().isEmpty()) {
+      // An empty line ends them.
+    }
   }
 
   public int status() {
@@ -108,7 +142,7 @@ public final class Response {
   ///
   /// @throws IOException if it is truncated or too large
   public String text() throws IOException {
-    if (length > BODY_BYTES_MAX) {
+    if (!chunked && length > BODY_BYTES_MAX) {
       throw new IOException("the response is too large");
     }
     byte[] body = bytes(BODY_BYTES_MAX + 1);
@@ -116,18 +150,18 @@ public final class Response {
       throw new IOException("the response is too large");
     }
     if (remaining > 0 && (chunked || hasLength())) {
-      throw new IOException("the server closed the connection in the middle of its answer");
+      throw truncated();
     }
     return new String(body, StandardCharsets.UTF_8);
   }
 
-  /// Reads enough of the body for an error message, and tolerates a body that is shorter than its
-  /// `Content-Length`.
+  /// Reads enough of the body for an error message, and tolerates a truncated body.
   public String excerpt() throws IOException {
     return new String(bytes(PART_BYTES), StandardCharsets.UTF_8);
   }
 
-  /// Reads until the body ends or `enough` bytes have arrived. A chunk is always read whole.
+  /// Reads until the body or the connection ends, or `enough` bytes have arrived. A chunk is always
+  /// read whole.
   private byte[] bytes(int enough) throws IOException {
     if (!chunked) {
       byte[] body = in.readNBytes((int) Math.min(remaining, enough));
@@ -135,13 +169,19 @@ public final class Response {
       return body;
     }
     ByteArrayOutputStream body = new ByteArrayOutputStream();
-    for (byte[] part = nextPart(); part.length > 0 && body.size() < enough; part = nextPart()) {
-      body.writeBytes(part);
+    try {
+      while (remaining > 0 && body.size() < enough) {
+        body.writeBytes(chunk());
+      }
+    } catch (EOFException _) {
+      // The caller can tell from `remaining`.
     }
     return body.toByteArray();
   }
 
   /// Returns the next part of the body as soon as it has arrived, or an empty array at the end.
+  ///
+  /// @throws EOFException if the body is truncated
   public byte[] nextPart() throws IOException {
     if (remaining == 0) {
       return ENDED;
@@ -151,35 +191,56 @@ public final class Response {
     }
     byte[] part = new byte[(int) Math.min(remaining, PART_BYTES)];
     int count = in.read(part);
+    if (count < 0 && hasLength()) {
+      throw truncated();
+    }
     remaining = count < 0 ? 0 : remaining - count;
     return Arrays.copyOf(part, Math.max(0, count));
   }
 
   private byte[] chunk() throws IOException {
-    int next = chunkByte();
-    while (next == '\r' || next == '\n') {
-      next = chunkByte(); // The end of the previous chunk.
+    if (chunkRead) {
+      requireLineEnd(chunkByte()); // The end of the previous chunk.
     }
-    int size = 0;
-    for (; HexFormat.isHexDigit(next) && size <= BODY_BYTES_MAX; next = chunkByte()) {
-      size = 16 * size + HexFormat.fromHexDigit(next);
-    }
-    if (next != '\r' || chunkByte() != '\n' || size > BODY_BYTES_MAX) {
-      throw new IOException("the server does not speak HTTP");
-    }
+    chunkRead = true;
+    int size = chunkSize();
     if (size == 0) {
+      skipFields();
       remaining = 0;
-      while (!line(in).isEmpty()) {
-        // Skip the trailers.
-      }
+      return ENDED;
     }
-    return in.readNBytes(size);
+    byte[] chunk = in.readNBytes(size);
+    if (chunk.length == 0) {
+      throw truncated();
+    }
+    return chunk;
+  }
+
+  private int chunkSize() throws IOException {
+    int next = chunkByte();
+    requireHttp(HexFormat.isHexDigit(next));
+    int size = 0;
+    int count = 0;
+    for (; HexFormat.isHexDigit(next); next = chunkByte()) {
+      size = 16 * size + HexFormat.fromHexDigit(next);
+      requireHttp(size <= BODY_BYTES_MAX && ++count <= LINE_BYTES_MAX);
+    }
+    boolean hasExtensions = next == ';' || next == ' ';
+    while (hasExtensions && next != '\n' && ++count <= LINE_BYTES_MAX) {
+      next = chunkByte();
+    }
+    requireLineEnd(next);
+    return size;
+  }
+
+  private void requireLineEnd(int next) throws IOException {
+    requireHttp((next == '\r' ? chunkByte() : next) == '\n');
   }
 
   private int chunkByte() throws IOException {
     int next = in.read();
     if (next < 0) {
-      throw new EOFException();
+      throw truncated();
     }
     return next;
   }
@@ -233,16 +294,32 @@ public final class Response {
     }
   }
 
-  private static long number(String text) throws IOException {
-    try {
-      return Long.parseLong(text);
-    } catch (NumberFormatException e) {
-      throw new IOException("the server does not speak HTTP", e);
+  private static EOFException truncated() {
+    return new EOFException("the server closed the connection in the middle of its answer");
+  }
+
+  private static void requireHttp(boolean valid) throws IOException {
+    if (!valid) {
+      throw new IOException("the server does not speak HTTP");
     }
   }
 
+  private static long number(String text) throws IOException {
+    long number;
+    try {
+      number = Long.parseLong(text);
+    } catch (NumberFormatException _) {
+      number = -1;
+    }
+    requireHttp(number >= 0);
+    return number;
+  }
+
   /// Reads a line, and returns it without its terminator.
-  private static String line(InputStream in) throws IOException {
+  private String line() throws IOException {
+    if (++lines > LINES_MAX) {
+      throw new IOException("the response has too many headers");
+    }
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     while (line.size() <= LINE_BYTES_MAX) {
       int next = in.read();

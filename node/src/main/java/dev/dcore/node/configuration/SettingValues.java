@@ -125,7 +125,7 @@ record SettingValues<T>(Class<T> type, T initial) {
     String lead = text.substring(0, text.indexOf(trimmed)).replaceAll("[^\r\n]", " ");
     try (JsonParser parser = JsonRecords.EXACT.createParser(lead + trimmed)) {
       parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
-      Object json = JsonRecords.EXACT.anyFrom(parser);
+      Object json = JsonRecords.parse(parser);
       if (parser.nextToken() != null) {
         throw new JsonParseException(
             parser, "something follows the value", parser.currentTokenLocation());

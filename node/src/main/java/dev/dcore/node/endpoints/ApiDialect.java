@@ -128,10 +128,13 @@ final class ApiDialect implements Dialect {
   @Override
   public Object read(@Nullable Object json, Class<?> type, String where) throws IOException {
     Object value = null;
-    if (type.isInstance(json) || (type == boolean.class && json instanceof Boolean)) {
-      value = json;
-    } else if (json instanceof Number number) {
+    if (json instanceof Number number && number(type, 0) != null) {
       value = number(type, number);
+      if (value == null) {
+        throw new IOException("the field " + where + " is out of range");
+      }
+    } else if (type.isInstance(json) || (type == boolean.class && json instanceof Boolean)) {
+      value = json;
     } else if (json instanceof String text) {
       value = parseText(type, text);
     }
@@ -142,14 +145,16 @@ final class ApiDialect implements Dialect {
   }
 
   /// Converts a JSON number to the given type. Returns null if that type is not represented by a
-  /// number.
+  /// number, or if the number is out of its range.
   static @Nullable Object number(Class<?> type, Number number) {
-    if (type == long.class || type == Long.class) {
+    if (type == double.class || type == Double.class) {
+      return Double.isFinite(number.doubleValue()) ? number.doubleValue() : null;
+    } else if (!(number instanceof Long) && Math.abs(number.doubleValue()) >= 0x1p63) {
+      return null;
+    } else if (type == long.class || type == Long.class) {
       return number.longValue();
     } else if (type == int.class || type == Integer.class) {
-      return number.intValue();
-    } else if (type == double.class || type == Double.class) {
-      return number.doubleValue();
+      return number.intValue() == number.longValue() ? number.intValue() : null;
     }
     return type == Duration.class ? Duration.ofMillis(number.longValue()) : null;
   }

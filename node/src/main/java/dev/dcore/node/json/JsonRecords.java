@@ -135,7 +135,18 @@ public final class JsonRecords implements Dialect {
   @SuppressWarnings({"unchecked", "NullAway", "TypeParameterUnusedInFormals"}) // T matches `type`.
   public <T> T decodeAs(byte[] bytes, Type type) throws IOException {
     try (JsonParser parser = new SignedZeros(EXACT.createParser(bytes))) {
-      return (T) mapper.read(EXACT.anyFrom(parser), Declared.of(type));
+      return (T) mapper.read(parse(parser), Declared.of(type));
+    }
+  }
+
+  /// Parses untrusted JSON with [#EXACT], which by itself can throw an unchecked exception.
+  ///
+  /// @param source a string, bytes or a `JsonParser`
+  public static @Nullable Object parse(Object source) throws IOException {
+    try {
+      return EXACT.anyFrom(source);
+    } catch (NumberFormatException e) {
+      throw new IOException("it has a number whose exponent is too large", e);
     }
   }
 
@@ -333,7 +344,10 @@ public final class JsonRecords implements Dialect {
       } else if (NON_FINITE.contains(text) && (type == float.class || type == Float.class)) {
         return Float.valueOf(text);
       }
-    } catch (IllegalArgumentException | DateTimeException | IllformedLocaleException _) {
+    } catch (IllegalArgumentException
+        | ArithmeticException
+        | DateTimeException
+        | IllformedLocaleException _) {
       throw typeMismatch(text, type, where);
     }
     if (type.isEnum()) {

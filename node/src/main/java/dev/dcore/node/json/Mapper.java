@@ -1,6 +1,5 @@
 package dev.dcore.node.json;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.node.json.Shape.Part;
 import java.io.IOException;
 import java.lang.reflect.Array;
@@ -310,14 +309,23 @@ public final class Mapper {
 
   /// Parses a map key, which is always a string in JSON.
   private @Nullable Object readKey(String name, Declared type, String where) throws IOException {
-    if (type.raw == Boolean.class) {
-      return Boolean.valueOf(name);
+    Object json = name;
+    if (type.raw == Boolean.class
+        && (name.equalsIgnoreCase("true") || name.equalsIgnoreCase("false"))) {
+      json = Boolean.valueOf(name);
+    } else if (Number.class.isAssignableFrom(type.raw) && isNumeric(name.strip())) {
+      json = JsonRecords.parse(name);
     }
-    Object json =
-        Number.class.isAssignableFrom(type.raw)
-            ? JSON.std.with(JSON.Feature.USE_BIG_DECIMAL_FOR_FLOATS).anyFrom(name)
-            : name;
     return read(json, type, dialect.namesItems() ? "a key of ".concat(where) : where);
+  }
+
+  private static boolean isNumeric(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if ("0123456789+-.eE".indexOf(text.charAt(i)) < 0) {
+        return false;
+      }
+    }
+    return !text.isEmpty();
   }
 
   private List<@Nullable Object> readItems(List<?> items, Declared type, String where)

@@ -57,11 +57,40 @@ class ResponseTest {
   @ValueSource(
       strings = {
         "Content-Length: 3\r\n\r\nab",
+        "Transfer-Encoding: chunked\r\n\r\n3\r\nab",
         "Transfer-Encoding: chunked\r\n\r\n2\r\nab\r\n1\r\n"
       })
   void aTruncatedBodyGivesOnlyAnExcerpt(String rest) throws Exception {
     assertThrows(IOException.class, afterStatusLine(rest)::text);
+    assertThrows(IOException.class, afterStatusLine(rest)::finish);
     assertEquals("ab", afterStatusLine(rest).excerpt());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-1", "0", "+200", "4294967496"})
+  void anInvalidStatusIsNoSuccess(String status) {
+    byte[] response = Bytes.utf8("HTTP/1.1 " + status + " OK\r\n\r\n");
+
+    assertThrows(IOException.class, () -> Response.read(new ByteArrayInputStream(response)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Content-Length: -2\r\n\r\nab",
+        "Content-Length: 2\r\nContent-Length: 1\r\n\r\nab",
+        "Transfer-Encoding: gzip, chunked\r\n\r\n0\r\n\r\n",
+        "Transfer-Encoding: chunked\r\n\r\n1\r\na0\r\n\r\n"
+      })
+  void ambiguousFramingIsRefused(String rest) {
+    assertThrows(IOException.class, () -> afterStatusLine(rest).text());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "Transfer-Encoding: chunked\r\n\r\n0\r\n"})
+  void headersAndTrailersAreBounded(String start) {
+    assertThrows(
+        IOException.class, () -> afterStatusLine(start + "a: b\r\n".repeat(2_000) + "\r\n").text());
   }
 
   /// @param rest one character for each byte
