@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 /// a client sends them.
 final class Http2Calls extends Http2FrameAdapter {
   /// Maximum number of concurrent streams. It is high because some clients open one per watch.
-  private static final int STREAMS_MAX = 1 << 15;
+  static final int STREAMS_MAX = 1 << 15;
+
+  /// Enough to reset every open stream several times over.
+  private static final int SENT_RESETS_PER_SECOND_MAX = 4 * STREAMS_MAX;
 
   /// A stream's flow control window, sized so that a large request needs few round trips.
   private static final int STREAM_WINDOW_BYTES = 256 << 10;
@@ -43,6 +46,7 @@ final class Http2Calls extends Http2FrameAdapter {
   private final Http2Connection streams = new DefaultHttp2Connection(true);
   private final Http2Connection.PropertyKey key = streams.newKey();
   private final Http2ConnectionHandler handler;
+  private final RapidResets rapidResets = new RapidResets(System.nanoTime());
   private boolean windowEnlarged;
 
   /// Whether the last GOAWAY has been sent, so that no further call begins.
@@ -63,11 +67,16 @@ final class Http2Calls extends Http2FrameAdapter {
             if (exchange != null) {
               exchange.onClosed();
             }
+            if (stream.isHeadersSent()) {
+              rapidResets.onAnswered();
+            } else if (exchange != null) {
+              rapidResets.onUnanswered(exchange.startNanos(), System.nanoTime());
+            }
             closeIfUnused();
           }
         });
     handler =
-        new Http2ConnectionHandlerBuilder()
+        builderAllowingResets()
             .connection(streams)
             .frameListener(this)
             .initialSettings(
@@ -75,10 +84,20 @@ final class Http2Calls extends Http2FrameAdapter {
                     .maxConcurrentStreams(STREAMS_MAX)
                     .maxHeaderListSize(Exchange.HEADER_BYTES_MAX)
                     .initialWindowSize(STREAM_WINDOW_BYTES))
-            // Disable Netty's limit on resets. Clients legitimately reset a stream for each watch
-            // that they close and each call that times out.
-            .decoderEnforceMaxRstFramesPerWindow(0, 0)
             .build();
+  }
+
+  /// By default, Netty closes a connection after 200 resets in either direction, which correct
+  /// clients exceed. [RapidResets] replaces the limit on the client's resets. The server sends one
+  /// for each cancelled call whose response is still queued.
+  private static Http2ConnectionHandlerBuilder builderAllowingResets() {
+    Http2ConnectionHandlerBuilder builder =
+        new Http2ConnectionHandlerBuilder().decoderEnforceMaxRstFramesPerWindow(0, 0);
+    try {
+      return builder.encoderEnforceMaxRstFramesPerWindow(SENT_RESETS_PER_SECOND_MAX, 1);
+    } catch (NoSuchMethodError _) {
+      return builder; // The program brings an early release of Netty 4.2, without this option.
+    }
   }
 
   Http2ConnectionHandler handler() {
@@ -158,7 +177,13 @@ final class Http2Calls extends Http2FrameAdapter {
       short weight,
       boolean exclusive,
       int padding,
-      boolean endStream) {
+      boolean endStream)
+      throws Http2Exception {
+    if (rapidResets.isExceeded()) {
+      throw Http2Exception.connectionError(
+          Http2Error.ENHANCE_YOUR_CALM,
+          "dcore: too many calls were cancelled as soon as they began");
+    }
     Http2Stream stream = streams.stream(streamId);
     Http2Exchange exchange = stream.getProperty(key);
     if (exchange == null) {

@@ -24,6 +24,7 @@ final class Http2Exchange implements Exchange {
   private final ChannelHandlerContext ctx;
   private final Http2Stream stream;
   private final String method;
+  private final long startNanos = System.nanoTime();
   private Http2Headers request;
   private @Nullable Call call;
   private boolean reading = true;
@@ -65,6 +66,10 @@ final class Http2Exchange implements Exchange {
     }
     withheld += size;
     return 0;
+  }
+
+  long startNanos() {
+    return startNanos;
   }
 
   void onClosed() {
