@@ -91,6 +91,11 @@
       <version>${grpc.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.code-intelligence</groupId>
+      <artifactId>jazzer-junit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -121,6 +126,19 @@
         <configuration>
           <!-- These tests run much code a few times: what C2 compiles does not pay off. -->
           <argLine>${dcore.test.jvmFlags} -XX:TieredStopAtLevel=1</argLine>
+        </configuration>
+      </plugin>
+      <plugin>
+        <!-- The only integration tests here are fuzzers. -->
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <argLine>${dcore.test.jvmFlags}</argLine>
+          <systemPropertyVariables>
+            <jazzer.instrument>dev.dcore.etcd.**,com.google.gson.**</jazzer.instrument>
+          </systemPropertyVariables>
+          <environmentVariables>
+            <JAZZER_FUZZ>1</JAZZER_FUZZ>
+          </environmentVariables>
         </configuration>
       </plugin>
     </plugins>

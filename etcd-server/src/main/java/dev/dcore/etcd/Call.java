@@ -114,8 +114,7 @@ final class Call {
       return;
     }
     if (size > 0) {
-      input = input.isReadable() ? input.discardSomeReadBytes() : Unpooled.buffer(size);
-      input.writeBytes(data, data.readerIndex(), size);
+      input = Encoding.append(input, data);
       setRequestBytes(requestBytes + size);
     }
     inputEnded = last;

@@ -3,6 +3,7 @@ package dev.dcore.etcd;
 import com.google.protobuf.Message;
 import dev.dcore.kernel.etcd.EtcdLimits;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +16,18 @@ interface Encoding {
     return limits.requestBytesMax() + (512 << 10);
   }
 
+  /// Returns a heap buffer with the unread bytes of `input`, followed by `data`. Bytes that have
+  /// been read are never overwritten, because a request that awaits authorization still uses them.
+  static ByteBuf append(ByteBuf input, ByteBuf data) {
+    int size = data.readableBytes();
+    boolean mostlyRead = input.readerIndex() >= input.readableBytes();
+    ByteBuf joined =
+        mostlyRead ? Unpooled.buffer(input.readableBytes() + size).writeBytes(input) : input;
+    return joined.writeBytes(data, data.readerIndex(), size);
+  }
+
   /// Decodes the next request from the received bytes. The message may share memory with `input`,
-  /// so the caller must convert it to its own objects before more bytes arrive.
+  /// so add further bytes only with [#append].
   ///
   /// @param ended whether the client has sent everything
   /// @return null if no complete request has arrived

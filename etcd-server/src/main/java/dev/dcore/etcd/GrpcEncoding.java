@@ -3,6 +3,7 @@ package dev.dcore.etcd;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
@@ -103,7 +104,8 @@ final class GrpcEncoding implements Encoding {
     in.enableAliasing(true);
     in.setRecursionLimit(DEPTH_MAX);
     try {
-      return prototype.getParserForType().parseFrom(in);
+      // An unknown field would otherwise take a hundred times its size in memory.
+      return DiscardUnknownFieldsParser.wrap(prototype.getParserForType()).parseFrom(in);
     } catch (InvalidProtocolBufferException e) {
       throw new Status.Refusal(
           Status.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage());
@@ -120,7 +122,7 @@ final class GrpcEncoding implements Encoding {
     return exchange.write(frame);
   }
 
-  private static byte[] frame(Message response) {
+  static byte[] frame(Message response) {
     int length = response.getSerializedSize();
     byte[] frame = new byte[FRAME_HEADER_BYTES + length];
     ByteBuffer.wrap(frame).putInt(1, length);

@@ -1,118 +1,176 @@
 package dev.dcore.etcd;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
-import com.google.protobuf.util.JsonFormat;
+import java.io.IOException;
 import java.io.StringReader;
+import java.util.Base64;
+import java.util.Locale;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Parses a JSON request in the same way as etcd's gateway, which differs from protobuf's
-/// [JsonFormat] in three ways:
+/// `JsonFormat` in three ways:
 ///
-/// - Unknown fields are ignored, but unknown enum names are rejected. [JsonFormat] can only ignore
+/// - Unknown fields are ignored, but unknown enum names are rejected. `JsonFormat` can only ignore
 ///   both or reject both. Ignoring a misspelled enum name would silently turn one kind of
 ///   comparison into another.
-/// - A value must have the type of its field. [JsonFormat] would read the number 8080 or the word
+/// - A value must have the type of its field. `JsonFormat` would read the number 8080 or the word
 ///   `my-key` as Base64, and accept a revision that the client has rounded to `1.8e15`.
 /// - Base64 may contain line breaks, because the `base64` tool and many libraries insert them.
+///
+/// It builds no tree of the JSON, which could take fifty times the memory of the text.
 final class JsonRequests {
-  /// Maximum length of a parser's error message, which may quote the request.
-  private static final int REASON_CHARS_MAX = 200;
+  /// Maximum length of a value that an error message quotes.
+  private static final int QUOTED_CHARS_MAX = 100;
 
-  private static final JsonFormat.Parser PARSER = JsonFormat.parser();
+  private static final Pattern INTEGER = Pattern.compile("-?[0-9]++");
+  private static final Pattern UNPAIRED_SURROGATE = Pattern.compile("\\p{Cs}");
 
-  private static final Pattern INTEGER = Pattern.compile("-?[0-9]+");
+  private final JsonReader reader;
 
-  /// Matches Base64 in the standard alphabet. The length is checked separately.
-  private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]*+={0,2}");
+  private JsonRequests(String text) {
+    reader = new JsonReader(new StringReader(text));
+    reader.setStrictness(Strictness.STRICT);
+  }
 
-  private JsonRequests() {}
-
-  /// Parses JSON text into a request message.
+  /// Parses a JSON object into a request message.
   ///
   /// @param prototype any instance of the request's message type
   static Message parse(String text, Message prototype) throws Status.Refusal {
-    Message.Builder request = prototype.newBuilderForType();
-    JsonReader reader = new JsonReader(new StringReader(text));
-    reader.setStrictness(Strictness.STRICT);
     try {
-      JsonObject json = JsonParser.parseReader(reader).getAsJsonObject();
-      PARSER.merge(knownFields(json, prototype.getDescriptorForType()).toString(), request);
-    } catch (InvalidProtocolBufferException | JsonParseException e) {
-      String reason = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
-      throw new Status.Refusal(
-          Status.INVALID_ARGUMENT,
-          reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX)));
+      return new JsonRequests(text).message(prototype.newBuilderForType());
+    } catch (IOException _) {
+      throw new Status.Refusal(Status.INVALID_ARGUMENT, "dcore: the request is not valid JSON");
     }
-    return request.build();
   }
 
-  private static JsonObject knownFields(JsonObject json, Descriptor type) {
-    JsonObject known = new JsonObject();
+  private Message message(Message.Builder message) throws IOException, Status.Refusal {
+    reader.beginObject();
+    while (reader.hasNext()) {
+      FieldDescriptor field = fieldNamed(reader.nextName(), message.getDescriptorForType());
+      if (field == null) {
+        reader.skipValue();
+      } else {
+        readField(message.clearField(field), field); // Of duplicates, the last one counts.
+      }
+    }
+    reader.endObject();
+    return message.build();
+  }
+
+  private static @Nullable FieldDescriptor fieldNamed(String name, Descriptor type) {
     for (FieldDescriptor field : type.getFields()) {
-      JsonElement value =
-          json.get(json.has(field.getName()) ? field.getName() : field.getJsonName());
-      if (value != null && !value.isJsonNull()) {
-        known.add(
-            field.getName(),
-            field.isRepeated() ? normalizeArray(value, field) : normalizeValue(value, field));
+      if (name.equals(field.getName()) || name.equals(field.getJsonName())) {
+        return field;
       }
     }
-    return known;
+    return null;
   }
 
-  private static JsonArray normalizeArray(JsonElement value, FieldDescriptor field) {
-    require(value.isJsonArray(), field, "an array");
-    JsonArray normalized = new JsonArray();
-    value.getAsJsonArray().forEach(each -> normalized.add(normalizeValue(each, field)));
-    return normalized;
+  private void readField(Message.Builder message, FieldDescriptor field)
+      throws IOException, Status.Refusal {
+    if (reader.peek() == JsonToken.NULL) {
+      reader.nextNull();
+    } else if (field.isRepeated()) {
+      expect(JsonToken.BEGIN_ARRAY, field, "an array").beginArray();
+      while (reader.hasNext()) {
+        message.addRepeatedField(field, value(message, field));
+      }
+      reader.endArray();
+    } else {
+      OneofDescriptor oneof = field.getContainingOneof();
+      if (oneof != null && message.hasOneof(oneof)) {
+        throw mustBe(
+            field, "absent if \"" + message.getOneofFieldDescriptor(oneof).getName() + "\" is set");
+      }
+      message.setField(field, value(message, field));
+    }
   }
 
-  private static JsonElement normalizeValue(JsonElement value, FieldDescriptor field) {
-    JsonPrimitive scalar = value instanceof JsonPrimitive primitive ? primitive : null;
-    switch (field.getJavaType()) {
+  private Object value(Message.Builder parent, FieldDescriptor field)
+      throws IOException, Status.Refusal {
+    return switch (field.getJavaType()) {
       case MESSAGE -> {
-        require(value.isJsonObject(), field, "an object");
-        return knownFields(value.getAsJsonObject(), field.getMessageType());
+        var _ = expect(JsonToken.BEGIN_OBJECT, field, "an object");
+        yield message(parent.newBuilderForField(field));
       }
-      case BYTE_STRING -> {
-        require(scalar != null && scalar.isString(), field, "a string in Base64");
-        String text = value.getAsString().replace("\n", "").replace("\r", "");
-        require(
-            text.length() % 4 == 0 && BASE64.matcher(text).matches(), field, "in padded Base64");
-        return new JsonPrimitive(text);
-      }
-      case BOOLEAN -> require(scalar != null && scalar.isBoolean(), field, "true or false");
-      case INT, LONG -> require(scalar != null && isInteger(scalar), field, "an integer in digits");
-      // Accept a non-numeric string or an unquoted integer, but not a quoted integer.
-      case ENUM ->
-          require(
-              scalar != null && scalar.isString() != isInteger(scalar),
-              field,
-              "a name or an integer");
-      case STRING -> require(scalar != null && scalar.isString(), field, "a string");
-      case FLOAT, DOUBLE -> require(scalar != null, field, "a number");
-    }
-    return value;
+      case BYTE_STRING -> bytes(field);
+      case BOOLEAN -> expect(JsonToken.BOOLEAN, field, "true or false").nextBoolean();
+      case INT, LONG -> integer(field);
+      case ENUM -> constant(field);
+      case STRING -> wellFormed(expect(JsonToken.STRING, field, "a string").nextString());
+      case FLOAT, DOUBLE -> throw new IllegalStateException("etcd's requests have no fractions");
+    };
   }
 
-  private static boolean isInteger(JsonPrimitive value) {
-    return INTEGER.matcher(value.getAsString()).matches();
+  private ByteString bytes(FieldDescriptor field) throws IOException, Status.Refusal {
+    String lines = expect(JsonToken.STRING, field, "a string in Base64").nextString();
+    String text = lines.replace("\n", "").replace("\r", "");
+    try {
+      if (text.length() % 4 == 0) {
+        return ByteString.copyFrom(Base64.getDecoder().decode(text));
+      }
+    } catch (IllegalArgumentException _) {
+      // Fall through to the same error as for missing padding.
+    }
+    throw mustBe(field, "in padded Base64");
   }
 
-  private static void require(boolean condition, FieldDescriptor field, String expected) {
-    if (!condition) {
-      throw new JsonParseException("dcore: \"" + field.getName() + "\" must be " + expected);
+  private Number integer(FieldDescriptor field) throws IOException, Status.Refusal {
+    boolean scalar = reader.peek() == JsonToken.NUMBER || reader.peek() == JsonToken.STRING;
+    String digits = scalar ? reader.nextString() : null;
+    if (digits == null || !INTEGER.matcher(digits).matches()) {
+      throw mustBe(field, "an integer in digits");
     }
+    try {
+      if (field.getJavaType() != FieldDescriptor.JavaType.LONG) {
+        return Integer.parseInt(digits);
+      }
+      return field.getType() == FieldDescriptor.Type.UINT64
+          ? Long.parseUnsignedLong(digits)
+          : Long.parseLong(digits);
+    } catch (NumberFormatException _) {
+      throw mustBe(field, "in the range of " + field.getType().name().toLowerCase(Locale.ROOT));
+    }
+  }
+
+  /// Reads an enum's name or unquoted number. As in gRPC, the number need not be known.
+  private EnumValueDescriptor constant(FieldDescriptor field) throws IOException, Status.Refusal {
+    if (reader.peek() == JsonToken.NUMBER) {
+      return field.getEnumType().findValueByNumberCreatingIfUnknown(integer(field).intValue());
+    }
+    String name = expect(JsonToken.STRING, field, "a name or an integer").nextString();
+    EnumValueDescriptor constant = field.getEnumType().findValueByName(name);
+    if (constant == null) {
+      String quoted = wellFormed(name.substring(0, Math.min(name.length(), QUOTED_CHARS_MAX)));
+      throw mustBe(field, "one of " + field.getEnumType().getValues() + ", not \"" + quoted + "\"");
+    }
+    return constant;
+  }
+
+  /// Replaces what UTF-8 cannot represent.
+  private static String wellFormed(String text) {
+    return UNPAIRED_SURROGATE.matcher(text).replaceAll("\uFFFD");
+  }
+
+  private JsonReader expect(JsonToken token, FieldDescriptor field, String expected)
+      throws IOException, Status.Refusal {
+    if (reader.peek() != token) {
+      throw mustBe(field, expected);
+    }
+    return reader;
+  }
+
+  private static Status.Refusal mustBe(FieldDescriptor field, String expected) {
+    return new Status.Refusal(
+        Status.INVALID_ARGUMENT, "dcore: \"" + field.getName() + "\" must be " + expected);
   }
 }
