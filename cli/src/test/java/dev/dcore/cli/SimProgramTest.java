@@ -375,14 +375,18 @@ final class SimProgramTest {
             dev.dcore.sim.program.Simulated.heal();
             LocalCluster cluster = LocalCluster.start(1, node -> node.application(this));
             for (int i = 0; i < 500 && !inside; i++) { Thread.sleep(0, 100_000); }
-            IO.println("inside: " + inside);
             cluster.kill(1);
+            boolean killedInside = inside;
             check();
+            assert %s : "killed inside";
           }
         }
         """;
+    String[] options = {"--runs=12", "--faults=none"};
 
-    assertPrints(0, ".*all 12 runs pass.*", run(program, "--runs=12", "--faults=none"));
+    assertPrints(0, ".*all 12 runs pass.*", run(program.formatted("true"), options));
+    // At least one of these seeds must really kill the node while it holds the lock.
+    assertPrints(1, ".*killed inside.*", run(program.formatted("!killedInside"), options));
   }
 
   @Test

@@ -7,6 +7,7 @@ import static dev.dcore.sim.leaderless.Trio.HASTY;
 import static dev.dcore.sim.leaderless.Trio.MAP;
 import static dev.dcore.sim.leaderless.Trio.delete;
 import static dev.dcore.sim.leaderless.Trio.put;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,12 +21,18 @@ import dev.dcore.kernel.leaderless.Entry;
 import dev.dcore.kernel.leaderless.Kind;
 import dev.dcore.kernel.leaderless.Leaderless;
 import dev.dcore.kernel.leaderless.LeaderlessConfig;
+import dev.dcore.kernel.leaderless.LeaderlessTrace;
 import dev.dcore.kernel.leaderless.ObjectId;
 import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.sim.leaderless.Forged.SavedDot;
 import dev.dcore.sim.leaderless.Forged.SentDelta;
+import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.transport.NetworkTap;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -259,6 +266,7 @@ class RetirementTest {
     trio.n3.kill();
     trio.cluster.runFor(Duration.ofMillis(50)); // n2 must reply on a new stream
     trio.n2.pause();
+    List<String> answered = new ArrayList<>();
     for (String key : List.of("earlier", "later")) {
       if (trio.n3.running()) {
         trio.n3.losePower();
@@ -266,14 +274,44 @@ class RetirementTest {
       trio.n3.disk().load(backup);
       trio.start(trio.n3);
       trio.n3.ask(
-          new Questions.Read(MAP, Bytes.utf8(key), Consistency.ALL, Trio.TIMEOUT_NANOS), _ -> {});
+          new Questions.Read(MAP, Bytes.utf8(key), Consistency.ALL, Trio.TIMEOUT_NANOS),
+          answer -> answered.add(key + " " + answer.refusal()));
       trio.cluster.runFor(Duration.ofMillis(50));
     }
+    List<String> arrived = new ArrayList<>();
+    List<TraceEvent> dropped = new ArrayList<>();
+    Simulation simulation = trio.cluster.simulation();
+    simulation
+        .network()
+        .tap(
+            new NetworkTap() {
+              @Override
+              public void streamFramePassed(
+                  int from, int to, byte[] frame, long sentNanos, long arrivedNanos) {
+                if (from == trio.n2.index() && to == trio.n3.index() && arrivedNanos != LOST) {
+                  arrived.add(new String(frame, ISO_8859_1));
+                }
+              }
+            });
+    Observer drops =
+        new Observer() {
+          @Override
+          public void traced(SimProcess process, TraceEvent event) {
+            if (event instanceof LeaderlessTrace.ReplicaMessageDropped) {
+              dropped.add(event);
+            }
+          }
+        };
+    simulation.observe(Observer.both(simulation.observer(), drops));
+    assertEquals(List.of(), answered, "the read still waits for n2");
+
     trio.n2.resume();
     trio.cluster.runFor(Duration.ofMillis(200));
-    assertEquals(
-        List.of(),
-        trio.cluster.lately().stream().filter(line -> line.contains("message-dropped")).toList());
+
+    assertTrue(
+        arrived.stream().anyMatch(frame -> frame.contains("earlier")), "the stale reply arrives");
+    assertEquals(List.of(), dropped, "no reply is matched with the wrong request");
+    assertEquals(List.of("later " + Refusal.NONE), answered);
   }
 
   @Test
