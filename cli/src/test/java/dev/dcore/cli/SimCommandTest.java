@@ -13,10 +13,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the output and exit codes of `dcore sim`.
 @ResourceLock("java.lang.System.out()")
@@ -219,5 +223,28 @@ final class SimCommandTest {
   static Ended sim(String... arguments) {
     return CommandLineTest.run(
         Stream.concat(Stream.of("sim"), Stream.of(arguments)).toArray(String[]::new));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "raft --nodes=3 --fault-seconds=1",
+        "raft --nodes=3 --fault-seconds=1 --runs=2",
+        "crash --no-matrix --runs=1"
+      })
+  void aTerminalGetsWhatWasNeverTestedInsteadOfTheCounters(String command) {
+    String piped = sim(command.split(" ", -1)).out();
+    System.setProperty("dcore.terminals", "1");
+    String shown;
+    try {
+      shown = sim(command.split(" ", -1)).out();
+    } finally {
+      System.clearProperty("dcore.terminals");
+    }
+
+    Matcher untested = Pattern.compile("never tested: ([a-z ]+),").matcher(shown);
+    assertTrue(shown.contains(": pass") && untested.find(), shown);
+    assertTrue(shown.lines().allMatch(line -> line.length() <= 80), shown);
+    assertTrue(piped.contains(" " + untested.group(1) + " 0,"), piped);
   }
 }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -78,11 +79,23 @@ public final class ScenarioReport {
     rows.add(List.of("took", totals.wallTime()));
     rows.add(List.of("events", String.format(Locale.ROOT, "%,d", result.events())));
     rows.add(List.of("trace", Output.orDash(result.traceHash())));
-    result.figures().forEach((name, value) -> rows.add(List.of(splitName(name), value(value))));
+    boolean brief = Coverage.replacesCounters();
+    Map<String, Map<?, ?>> counters = new LinkedHashMap<>();
+    result
+        .figures()
+        .forEach(
+            (name, value) -> {
+              if (brief && value instanceof Map<?, ?> counts) {
+                counters.put(name, counts);
+              } else {
+                rows.add(List.of(splitName(name), value(value)));
+              }
+            });
+    String body = Output.table(rows).indent(2) + Coverage.text(counters, List.of());
     String head =
         String.format("%s: %s\n", plan.title(result.seed()), SimReport.verdict(result.passed()));
     return totals
-        .report(result.passed(), head + Output.table(rows).indent(2) + failure(plan, result))
+        .report(result.passed(), head + body + failure(plan, result))
         .withAll(result.figures())
         .with("peakMib", peakMib())
         .with("violations", result.violations())
@@ -134,7 +147,7 @@ public final class ScenarioReport {
   }
 
   /// Converts `viewChanges` or `power_loss` to separate words.
-  private static String splitName(String name) {
+  static String splitName(String name) {
     return name.replaceAll("(?<=[a-z])(?=[A-Z])", " ").replace('_', ' ').toLowerCase(Locale.ROOT);
   }
 

@@ -172,13 +172,7 @@ public record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, d
             "  %,.0f s of virtual time in %s\n",
             totals.virtualSeconds(),
             totals.wallTime()));
-    if (!faults().isEmpty()) {
-      text.append("  faults: ").append(ScenarioReport.counts(faults())).append('\n');
-    }
-    if (!faults().isEmpty() && !buggify().isEmpty()) {
-      text.append("  buggify points: ").append(ScenarioReport.counts(buggify())).append('\n');
-    }
-    text.append(ScenarioReport.untested(neverFired()));
+    text.append(Coverage.replacesCounters() ? coverage() : counters());
     if (mustAgree() + needNotAgree() > 0) {
       text.append(
           String.format(
@@ -192,6 +186,26 @@ public record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, d
       List<String> listed = result.violations().stream().limit(VIOLATIONS_LISTED).toList();
       text.append(ScenarioReport.failure(plan, result.seed(), listed));
     }
+    return text.toString();
+  }
+
+  private String coverage() {
+    Map<String, Map<?, ?>> counters = new LinkedHashMap<>();
+    counters.put("faults", faults());
+    counters.put("buggify", faults().isEmpty() ? Map.of() : buggify());
+    return Coverage.text(
+        counters, neverFired().stream().filter(kind -> !OPTIONAL_EVENTS.contains(kind)).toList());
+  }
+
+  private String counters() {
+    StringBuilder text = new StringBuilder();
+    if (!faults().isEmpty()) {
+      text.append("  faults: ").append(ScenarioReport.counts(faults())).append('\n');
+    }
+    if (!faults().isEmpty() && !buggify().isEmpty()) {
+      text.append("  buggify points: ").append(ScenarioReport.counts(buggify())).append('\n');
+    }
+    text.append(ScenarioReport.untested(neverFired()));
     return text.toString();
   }
 

@@ -120,10 +120,14 @@ public record SimCrash(long seed, int runs, boolean matrix) {
               plan.runs,
               SimReport.verdict(passed()),
               wallSeconds));
-      append(text, "every crash point of a workload", matrixResults.cases());
-      append(text, "random runs", randomResults.cases());
-      text.append("  faults: ").append(ScenarioReport.counts(faults())).append('\n');
-      text.append(ScenarioReport.untested(neverFired()));
+      if (Coverage.replacesCounters()) {
+        text.append(Coverage.text(Map.of("faults", faults()), neverFired()));
+      } else {
+        append(text, "every crash point of a workload", matrixResults.cases());
+        append(text, "random runs", randomResults.cases());
+        text.append("  faults: ").append(ScenarioReport.counts(faults())).append('\n');
+        text.append(ScenarioReport.untested(neverFired()));
+      }
       for (JsonObject failure : failures()) {
         text.append(failure.get("when")).append(": ").append(failure.get("violation"));
         text.append('\n').append(ScenarioReport.replay(String.valueOf(failure.get("replay"))));

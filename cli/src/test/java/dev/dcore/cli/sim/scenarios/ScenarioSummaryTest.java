@@ -74,6 +74,18 @@ final class ScenarioSummaryTest {
     assertTrue(campaign.text().contains("not tested:  tails_settled_by_all"), campaign.text());
   }
 
+  @Test
+  void aTerminalIsToldWhyACampaignOfPassingRunsFails() {
+    System.setProperty("dcore.terminals", "1");
+    try {
+      String text = fired(50, 3, Map.of("power_loss", 0, "tails_settled_by_all", 0), 0).text();
+
+      assertTrue(text.endsWith("  fails because these never happened: power loss\n"), text);
+    } finally {
+      System.clearProperty("dcore.terminals");
+    }
+  }
+
   private static SimReport fired(int runs, int nodes, int faults, int buggified) {
     return fired(runs, nodes, Map.of("crash", faults), buggified);
   }
