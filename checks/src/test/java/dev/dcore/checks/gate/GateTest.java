@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests when `./dcore` rebuilds, and the verdicts of `test`, `check` and `soak`. The real scripts
@@ -150,6 +151,19 @@ class GateTest {
             + script
             + "exit\n");
     dcore(Map.of(), "version").is(0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "help bench all, bench",
+    "bench all --help, bench",
+    "help soak year, soak",
+    "help help check quick, check"
+  })
+  void theHelpOfACheckoutsCommandNeedsNoBuiltCommand(String line, String command) throws Exception {
+    write("cli/target/lib/dcore-cli.jar", "");
+
+    dcore(Map.of("DCORE_NO_BUILD", "1"), line.split(" ", -1)).is(0, "Usage: dcore " + command);
   }
 
   @Test
