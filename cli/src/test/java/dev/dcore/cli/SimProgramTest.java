@@ -375,8 +375,8 @@ final class SimProgramTest {
             dev.dcore.sim.program.Simulated.heal();
             LocalCluster cluster = LocalCluster.start(1, node -> node.application(this));
             for (int i = 0; i < 500 && !inside; i++) { Thread.sleep(0, 100_000); }
-            cluster.kill(1);
             boolean killedInside = inside;
+            cluster.kill(1);
             check();
             assert %s : "killed inside";
           }

@@ -151,7 +151,7 @@ class MapperFuzzTest extends FuzzTarget {
     }
     Class<?> type = SAMPLES.get((input[0] & 0xFF) % SAMPLES.size()).type;
     byte[] json = Arrays.copyOfRange(input, 1, input.length);
-    return type == Report.class || type == CrdtApi.Edits.class
+    return (type == Report.class || type == CrdtApi.Edits.class)
         ? acceptsInApi(json, type)
         : acceptsAsMessage(json, type);
   }
