@@ -360,9 +360,10 @@ final class SimProgramTest {
         import dev.dcore.node.*;
 
         class Shop implements Application {
-          volatile boolean inside;
+          volatile boolean inside, spin;
 
-          synchronized void check() { inside = true; inside = false; }
+          // A spinning thread is preempted in every seed.
+          synchronized void check() { while (spin) { inside = true; } inside = false; }
 
           public ApplicationSpec spec() { return ApplicationSpec.of("shop"); }
 
@@ -374,7 +375,9 @@ final class SimProgramTest {
           void main() throws Exception {
             dev.dcore.sim.program.Simulated.heal();
             LocalCluster cluster = LocalCluster.start(1, node -> node.application(this));
-            for (int i = 0; i < 500 && !inside; i++) { Thread.sleep(0, 100_000); }
+            spin = true;
+            while (!inside) { Thread.sleep(1); }
+            spin = false;
             boolean killedInside = inside;
             cluster.kill(1);
             check();
