@@ -360,9 +360,10 @@ final class SimProgramTest {
         import dev.dcore.node.*;
 
         class Shop implements Application {
-          volatile boolean inside;
+          volatile boolean inside, spin;
 
-          synchronized void check() { inside = true; inside = false; }
+          // A spinning thread is preempted in every seed.
+          synchronized void check() { while (spin) { inside = true; } inside = false; }
 
           public ApplicationSpec spec() { return ApplicationSpec.of("shop"); }
 
@@ -374,15 +375,21 @@ final class SimProgramTest {
           void main() throws Exception {
             dev.dcore.sim.program.Simulated.heal();
             LocalCluster cluster = LocalCluster.start(1, node -> node.application(this));
-            for (int i = 0; i < 500 && !inside; i++) { Thread.sleep(0, 100_000); }
-            IO.println("inside: " + inside);
+            spin = true;
+            while (!inside) { Thread.sleep(1); }
+            spin = false;
+            boolean killedInside = inside;
             cluster.kill(1);
             check();
+            assert %s : "killed inside";
           }
         }
         """;
+    String[] options = {"--runs=12", "--faults=none"};
 
-    assertPrints(0, ".*all 12 runs pass.*", run(program, "--runs=12", "--faults=none"));
+    assertPrints(0, ".*all 12 runs pass.*", run(program.formatted("true"), options));
+    // At least one of these seeds must really kill the node while it holds the lock.
+    assertPrints(1, ".*killed inside.*", run(program.formatted("!killedInside"), options));
   }
 
   @Test
