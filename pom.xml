@@ -53,24 +53,26 @@
     <skipTests>${maven.test.skip}</skipTests>
 
     <!-- What main code uses. -->
-    <jackson-jr.version>2.23.0</jackson-jr.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
+    <jackson-jr.version>2.23.1</jackson-jr.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <!-- That of jetcd. -->
     <grpc.version>1.70.0</grpc.version>
     <gson.version>2.13.2</gson.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <jetcd.version>0.8.5</jetcd.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.10</logback.version>
     <micrometer.version>1.17.2</micrometer.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <opentelemetry-proto.version>1.9.0-alpha</opentelemetry-proto.version>
     <!-- That of Micrometer. -->
     <prometheus-client.version>1.7.0</prometheus-client.version>
     <protobuf.version>4.36.2</protobuf.version>
     <picocli.version>4.7.7</picocli.version>
+    <!-- Users on musl, macOS and Windows have added this version's native library, which fails with
+         the classes of version 11. -->
     <rocksdb.version>10.10.1.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <zookeeper.version>3.9.5</zookeeper.version>
+    <zookeeper.version>3.9.6</zookeeper.version>
 
     <!-- What tests, benchmarks and the compiler use. -->
     <aeron.version>1.49.3</aeron.version>
