@@ -9,7 +9,7 @@
   <property name="programs"
             value="*/bin/dcore */runtime/bin/* */runtime/lib/jspawnhelper */runtime/lib/jexec"/>
 
-  <target name="archive" depends="content, runtime, tar, zip">
+  <target name="archive" depends="content, notices, runtime, tar, zip">
     <delete dir="${work}"/>
   </target>
 
@@ -19,7 +19,7 @@
     <delete dir="${work}"/>
     <mkdir dir="${root}/target"/>
     <copy todir="${content}">
-      <fileset dir="${root}" includes="LICENSE deploy/** docs/images/**"/>
+      <fileset dir="${root}" includes="LICENSE SECURITY.md deploy/** docs/images/**"/>
       <fileset dir="${root}/cli/src/dist" includes="bin/**"/>
     </copy>
     <copy file="README.txt" tofile="${content}/README.md"/>
@@ -48,6 +48,19 @@
         <replaceregex pattern="\[([^\]\[]+)\]\((\.\./){3}(?!deploy)[^)]*\)" replace="\1" flags="g"/>
       </filterchain>
     </copy>
+  </target>
+
+  <!-- `licenses` has the texts that the jars lack. The others come from the jars. -->
+  <target name="notices">
+    <copy file="${root}/cli/target/notices/THIRD-PARTY.txt" todir="${content}"/>
+    <copy todir="${content}">
+      <fileset dir="." includes="licenses/**"/>
+    </copy>
+    <exec executable="${java.home}/bin/java" failonerror="true">
+      <arg file="${root}/testbed/src/main/java/dev/dcore/testbed/maven/JarLicenses.java"/>
+      <arg file="${content}/lib"/>
+      <arg file="${content}/licenses"/>
+    </exec>
   </target>
 
   <target name="runtime" if="${runtime}">

@@ -67,6 +67,7 @@ release_dist() {
   find_jdk
   ensure_built cli
   [[ -n ${DCORE_NO_BUILD:-} ]] || lock
+  maven_or_fail notices run_maven test-compile -Pbuilt,dist -pl cli --also-make ${options[@]+"${options[@]}"}
   maven_or_fail packing run_maven package -P 'dist,!with-cli' -pl dist ${options[@]+"${options[@]}"}
   sed -nE 's/.* Building (tar|zip): //p' "$logs/packing.log" | while IFS= read -r file; do
     printf 'made %s: unpack it anywhere, and run bin/dcore\n' "${file#"$PWD"/}"

@@ -48,6 +48,34 @@ class OutsideIT {
   }
 
   @Test
+  void theNoticesListExactlyTheArchivesLibraries() throws Exception {
+    String withoutClassifier = "sed -E 's/(-linux.*)?[.]jar$//'";
+
+    assertEquals(
+        run(
+            "ls lib | grep 'jar$' | grep -v ^dcore- | " + withoutClassifier + " | sort -u",
+            archive),
+        run("sed -nE 's/^[a-z.-]+:(.+):/\\1-/p' THIRD-PARTY.txt | sort -u", archive));
+  }
+
+  /// If this fails for a new library, add its licence to `dist/licenses`.
+  @Test
+  void theArchiveHasTheTextOfEveryLicence() throws Exception {
+    List<String> texts = run("ls licenses/*/LICENSE* | cut -d/ -f2", archive).lines().toList();
+    List<String> notApache =
+        Pattern.compile("(?m)^\\S+:(\\S+):(\\S+)\n(?!.*Apache)")
+            .matcher(Files.readString(archive.resolve("THIRD-PARTY.txt")))
+            .results()
+            .map(library -> library.group(1) + "-" + library.group(2))
+            .toList();
+
+    assertFalse(notApache.isEmpty());
+    for (String library : notApache) {
+      assertTrue(texts.stream().anyMatch(library::startsWith), library);
+    }
+  }
+
+  @Test
   void theManualOfTheArchiveLinksOnlyToItsFiles() throws Exception {
     List<String> links =
         run("grep -roE --include='*.md' '\\]\\([a-z.-]+/[^)#]*' docs", archive)
