@@ -8,6 +8,7 @@ import dev.dcore.checks.manual.ManualPage.Kind;
 import dev.dcore.kernel.testing.Needs;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,6 +51,19 @@ class FreshCloneIT {
     assertTrue(said.contains(PASSES), said);
     assertFalse(said.contains("building"), said);
     assertTrue(Files.isDirectory(clone.repository().resolve("dev/dcore/dcore-node")));
+  }
+
+  @Test
+  @Tag("soak")
+  @Tag("soak-only")
+  void theManualsCommandInstallsTheLibrariesFromAGitUrl() throws Exception {
+    String command = ManualPage.named("embedding").find("(?m)^(.*git clone.*)$");
+
+    var _ = clone.run("export TMPDIR=$PWD/.. DCORE_URL=file://$0 DCORE_REF=HEAD; " + command);
+
+    for (String artifact : List.of("dcore-bom", "dcore-node", "dcore-sim-core")) {
+      assertTrue(Files.isDirectory(clone.repository().resolve("dev/dcore", artifact)), artifact);
+    }
   }
 
   /// `GateTest` has the short form, without Maven.
