@@ -17,6 +17,9 @@ final class Contents {
   private static final Measurement JETCD_WRITES =
       rate("Writes through jetcd, 256 in flight", "jetcd, writes, 256 in flight", ETCD);
 
+  private static final Measurement TLS_WRITES =
+      rate("The same with TLS", "jetcd with TLS, writes, 256 in flight", ETCD);
+
   private static final Measurement LOCKS = rate("Locks, 16 threads", "locks, 16 threads", CURATOR);
 
   static final List<Measurement> RATES =
@@ -25,7 +28,7 @@ final class Contents {
           rate("Writes, 1 in flight", "writes, 1 in flight", "ZooKeeper"),
           rate("Reads, 256 in flight", "reads, 256 in flight", JRAFT),
           JETCD_WRITES,
-          rate("The same with TLS", "jetcd with TLS, writes, 256 in flight", ETCD),
+          TLS_WRITES,
           rate("Reads through jetcd, 256 in flight", "jetcd, reads, 256 in flight", ETCD),
           rate("Locks, 1 thread", "locks, 1 thread", CURATOR),
           LOCKS,
@@ -33,7 +36,7 @@ final class Contents {
           rate("Jobs, 16 workers", "jobs, 16 workers", "NATS JetStream"));
 
   static final Measurement FAILOVER =
-      new Measurement("Failover after the leader is killed", "s", "jetcd, failover", ETCD);
+      new Measurement("Failover when only the leader's process dies", "s", "jetcd, failover", ETCD);
 
   private static final Measurement MEMORY = serf("Memory of an idle agent", "MiB", "memory");
 
@@ -49,7 +52,13 @@ final class Contents {
 
   /// The measurements in the README's summary table.
   static final List<Measurement> HEADLINES =
-      List.of(JETCD_WRITES, WRITES.against(AERON), LOCKS.against(CURATOR), FAILOVER, MEMORY);
+      List.of(
+          JETCD_WRITES,
+          TLS_WRITES,
+          WRITES.against(AERON),
+          LOCKS.against(CURATOR),
+          FAILOVER,
+          MEMORY);
 
   /// The measurements of the simulator's speed. The simulator has no peers, so its rows in the
   /// saved results are named after the load alone, without the usual `: SYSTEM` suffix.

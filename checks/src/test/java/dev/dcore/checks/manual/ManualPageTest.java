@@ -27,8 +27,10 @@ class ManualPageTest {
   }
 
   @Test
-  void theReadmesSnippetsAreExcerptsOfTheTutorialsProgram() throws IOException {
-    String program = ManualPage.named("tutorial").blocks(Kind.JAVA).getFirst().code();
+  void theReadmesSnippetsAreExcerptsOfTheManual() throws IOException {
+    String program =
+        ManualPage.named("tutorial").blocks(Kind.JAVA).getFirst().code()
+            + ManualPage.named("test-your-service").text();
     List<String> snippets = new ManualSection(ManualPage.readme().text()).blocks("Java");
 
     assertFalse(snippets.isEmpty());
