@@ -1,6 +1,5 @@
 package dev.dcore.cli;
 
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +9,7 @@ import dev.dcore.node.admin.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -192,5 +192,27 @@ final class SimCauseTest {
     assertFalse((output + Files.readString(story)).contains("\u001b"), output);
     assertEquals(
         clue, JsonObject.parse(Files.readString(story)).list("clues").getFirst().text("text"));
+  }
+
+  @Test
+  void aCampaignWithADeadlineOrShardsIsNotShrunkUnasked() throws IOException {
+    String program = "void main() throws Exception { Register.of(\"stock\", 0).read(() -> 1); }";
+
+    assertShows(failure(program, "--runs=2", "--for=1h"), "shrunk to", "key: .*letter");
+    for (String option : List.of("--for=1s", "--shard=1/2")) {
+      String output = failure(program, "--runs=4", option);
+      assertShows(output, "main calls read -> 1");
+      assertFalse(output.contains("shrunk"), output);
+    }
+  }
+
+  @Test
+  void anInconclusiveCampaignHasNoFailureToReport() throws IOException {
+    assertShows(
+        failure(
+            "void main() { Simulated.sometimes(\"a retry\", false); }",
+            "--runs=20",
+            "--report=" + directory.resolve("run.html")),
+        "was not written: no run failed; add --seed");
   }
 }

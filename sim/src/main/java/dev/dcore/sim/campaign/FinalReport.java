@@ -16,13 +16,15 @@ public final class FinalReport implements AutoCloseable {
   }
 
   private final Thread hook;
+  private Runnable summary;
   private boolean printed;
 
   /// Registers the shutdown hook.
   ///
   /// @param summary prints the partial results on a signal. It must not wait for runs in progress.
   public FinalReport(Runnable summary) {
-    hook = Thread.ofPlatform().name("dcore-summary").unstarted(() -> onSignal(summary));
+    this.summary = summary;
+    hook = Thread.ofPlatform().name("dcore-summary").unstarted(this::onSignal);
     Runtime.getRuntime().addShutdownHook(hook);
   }
 
@@ -32,7 +34,14 @@ public final class FinalReport implements AutoCloseable {
     return !remove(NO_HOOK);
   }
 
-  private synchronized void onSignal(Runnable summary) {
+  /// Replaces what a signal prints, once the results are complete and only optional work remains.
+  public synchronized void onComplete(Runnable report) {
+    if (!isInterrupted()) {
+      summary = report;
+    }
+  }
+
+  private synchronized void onSignal() {
     if (!printed) {
       summary.run();
     }

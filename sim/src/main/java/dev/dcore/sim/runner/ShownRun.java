@@ -38,7 +38,6 @@ record ShownRun(RunResult run, @Nullable Observers observers) {
     static Observers of(Simulation simulation) {
       Story story = new Story(simulation);
       simulation.observe(Observer.both(simulation.observer(), story));
-      Tracer.attach(simulation);
       return new Observers(Recording.of(simulation), story);
     }
   }
@@ -48,20 +47,32 @@ record ShownRun(RunResult run, @Nullable Observers observers) {
   /// recorded.
   static ShownRun replay(RunResult original, TargetPlan plan, RunLimit limit) {
     if (!original.timedOut()) {
-      return of(original.seed(), plan, limit);
+      ShownRun shown = of(original.seed(), plan, limit);
+      if (shown.run.timedOut() && plan.isProgram()) {
+        // Tracing can slow a run down severalfold.
+        shown = of(original.seed(), plan, limit, _ -> {});
+      }
+      return shown.run.timedOut() ? new ShownRun(original, null) : shown;
     }
     if (!plan.isProgram() || original.nanos() < 2 * HANG_NANOS) {
       return new ShownRun(original, null);
     }
     return new ShownRun(
         original,
-        of(original.seed(), plan, limit, simulation -> Tracer.stopAt(simulation, HANG_NANOS))
+        of(
+                original.seed(),
+                plan,
+                limit,
+                simulation -> {
+                  Tracer.stopAt(simulation, HANG_NANOS);
+                  Tracer.attach(simulation);
+                })
             .observers);
   }
 
   /// Runs a seed, and records it.
   static ShownRun of(long seed, TargetPlan plan, RunLimit limit) {
-    return of(seed, plan, limit, _ -> {});
+    return of(seed, plan, limit, Tracer::attach);
   }
 
   private static ShownRun of(

@@ -35,7 +35,7 @@ public record Shrunk<P extends Plan<P>>(
   private static final int RUNS_MIN = 30;
 
   /// The limits of [#briefly]. It makes a few runs even if they are slow.
-  private static final Duration BRIEF_TIME = Duration.ofSeconds(30);
+  static final Duration BRIEF_TIME = Duration.ofSeconds(30);
 
   private static final int BRIEF_RUNS_MIN = 5;
   private static final int BRIEF_RUNS_MAX = 150;
@@ -99,6 +99,7 @@ public record Shrunk<P extends Plan<P>>(
   static <P extends Plan<P>> @Nullable Shrunk<P> briefly(P plan, long seed, Attempt.Run run) {
     long startNanos = System.nanoTime();
     AtomicInteger runs = new AtomicInteger();
+    Progress progress = new Progress();
     DoubleSupplier used =
         () ->
             runs.get() < BRIEF_RUNS_MIN
@@ -110,12 +111,13 @@ public record Shrunk<P extends Plan<P>>(
     Attempt smallest =
         Shrink.of(
             (choices, watch) -> {
-              runs.incrementAndGet();
+              progress.show("shrinking the failure, run " + runs.incrementAndGet());
               return run.run(choices, watch);
             },
             1,
             used,
             smaller -> sizes.add(smaller.surprises().size()));
+    progress.clear();
     return smallest == null
         ? null
         : new Shrunk<>(

@@ -5,7 +5,9 @@ import dev.dcore.sim.campaign.FinalReport;
 import dev.dcore.sim.campaign.FirstFailures;
 import dev.dcore.sim.campaign.Plural;
 import dev.dcore.sim.campaign.SeedRunner;
+import dev.dcore.sim.shrink.Attempt;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -64,16 +66,24 @@ public record Summary(
   }
 
   /// Like [#with], after shrinking a program's failure within a small budget. The replay of a
-  /// single run stays as it is, and so does a run under a debugger.
+  /// single run stays as it is, and so does a run under a debugger. So do a shard and a campaign
+  /// that has used up its time, because their jobs have deadlines.
   public Summary shrunkBriefly(Duration limit) {
+    Duration spent = Duration.ofMillis((long) (wallSeconds * 1_000));
+    Duration time = scope.time();
+    // A variant of the run may hang. It must not get the user's whole timeout.
+    Duration attemptLimit =
+        Collections.min(List.of(limit, spent.multipliedBy(2).plus(Shrunk.BRIEF_TIME)));
     boolean applies =
         !scope.isSingleSeed()
+            && scope.shard().count() == 1
+            && (time == null || spent.plus(Shrunk.BRIEF_TIME).compareTo(time) < 0)
             && plan.draws().only() == null
             && findings.nondeterminism() == null
             && !Debugger.isEnabled();
     return chosen()
         .filter(each -> applies && each.isExplained())
-        .map(each -> with(plan.shrinkBriefly(each.run().seed(), limit), true, limit))
+        .map(each -> with(plan.shrinkBriefly(each.run().seed(), attemptLimit), true, limit))
         .orElse(this);
   }
 
@@ -84,7 +94,8 @@ public record Summary(
     try (RunLimit runLimit =
         new RunLimit(isBrief ? plan : plan.with(plan.target().withoutReuse()), limit)) {
       ShownRun shown = ShownRun.of(shrunk.seed(), shrunk.plan(), runLimit);
-      return shown.run().passed() || shown.run().timedOut()
+      String reason = Attempt.reason(chosen().orElseThrow().run().violation());
+      return !Attempt.reason(shown.run().violation()).equals(reason)
           ? this
           : new Summary(
               plan,

@@ -1,26 +1,30 @@
 package dev.dcore.sim.runner;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.Preemption;
+import dev.dcore.sim.tracing.Tracer;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 final class ShownRunTest {
+  private static TargetPlan plan(Simulated.Program program) {
+    return new TargetPlan(
+        new ProgramTarget("Shop", (_, _, _) -> program),
+        Dialect.COMMAND,
+        "sim",
+        TargetPlan.NODES_SET_BY_PROGRAM,
+        FaultChoice.DRAWN,
+        Preemption.NONE,
+        Draws.ALL);
+  }
+
   @Test
   void aRunThatWasStoppedAfterHoursIsReplayedToShowItsWaits() {
-    Target sleeper =
-        new ProgramTarget("Sleeper", (_, _, _) -> () -> Thread.sleep(Duration.ofHours(5)));
-    TargetPlan plan =
-        new TargetPlan(
-            sleeper,
-            Dialect.COMMAND,
-            "sim",
-            TargetPlan.NODES_SET_BY_PROGRAM,
-            FaultChoice.DRAWN,
-            Preemption.NONE,
-            Draws.ALL);
+    TargetPlan plan = plan(() -> Thread.sleep(Duration.ofHours(5)));
     try (RunLimit limit = new RunLimit(plan, Duration.ofMinutes(5))) {
       RunResult stopped = limit.run(plan.trial(1)).stopped("the run takes too long");
 
@@ -30,6 +34,24 @@ final class ShownRunTest {
           text.contains(
               "up to 600.000 s:\n  - main \"main\" waits in Thread.sleep at ShownRunTest.java"),
           text);
+    }
+  }
+
+  @Test
+  void aReplayThatTracingMakesTooSlowKeepsItsFailure() {
+    TargetPlan plan =
+        plan(
+            () -> {
+              while (Tracer.current() != null) {
+                Thread.sleep(1);
+              }
+              throw new AssertionError("sold twice");
+            });
+    try (RunLimit ample = new RunLimit(plan, Duration.ofMinutes(5));
+        RunLimit tight = new RunLimit(plan, Duration.ofMillis(300))) {
+      RunResult failed = ample.run(plan.trial(1));
+
+      assertEquals(failed.why(), ShownRun.replay(failed, plan, tight).run().why());
     }
   }
 }

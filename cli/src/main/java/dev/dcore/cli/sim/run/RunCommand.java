@@ -371,6 +371,9 @@ public final class RunCommand implements Callable<Integer> {
     try (FinalReport finalReport =
         new FinalReport(() -> conclude.apply(campaign.interrupted()).print(output))) {
       Summary found = campaign.run(runTimeout(), messagesToPrint, verify);
+      if (!shrinking.isEnabled()) {
+        finalReport.onComplete(() -> conclude.apply(found).print(output));
+      }
       Shrunk<TargetPlan> shrunk = shrink(found);
       Summary summary =
           shrinking.isEnabled()
@@ -396,7 +399,6 @@ public final class RunCommand implements Callable<Integer> {
   }
 
   private @Nullable Shrunk<TargetPlan> shrink(Summary summary) {
-
     return shrinking.isEnabled() ? summary.shrink(runTimeout(), null) : null;
   }
 
@@ -415,7 +417,8 @@ public final class RunCommand implements Callable<Integer> {
         System.err.println(
             "dcore: the " + (summary.isShrunk() ? "shrunk " : "") + "run is in " + report);
       } else {
-        String hint = summary.passed() ? "; add --seed S to report on a passing run" : "";
+        String hint =
+            summary.findings().failed() == 0 ? "; add --seed S to report on a passing run" : "";
         System.err.println("dcore: " + report + " was not written: " + whyNoRun(summary) + hint);
       }
     }
