@@ -112,9 +112,15 @@ public final class Recorder<M> {
         long unknown = part.calls.stream().filter(each -> !each.hasReturned()).count();
         carrier.fail(
             "%s is undecided; the search gave up on %s calls, %s of them with an unknown outcome: make fewer calls, or use fewer clients"
-                .formatted(title(), part.calls.size(), unknown));
+                .formatted(title(), part.calls.size(), unknown),
+            lastCallOf(part));
       }
     }
+  }
+
+  private String lastCallOf(Part<M> part) {
+    Call<M> last = part.calls.getLast();
+    return "  the last call: " + last + " (" + last.line + ")";
   }
 
   /// Returns the number of steps taken.
@@ -132,7 +138,7 @@ public final class Recorder<M> {
       }
       return check.steps();
     } catch (NotCheckable e) {
-      carrier.fail(title() + " cannot be checked: " + e.getMessage());
+      carrier.fail(title() + " cannot be checked: " + e.getMessage(), lastCallOf(part));
     } catch (RuntimeException e) {
       carrier.fail(e); // The caller would take it for a failed call.
     }

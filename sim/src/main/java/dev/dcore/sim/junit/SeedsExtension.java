@@ -149,7 +149,11 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
           SeedProperties.ofSystem().isQuiet()
               ? new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8)
               : System.err;
-      new SeedsReview(test.getClass().getSimpleName() + "." + testMethod.getName(), instances, log)
+      new SeedsReview(
+              test.getClass().getSimpleName() + "." + testMethod.getName(),
+              instances,
+              log,
+              SeedProperties.ofSystem().isReplay())
           .check(seeds, command, property);
     }
 

@@ -36,7 +36,7 @@ final class SeedsReview implements RunListener {
   private final PrintStream log;
   private final Findings findings;
   private final OutsideThreads outside = new OutsideThreads();
-  private final boolean isReplay = new SeedProperties(System.getProperties()).isReplay();
+  private final boolean isReplay;
   private final long startNanos = System.nanoTime();
 
   /// The review's own warnings. Each run has already printed its own.
@@ -46,7 +46,9 @@ final class SeedsReview implements RunListener {
   private volatile StackWalker.@Nullable StackFrame threadCreator;
 
   /// @param instances the test instance and its enclosing instances
-  SeedsReview(String name, List<Object> instances, PrintStream log) {
+  /// @param isReplay whether the user has asked for one seed
+  SeedsReview(String name, List<Object> instances, PrintStream log, boolean isReplay) {
+    this.isReplay = isReplay;
     this.log = log;
     this.name = name;
     this.instances = instances;

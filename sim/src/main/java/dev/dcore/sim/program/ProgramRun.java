@@ -187,11 +187,22 @@ final class ProgramRun {
       return waits.stream().map(each -> each.text() + "\n").collect(Collectors.joining()) + details;
     }
     Class<?> program = Delegating.originOf(main);
-    if (hangs(world) || isDeadlock) {
-      waits.addAll(world.waits().ofThreads(program));
+
+    // The stacks move into the report. A test that has a listener writes no report.
+    boolean movesStacks =
+        hangs(world) && !carrier.hasFailedEarly() && listener.equals(RunListener.NONE);
+    try {
+      if (hangs(world) || isDeadlock) {
+        waits.addAll(world.waits().ofThreads(program));
+      }
+      tracer.explain(message, waits, movesStacks ? details : "", program);
+      return movesStacks ? "" : details;
+    } catch (RuntimeException | StackOverflowError e) {
+      // Explaining calls the program's exceptions and parses its texts. The verdict must stand.
+      return message.isEmpty()
+          ? details
+          : ("The failure cannot be explained: " + e + "\n" + details).strip();
     }
-    tracer.explain(message, waits, hangs(world) ? details : "", program);
-    return hangs(world) ? "" : details;
   }
 
   private String withFailureDetails(String text) {

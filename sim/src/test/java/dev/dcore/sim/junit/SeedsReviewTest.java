@@ -1,11 +1,15 @@
 package dev.dcore.sim.junit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.samples.Stock;
+import dev.dcore.sim.program.History;
+import dev.dcore.sim.program.Register;
 import dev.dcore.sim.program.Simulated;
+import dev.dcore.sim.program.Workload;
 import dev.dcore.sim.runtime.ParallelSeeds;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -16,6 +20,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -26,6 +32,7 @@ import org.junit.jupiter.api.Test;
 class SeedsReviewTest {
   private final ByteArrayOutputStream log = new ByteArrayOutputStream();
   private boolean isWaiting;
+  private boolean isReplay;
 
   static final class WithSetUp {
     @BeforeEach
@@ -42,7 +49,7 @@ class SeedsReviewTest {
 
   private String review(Object test, ParallelSeeds.Property property) {
     List<Object> instances = List.of(test);
-    new SeedsReview("A.b", instances, new PrintStream(log, true, StandardCharsets.UTF_8))
+    new SeedsReview("A.b", instances, new PrintStream(log, true, StandardCharsets.UTF_8), isReplay)
         .check(List.of(1L, 2L, 3L, 4L), _ -> "", new GuardedProperty(instances, property));
     return log.toString(StandardCharsets.UTF_8);
   }
@@ -101,6 +108,75 @@ class SeedsReviewTest {
     assertContains(
         "no seed reached \"a retry\"",
         assertThrows(AssertionError.class, () -> reviewRuns(new Object(), never)).toString());
+  }
+
+  private String failureOf(Simulated.Program program) {
+    String failure =
+        assertThrows(AssertionError.class, () -> reviewRuns(new Object(), program)).toString();
+    String warnings = log.toString(StandardCharsets.UTF_8);
+    assertFalse(warnings.contains("refused"), warnings);
+    return failure;
+  }
+
+  @Test
+  void aHistoryIsCheckedAndItsReplayIsExplained() {
+    Simulated.Program forgets =
+        () -> {
+          Register<Integer> stock = Register.of("stock", 0);
+          Workload.run(2, n -> stock.write(n, () -> {}), _ -> stock.read(() -> 0));
+        };
+
+    assertContains("(?s)not linearizable.*the calls that conflict", failureOf(forgets));
+    isReplay = true;
+    assertContains("main calls read -> 0 \\(SeedsReviewTest.java", failureOf(forgets));
+  }
+
+  @Test
+  void aHistoryThatCannotBeCheckedIsNoRefusedCall() {
+    assertContains(
+        "cannot be checked",
+        failureOf(
+            () ->
+                History.of("permits", () -> new Semaphore(1))
+                    .call("take", () -> true, Semaphore::tryAcquire)));
+  }
+
+  @Test
+  void theReplayOfAHangKeepsItsStacks() {
+    isReplay = true;
+
+    assertContains(
+        "(?s)waits in Semaphore.acquire.*\n\\s+at \\S+Semaphore.acquire",
+        failureOf(() -> new Semaphore(0).acquire()));
+  }
+
+  @Test
+  void aReplayKeepsItsVerdictIfExplainingThrows() {
+    class Broken extends RuntimeException {
+      private static final long serialVersionUID = 1;
+
+      @Override
+      public String getMessage() {
+        throw new IllegalStateException();
+      }
+    }
+    isReplay = true;
+    Simulated.Program ignores =
+        () ->
+            new FutureTask<>(
+                    () -> {
+                      throw new Broken();
+                    })
+                .run();
+
+    assertContains("all 4 runs pass", reviewRuns(new Object(), ignores));
+    assertContains(
+        "(?s)sold twice.*cannot be explained",
+        failureOf(
+            () -> {
+              ignores.run();
+              throw new AssertionError("sold twice");
+            }));
   }
 
   @Test
