@@ -111,14 +111,20 @@ class ServiceBuildsIT {
     assertCovered("build/reports/jacoco/test/jacocoTestReport.csv");
   }
 
+  /// The report shows the shrunk run. It has one command for that, and one for the original run.
   private void assertReplays(String found, String build) throws Exception {
-    String command = find("(?s)and before that:.*?again: (" + build + " [^\n]*)", found);
-    String replayed = project.shell(command, 1);
-
+    String seed = "(seed \\d+), at \\S+ s, and before that";
+    assertEquals(find(seed, found), find(seed, replay(found, "again: ", build)));
     String excerpt = "(seed \\d+, at \\S+ s), and before that";
+    assertEquals(find(excerpt, found), find(excerpt, replay(found, "again with: ", build)));
+  }
+
+  private String replay(String found, String label, String build) throws Exception {
+    String command = find("(?s)and before that:.*?" + label + "(" + build + " [^\n]*)", found);
+    String replayed = project.shell(command, 1);
     assertTrue(replayed.contains("charges of order"), replayed);
-    assertEquals(find(excerpt, found), find(excerpt, replayed));
     assertFalse(replayed.contains("of 20 runs") || replayed.contains("dcore: warning"), replayed);
+    return replayed;
   }
 
   /// Only the constructor and the line for a refused payment never run.
