@@ -31,6 +31,7 @@ class ExplanationTest {
     static void main(String... url) throws SQLException {
       Connection forgotten = DriverManager.getConnection(url[0]);
       forgotten.setAutoCommit(false);
+      forgotten.createStatement().execute("values (1, 70), (2, 70)");
       forgotten.createStatement().execute("select max(id) from stock");
       DriverManager.getConnection(url[0])
           .createStatement()
@@ -85,6 +86,7 @@ class ExplanationTest {
     Simulated.Outcome traced = run(Tracer::attach, BlocksItself.class, "app");
 
     assertEquals(plain.traceHash(), traced.traceHash());
+    assertShows(String.join("\n", traced.lately()), "-> 2 rows, returning \\(1, 70, 2, 70\\)");
     assertShows(plain.details(), holder + "\n.*" + waiter);
     assertShows(
         String.join("\n", traced.lately()),

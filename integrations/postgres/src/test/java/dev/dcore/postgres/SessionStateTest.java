@@ -58,7 +58,7 @@ final class SessionStateTest {
   }
 
   @Test
-  void aStatementHasItsArgumentsAndRows() {
+  void anUntracedStatementHasItsArgumentsAndOnlyItsFirstRow() {
     Simulated.run(
         1,
         () -> {
@@ -72,7 +72,7 @@ final class SessionStateTest {
           update.execute();
           Span span = lastStatements().getFirst();
           assertEquals(List.of("70", "'{1,2}'"), span.arguments());
-          assertEquals(List.of("1", "70", "2", "70"), span.returned());
+          assertEquals(List.of("1", "70"), span.returned());
           assertEquals("UPDATE 2", span.result());
           Simulated.machine("db").stop();
           String end = String.valueOf(Objects.requireNonNull(span.parent()).result());

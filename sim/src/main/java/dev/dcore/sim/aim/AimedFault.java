@@ -80,7 +80,7 @@ enum AimedFault {
       case CRASH_BEFORE, PAUSE_BEFORE -> "before";
       case LOST_REQUEST, LATE_REQUEST, FAILED_SYNC -> "as";
       case LOST_REPLY, LATE_REPLY, STALLED_REPLY, CRASH_AFTER, PAUSE_AFTER, PARTITION -> "after";
-      case SERVER_CRASH_HALFWAY -> "halfway through the reply when";
+      case SERVER_CRASH_HALFWAY -> "during the reply when";
       case SERVER_CRASH_AFTER -> "after the reply when";
     };
   }

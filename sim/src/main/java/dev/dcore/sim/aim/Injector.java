@@ -109,7 +109,11 @@ final class Injector {
   /// @param what `request` or `reply`
   void delay(Strike strike, Connection connection, String what) {
     long nanos = nanos(strike, DELAY);
-    report(strike, Fault.NETWORK, "the " + what + " is delayed", nanos);
+    report(
+        strike,
+        Fault.NETWORK,
+        "the " + what + " is delayed until TCP retransmits it: packets are lost",
+        nanos);
     delayedUntilNanos = now() + nanos;
     connection.discard();
     repairAfter(nanos, connection::forward);
@@ -118,7 +122,7 @@ final class Injector {
   /// The connection dies as it does when a firewall or a load balancer loses its state. Only the
   /// client's timeout or keepalive can end its wait.
   void stall(Strike strike, Connection connection) {
-    String words = "the reply stalls halfway, and " + connection + " is dropped silently";
+    String words = "the reply stalls before its end, and " + connection + " is dropped silently";
     report(strike, Fault.NETWORK, words, 0);
     hasStalled = true;
     connection.stallReply();

@@ -141,7 +141,10 @@ public final class Cause {
             .limit(FAULTS_MAX)
             .toList();
     decisive.addAll(chosen);
-    chosen.forEach(each -> rows.add(each, null));
+    for (Span each : chosen) {
+      Span target = each.link();
+      rows.add(each, target == null ? null : activityOf.get(target));
+    }
     long firstNanos = shown.stream().mapToLong(each -> each.start().nanos()).min().orElse(0);
     ofKind(Kind.PROCESS).stream()
         .filter(each -> each.start().nanos() >= firstNanos)

@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Puts spans and explanations into words.
 public final class Phrases {
+  /// Explains the notation of [#rows].
+  public static final String KEY =
+      "key: each request or task has a letter; ! marks a likely cause; 7 < 16 is line 7, called from line 16";
+
   private static final int CHARACTERS_MAX = 170;
 
   private Phrases() {}

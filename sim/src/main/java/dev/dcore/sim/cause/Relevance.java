@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -42,13 +43,15 @@ final class Relevance {
   private static final long JUST_BEFORE_NANOS = 5_000_000;
 
   private static final Pattern LINE = Pattern.compile("\\S+\\.java:\\d+");
-  private static final Pattern ERROR = Pattern.compile("(Exception|Error|ERROR|SEVERE|FATAL)\\b");
 
   private final List<Activity> activities;
   private final Map<Activity, Double> scores = new LinkedHashMap<>();
 
   /// The activities that have each word. Only the first of a series of polls is listed.
   private final Map<String, List<Activity>> byWord = new TreeMap<>();
+
+  /// The ids in the failure's message that identify activities.
+  private final Set<String> mentionedIds = new LinkedHashSet<>();
 
   Relevance(List<Activity> all) {
     activities = all.stream().filter(each -> !each.actions.isEmpty()).toList();
@@ -84,13 +87,15 @@ final class Relevance {
   /// Scores the values in the failure's message. After the first id, a small number is usually a
   /// count.
   void addMentioned(String failure) {
-    boolean hasId = false;
     for (String word : Words.in(LINE.matcher(failure).replaceAll("")).toList()) {
       List<Activity> sharers = sharersOf(word);
       boolean isId = word.chars().anyMatch(Character::isDigit);
-      double score = !isId ? CONTEXT : hasId && isSmallNumber(word) ? CONTEXT / 2 : SUSPECT;
+      double score =
+          !isId ? CONTEXT : !mentionedIds.isEmpty() && isSmallNumber(word) ? CONTEXT / 2 : SUSPECT;
       sharers.forEach(each -> add(each, score / StrictMath.sqrt(sharers.size())));
-      hasId |= isId && !sharers.isEmpty();
+      if (isId && !sharers.isEmpty()) {
+        mentionedIds.add(word);
+      }
     }
   }
 
@@ -114,6 +119,7 @@ final class Relevance {
                         && each.end().nanos() >= fault.start().nanos() - JUST_BEFORE_NANOS)
             .filter(
                 each -> !each.isInternal() && (victim.equals("network") || each.involves(victim)))
+            .sorted(Comparator.comparing(each -> !each.actions.contains(fault.link())))
             .toList();
     List<Activity> harmed = met.stream().filter(each -> isHarmed(each, fault)).limit(FEW).toList();
     return harmed.isEmpty() ? met.stream().limit(1).toList() : harmed;
@@ -165,12 +171,27 @@ final class Relevance {
       context.addAll(lastConcurrentPair());
     }
     last(each -> each.machine().equals("main"), suspects.isEmpty() ? 2 * FEW : 1)
+        .filter(each -> !isOtherRound(each, suspects))
         .forEach(context::add);
     last(Relevance::logsError, 1).filter(_ -> suspects.isEmpty() || hangs).forEach(context::add);
     last(each -> !each.machine().equals("main") && !each.isInternal(), FEW)
         .filter(_ -> suspects.isEmpty() || hangs)
         .forEach(context::add);
     context.forEach(each -> add(each, CONTEXT));
+  }
+
+  /// Whether the test has only repeated a suspect's call with an id that the failure is not about.
+  private boolean isOtherRound(Activity activity, List<Activity> suspects) {
+    return !mentionedIds.isEmpty()
+        && Collections.disjoint(activity.words, mentionedIds)
+        && !activity.hasTrouble()
+        && activity.repeats.size() == 1
+        && suspects.stream()
+            .map(Activity::first)
+            .anyMatch(
+                each ->
+                    Objects.equals(each.line(), activity.first().line())
+                        && !each.text().equals(activity.first().text()));
   }
 
   private List<Activity> lastConcurrentPair() {
@@ -195,7 +216,7 @@ final class Relevance {
         .anyMatch(
             each ->
                 each.kind() == Kind.OUTPUT
-                    ? !Rows.isStackFrame(each) && ERROR.matcher(each.text()).find()
+                    ? Words.isError(each.text())
                     : each.kind() == Kind.DEATH && each.lane().number() == 0);
   }
 }

@@ -3,6 +3,7 @@ package dev.dcore.sim.cause;
 import dev.dcore.sim.spans.Explanation.Row;
 import dev.dcore.sim.spans.Span;
 import dev.dcore.sim.spans.Span.Kind;
+import dev.dcore.sim.spans.Words;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ final class Rows {
   /// The arrival of a request or reply gets its own row only if it took longer than this.
   private static final long PROMPT_NANOS = 100_000_000;
 
-  private static final Pattern FRAME = Pattern.compile("at \\S+\\(.*\\).*|\\.\\.\\. \\d+ .*");
+  private static final int TARGET_CHARACTERS_MAX = 60;
 
   /// A row that has no label yet.
   private record Draft(Span span, Span.Time time, String text, @Nullable String line) {}
@@ -35,10 +35,6 @@ final class Rows {
 
   Rows(Set<Span> decisive) {
     this.decisive = decisive;
-  }
-
-  static boolean isStackFrame(Span output) {
-    return FRAME.matcher(output.text()).matches();
   }
 
   int size() {
@@ -165,7 +161,7 @@ final class Rows {
                 null));
       }
       case OUTPUT ->
-          isStackFrame(span) || text.isBlank()
+          Words.isStackFrame(span.text()) || text.isBlank() || isLibraryChatter(span)
               ? List.of()
               : List.of(new Draft(span, span.start(), "prints: " + text, innermost(span.line())));
       case PREEMPTION ->
@@ -175,16 +171,38 @@ final class Rows {
                   thread(span) + text + (span.isOpen() ? "" : ", for " + Phrases.duration(span))));
       case STEPS -> List.of(atStart(span, thread(span) + text));
       case DEATH -> List.of(atStart(span, "fails: " + text));
-      case FAULT -> List.of(atStart(span, text.replaceAll("(?<=:\\d{1,6}) from ", " < ")));
+      case FAULT ->
+          List.of(atStart(span, text.replaceAll("(?<=:\\d{1,6}) from ", " < ") + targetOf(span)));
       case FILE, ERROR, PROCESS -> List.of(atStart(span, text));
     };
   }
 
+  private static boolean isLibraryChatter(Span output) {
+    return output.parent() != null && output.line() == null && Words.isRoutine(output.text());
+  }
+
+  private static String targetOf(Span fault) {
+    Span target = fault.link();
+    return target == null
+        ? ""
+        : "; this hits " + Words.shortened(Phrases.of(target), TARGET_CHARACTERS_MAX);
+  }
+
+  private static String sending(Span request) {
+    Span link = request.link();
+    if (link == null) {
+      return "sends " + Phrases.of(request) + (request.isOpen() ? ", and reads no reply" : "");
+    }
+    return link.kind() == Kind.FAULT
+        ? "is about to send " + Phrases.of(request)
+        : "sends " + Phrases.of(request) + ", and reads the reply to an earlier request";
+  }
+
   private static List<Draft> ofRequest(Span request, List<Span> handlers) {
-    String sends = "sends " + Phrases.of(request);
+    String sends = sending(request);
     String result = request.result();
     if (result == null) {
-      return List.of(atStart(request, sends + (request.isOpen() ? ", and reads no reply" : "")));
+      return List.of(atStart(request, sends));
     } else if (handlers.isEmpty() && isPrompt(request)) {
       return List.of(atStart(request, sends + " -> " + result));
     }

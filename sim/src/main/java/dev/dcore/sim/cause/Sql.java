@@ -1,5 +1,6 @@
 package dev.dcore.sim.cause;
 
+import dev.dcore.sim.campaign.Plural;
 import dev.dcore.sim.spans.Span;
 import dev.dcore.sim.spans.Span.Kind;
 import dev.dcore.sim.spans.Words;
@@ -31,6 +32,10 @@ final class Sql {
   private static final Pattern JOINS =
       Pattern.compile("(?i)( join ).{" + COLUMNS_CHARACTERS_MAX + ",}?( where )");
   private static final Pattern WHERE = Pattern.compile("(?i) where ");
+
+  /// PostgreSQL's command tags, such as `INSERT 0 1`.
+  private static final Pattern ROW_COUNT =
+      Pattern.compile("(?:SELECT|INSERT 0|UPDATE|DELETE|MERGE) (\\d{1,18})");
 
   private Sql() {}
 
@@ -104,13 +109,16 @@ final class Sql {
     return JOINS.matcher(text).replaceFirst("$1…$2");
   }
 
-  /// Such as ` -> SELECT 1 (7, 'paid')`. It is empty if it would only repeat the statement.
+  /// Such as ` -> 1 row, returning (7, 'paid')`. It is empty if it would only repeat the statement.
   static String outcome(Span statement) {
     String result = statement.result();
     if (result == null || result.equalsIgnoreCase(statement.text())) {
       return "";
     }
     String rows = Words.shortened(String.join(", ", statement.returned()), ROWS_CHARACTERS_MAX);
-    return " -> " + result + (rows.isEmpty() ? "" : " (" + rows + ")");
+    Matcher tag = ROW_COUNT.matcher(result);
+    return " -> "
+        + (tag.matches() ? Plural.of(Long.parseLong(tag.group(1)), "row") : result)
+        + (rows.isEmpty() ? "" : ", returning (" + rows + ")");
   }
 }

@@ -222,6 +222,13 @@ final class OpenFile {
       calls.note("syncs " + metadata.describe(key), false);
       calls.onStep(DiskUser.Step.AFTER_SYNC, name);
     } catch (IOException e) {
+      var _ =
+          ThreadObserver.current()
+              .onFile(
+                  () ->
+                      "fails to sync "
+                          + currentName()
+                          + ", so even a later sync may not save these writes");
       calls.note("cannot sync " + metadata.describe(key), true);
       throw e;
     }

@@ -1,5 +1,6 @@
 package dev.dcore.sim.sockets;
 
+import dev.dcore.sim.threads.ThreadObserver;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -108,6 +109,7 @@ public final class Connection {
   /// Delivers the coming reply except for its last byte, and then [discards][#discard] all packets.
   /// Whatever the protocol, the client has then seen the headers, and waits for the body.
   public void stallReply() {
+    ThreadObserver.current().onBroken(client);
     stallsReply = true;
   }
 
@@ -136,12 +138,14 @@ public final class Connection {
 
   /// Resets the connection at both ends. Data in flight is lost.
   public void reset() {
+    ThreadObserver.current().onBroken(client);
     client.drop(TcpEnd.Failure.RESET);
     server.drop(TcpEnd.Failure.RESET);
   }
 
   /// Discards all further packets of this connection. Neither end is notified.
   public void discard() {
+    ThreadObserver.current().onBroken(client);
     policy = Policy.DISCARD;
   }
 

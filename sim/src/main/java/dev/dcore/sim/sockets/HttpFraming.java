@@ -1,5 +1,7 @@
 package dev.dcore.sim.sockets;
 
+import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,6 +41,24 @@ final class HttpFraming {
 
   HttpFraming(Function<String, Body> onFirstLine) {
     this.onFirstLine = onFirstLine;
+  }
+
+  /// Returns as much of the body as the start of one message has, without the framing of its
+  /// chunks.
+  static byte[] bodyOf(byte[] message) {
+    HttpFraming framing = new HttpFraming(_ -> Body.AS_DECLARED);
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    boolean hasHeaders = false;
+    for (int at = 0; at < message.length; at++) {
+      if (hasHeaders && framing.expected == Expected.FIRST_LINE && !framing.isChunked) {
+        return Arrays.copyOfRange(message, at, message.length); // It may end with the connection.
+      } else if (framing.bytesToSkip > 0) {
+        body.write(message[at]);
+      }
+      framing.accept(message, at, 1);
+      hasHeaders |= framing.expected == Expected.HEADER;
+    }
+    return body.toByteArray();
   }
 
   void accept(byte[] bytes, int offset, int length) {

@@ -4,14 +4,10 @@ import dev.dcore.sim.sockets.CallObserver.Request;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Pairs the HTTP/1 requests of one connection with their responses. It gives up as soon as the
 /// connection carries anything else, such as TLS or HTTP/2.
 final class HttpReader {
-  private static final Pattern REQUEST = Pattern.compile("([A-Z]{3,16}) \\S+ HTTP/1\\.[01]");
-  private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] (\\d{3})");
-
   final HttpFraming requests = new HttpFraming(this::onRequestLine);
   final HttpFraming responses = new HttpFraming(this::onStatusLine);
 
@@ -25,7 +21,7 @@ final class HttpReader {
   }
 
   private HttpFraming.Body onRequestLine(String line) {
-    Matcher parts = REQUEST.matcher(line);
+    Matcher parts = HttpMessage.REQUEST.matcher(line);
     if (!parts.matches()) {
       return HttpFraming.Body.NOT_HTTP;
     }
@@ -35,7 +31,7 @@ final class HttpReader {
   }
 
   private HttpFraming.Body onStatusLine(String line) {
-    Matcher parts = STATUS.matcher(line);
+    Matcher parts = HttpMessage.STATUS.matcher(line);
     if (!parts.lookingAt() || unanswered.isEmpty()) {
       return HttpFraming.Body.NOT_HTTP;
     }

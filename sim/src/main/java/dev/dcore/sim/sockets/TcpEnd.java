@@ -165,7 +165,9 @@ final class TcpEnd implements ThreadObserver.Socket {
 
   @Override
   public String server() {
-    return (isServerEnd || peer == null ? this : peer).owner.host().name + ":" + serverPort();
+    TcpEnd end = isServerEnd ? this : peer;
+    String host = end != null ? end.owner.host().name : remote.getHostString();
+    return host + ":" + serverPort();
   }
 
   @Override
@@ -236,6 +238,7 @@ final class TcpEnd implements ThreadObserver.Socket {
     Order.acquire(Order.NETWORK);
     requireOpen();
     if (!established && failure != null) {
+      ThreadObserver.current().onConnectFailed(this);
       throw new ConnectException(failure.description);
     }
     return established;
@@ -295,7 +298,7 @@ final class TcpEnd implements ThreadObserver.Socket {
         http.responses.accept(into, offset, count);
       }
     } else if (inputEnded || (writeFailed && !readFailed && !owner.host().isShared())) {
-      return -1;
+      count = -1;
     } else if (failure != null) {
       readFailed = true;
       throw new SocketException(failure.description);
@@ -322,9 +325,10 @@ final class TcpEnd implements ThreadObserver.Socket {
       boolean begins = beginsMessage;
       beginsMessage = false;
       connection.beforeWrite(this, begins, ByteBuffer.wrap(from, offset, count));
-      if (failure != null || closed) {
-        return count;
-      }
+    }
+    ThreadObserver.current().onWritten();
+    if (failure != null || closed) {
+      return count;
     }
     for (int at = offset, end = offset + count; at < end; ) {
       int chunkBytes = network.segmentBytes(end - at);

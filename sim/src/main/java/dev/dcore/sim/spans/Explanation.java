@@ -21,8 +21,8 @@ public record Explanation(List<Clue> clues, List<Row> rows, List<Span> spans, St
 
   /// The start or the end of a span.
   ///
-  /// @param label a letter that the rows of one request or background thread share; null for a
-  ///   fault
+  /// @param label a letter that the rows of one request or background thread share; null for an
+  ///   event that belongs to none
   /// @param text a phrase that follows the machine's name
   /// @param times how many equal events the row stands for
   /// @param decisive whether it is a fault, a preemption or the subject of a clue

@@ -107,6 +107,11 @@ public final class SessionSpans {
     transaction = null;
   }
 
+  /// Whether details such as a query's rows can ever be shown.
+  public boolean isTraced() {
+    return spans.keeps();
+  }
+
   public boolean isClosed() {
     return closed;
   }

@@ -155,7 +155,9 @@ public final class Span implements Comparable<Span> {
     return failed;
   }
 
-  /// The holder that a lock wait waits for, or the fault that has undone a write.
+  /// For a lock wait, the holder. For a fault, the request or statement that it has hit. For a
+  /// write, the fault that has undone it. For a request, the fault that has interrupted its
+  /// sending, or the earlier request whose reply was read in its place.
   public @Nullable Span link() {
     return link;
   }

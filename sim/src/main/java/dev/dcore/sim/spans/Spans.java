@@ -27,6 +27,10 @@ public final class Spans {
     keeps = true;
   }
 
+  boolean keeps() {
+    return keeps;
+  }
+
   /// Starts a span in its caller's lane.
   public Span start(Span.Kind kind, Caller caller, String text) {
     return start(kind, caller.lane(), caller, text);

@@ -16,6 +16,7 @@ import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.spans.Explanation;
 import dev.dcore.sim.spans.Span;
 import dev.dcore.sim.spans.Span.Kind;
+import dev.dcore.sim.spans.Words;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -66,11 +67,7 @@ public final class Story implements Observer {
   /// Matches a number or an id, such as an order id, but not a source line number.
   private static final Pattern NUMBER = Pattern.compile("(?<!\\.java:)\\b\\w*\\d\\w*");
 
-  /// Matches a frame of a printed stack trace.
-  private static final Pattern FRAME = Pattern.compile("at \\S+\\(.*\\).*|\\.\\.\\. \\d+ .*");
-
   private static final Pattern HTTP_METHOD = Pattern.compile("[A-Z]+ ");
-  private static final Pattern ERROR = Pattern.compile("(Exception|Error|ERROR|SEVERE|FATAL)\\b");
 
   /// One line of the timeline.
   ///
@@ -135,8 +132,9 @@ public final class Story implements Observer {
   public List<String> account(String failureMessage) {
     List<String> lines = new ArrayList<>(Phrases.clues(explanation));
     lines.addAll(isExplained() ? Phrases.rows(explanation) : excerpt(failureMessage));
-    if (isExplained() && dateLine != null) {
-      lines.add(dateLine);
+    if (isExplained()) {
+      Stream.ofNullable(dateLine).forEach(lines::add);
+      lines.add(Phrases.KEY);
     }
     return lines;
   }
@@ -199,7 +197,7 @@ public final class Story implements Observer {
     List<Line> lines = new ArrayList<>();
     Set<String> withinTrace = new TreeSet<>();
     for (Line line : userLines) {
-      if (!FRAME.matcher(line.message).matches()) {
+      if (!Words.isStackFrame(line.message)) {
         withinTrace.remove(line.node);
         lines.add(line);
       } else if (withinTrace.add(line.node)) {
@@ -223,7 +221,7 @@ public final class Story implements Observer {
   }
 
   private static boolean isError(Line line) {
-    return ERROR.matcher(line.message).find() && !FRAME.matcher(line.message).matches();
+    return Words.isError(line.message);
   }
 
   /// Returns the affected node's last lines before a fault or failure. A network fault affects all

@@ -49,7 +49,16 @@ public interface ThreadObserver {
 
   default void onWrite(Socket socket, byte[] bytes, int offset, int length) {}
 
-  /// @param count 0 if no data has arrived
+  /// Called when the thread has got past the faults that can interrupt its write.
+  default void onWritten() {}
+
+  /// Called before the thread gets the exception.
+  default void onConnectFailed(Socket socket) {}
+
+  /// Called when the fault that was just reported resets or blocks this connection.
+  default void onBroken(Socket socket) {}
+
+  /// @param count 0 if no data has arrived, and -1 at the end of the stream
   default void onRead(Socket socket, int count) {}
 
   default void onClose(Socket socket) {}

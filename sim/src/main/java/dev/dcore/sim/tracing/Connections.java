@@ -6,6 +6,7 @@ import dev.dcore.sim.spans.Spans;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.ThreadObserver.Socket;
+import java.net.ConnectException;
 import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
@@ -29,16 +30,19 @@ final class Connections {
   private static final long PROBE_NANOS = 5_000_000;
 
   /// How the JDK prints an `HttpRequest`.
-  private static final Pattern REQUEST = Pattern.compile("http://[^/? ]+/?(\\S*) (\\w+)");
+  private static final Pattern REQUEST = Pattern.compile("http://([^/? ]+)/?(\\S*) (\\w+)");
 
   /// A request that a thread has given to the JDK's `HttpClient`.
-  private record Announced(String head, Caller caller) {}
+  private record Announced(String server, String head, Caller caller) {}
+
+  /// A write that a fault may still interrupt.
+  private record Write(String machine, Socket socket) {}
 
   private final Spans spans;
   private final Callers callers;
   private final Predicate<String> isRealServer;
   private final Map<SocketAddress, Conversation> conversations = new LinkedHashMap<>();
-  private final Map<SocketAddress, Caller> lastWriters = new LinkedHashMap<>();
+  private final Map<SocketAddress, DatabaseClient> databaseClients = new LinkedHashMap<>();
   private final List<Announced> announced = new ArrayList<>();
 
   /// The request for which each thread's last read has found no reply.
@@ -47,6 +51,12 @@ final class Connections {
   /// When each thread began to wait for data, in nanoseconds.
   private final Map<Integer, Long> waitsSince = new TreeMap<>();
 
+  /// The write that each thread is in.
+  private final Map<Integer, Write> writes = new TreeMap<>();
+
+  /// The server to which each thread has just failed to connect.
+  private final Map<Integer, String> unreachable = new TreeMap<>();
+
   /// @param isRealServer tests a machine's name
   Connections(Spans spans, Callers callers, Predicate<String> isRealServer) {
     this.spans = spans;
@@ -54,8 +64,13 @@ final class Connections {
     this.isRealServer = isRealServer;
   }
 
-  @Nullable Caller lastWriter(SocketAddress client) {
-    return lastWriters.get(client);
+  DatabaseClient databaseClient(SocketAddress client) {
+    return databaseClients.computeIfAbsent(client, _ -> new DatabaseClient());
+  }
+
+  private boolean isToDatabase(Socket socket) {
+    String server = socket.server();
+    return isRealServer.test(server.substring(0, server.lastIndexOf(':')));
   }
 
   @Nullable Span awaitedBy(SimThread thread) {
@@ -67,11 +82,29 @@ final class Connections {
     Matcher parts =
         REQUEST.matcher(Stacks.isUsers(request.getClass().getName()) ? "" : request.toString());
     if (parts.matches()) {
-      announced.add(new Announced(parts.group(2) + " /" + parts.group(1), callers.current()));
+      announced.add(
+          new Announced(parts.group(1), parts.group(3) + " /" + parts.group(2), callers.current()));
     }
     if (announced.size() > ANNOUNCED_MAX) {
       announced.removeFirst();
     }
+  }
+
+  void onConnectFailed(Socket socket) {
+    unreachable.put(callers.thread().number(), socket.server());
+  }
+
+  /// Returns the server that the running thread could not connect to, if that is its error.
+  @Nullable String unreachableServer(Throwable error) {
+    int thread = callers.thread().number();
+    String server = unreachable.remove(thread);
+    return server != null || !(error instanceof ConnectException)
+        ? server
+        : announced.reversed().stream()
+            .filter(each -> each.caller.lane().number() == thread)
+            .map(Announced::server)
+            .findFirst()
+            .orElse(null);
   }
 
   /// Called when the running thread gives up its request. Returns false if that was only a probe.
@@ -98,14 +131,14 @@ final class Connections {
   }
 
   void onWrite(Socket socket, byte[] bytes, int offset, int length) {
-    String server = socket.server();
-    if (isRealServer.test(server.substring(0, server.lastIndexOf(':')))) {
-      lastWriters.put(socket.client(), callers.current());
+    writes.put(callers.thread().number(), new Write(callers.thread().home().name(), socket));
+    if (isToDatabase(socket)) {
+      databaseClient(socket.client()).onWrite(callers.current());
       return;
     }
     Conversation conversation = conversations.get(socket.client());
     if (conversation == null || (conversation.isClosed() && !socket.isServerEnd())) {
-      conversation = new Conversation(spans, callers, server);
+      conversation = new Conversation(spans, callers, socket.server());
       conversations.put(socket.client(), conversation);
     }
     if (socket.isServerEnd()) {
@@ -115,14 +148,50 @@ final class Connections {
     }
   }
 
+  void onWritten() {
+    writes.remove(callers.thread().number());
+  }
+
+  /// Links the crash or pause of a machine to the write that it interrupts.
+  void onFault(Span fault) {
+    Predicate<Write> isInterrupted = each -> each.machine.equals(fault.lane().machine());
+    for (Write each : writes.values().stream().filter(isInterrupted).toList()) {
+      onHit(each.socket, fault);
+      Span request = fault.link();
+      if (request != null && !each.socket.isServerEnd()) {
+        request.linkTo(fault);
+      }
+    }
+    writes.values().removeIf(isInterrupted);
+  }
+
+  /// Links a fault to the connection's unanswered request or statement.
+  void onHit(Socket socket, Span fault) {
+    Conversation conversation = conversations.get(socket.client());
+    if (isToDatabase(socket)) {
+      databaseClient(socket.client()).onHit(fault);
+    } else if (conversation != null) {
+      fault.linkTo(conversation.unanswered());
+    }
+  }
+
+  void onEnd() {
+    databaseClients.values().forEach(DatabaseClient::endRequest);
+  }
+
   void onRead(Socket socket, int count) {
+    if (count > 0 && isToDatabase(socket)) {
+      databaseClient(socket.client()).endRequest();
+    }
     Conversation conversation = conversations.get(socket.client());
     awaited.remove(callers.thread().number());
     waitsSince.compute(
         callers.thread().number(),
-        (_, since) -> count > 0 ? null : Objects.requireNonNullElse(since, spans.nowNanos()));
+        (_, since) -> count != 0 ? null : Objects.requireNonNullElse(since, spans.nowNanos()));
     if (conversation != null && socket.isServerEnd()) {
       conversation.onServerRead(count);
+    } else if (conversation != null && count < 0) {
+      conversation.onEndOfStream();
     } else if (conversation != null) {
       awaited.put(callers.thread().number(), conversation.onClientRead(count));
     }

@@ -7,6 +7,7 @@ import dev.dcore.sim.spans.Spans;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,13 @@ final class Conversation {
 
   boolean isClosed() {
     return isClosed;
+  }
+
+  /// Returns the last request, unless the client has read its whole reply.
+  @Nullable Span unanswered() {
+    return lastSent != null && (lastSent.request.isOpen() || unreadAnswers.contains(lastSent))
+        ? lastSent.request
+        : null;
   }
 
   /// @param sender returns who sends a new request that starts like this
@@ -152,6 +160,9 @@ final class Conversation {
     String line = callers.current().line();
     exchange.request.finishAt(line);
     exchange.isReadLate = line != null && exchange.isAwaited && !exchange.equals(lastSent);
+    if (exchange.isReadLate && lastSent != null) {
+      lastSent.request.linkTo(exchange.request);
+    }
     if (line == null) {
       callers.enter(exchange.request.parent()); // An event loop now runs the sender's callback.
     }
@@ -170,6 +181,17 @@ final class Conversation {
                 : ""),
         answer.values(),
         isPartial || exchange.isReadLate || answer.isHttpError());
+  }
+
+  /// Called when the client reads the end of the stream. That is news only if it cuts a reply
+  /// short.
+  void onEndOfStream() {
+    Span request = unanswered();
+    if (request != null) {
+      String before = Objects.requireNonNullElse(request.result(), "no reply");
+      request.finish(before + ", and then the end of the stream", request.returned(), true);
+      unreadAnswers.clear();
+    }
   }
 
   void onClientClose() {

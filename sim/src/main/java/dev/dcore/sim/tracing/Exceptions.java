@@ -40,12 +40,14 @@ final class Exceptions {
         && exception.getClass().getName().startsWith("java.net.");
   }
 
-  void onNetworkError(Throwable exception) {
+  /// @param server where the thread has failed to connect, if that is the error
+  void onNetworkError(Throwable exception, @Nullable String server) {
     Caller caller = callers.current();
     Span last = errors.isEmpty() ? null : errors.getLast().span;
     boolean isWrapper = last != null && spans.isLatest(last) && last.caller().equals(caller);
     if (caller.line() != null && !isWrapper && errors.size() < KEPT_MAX) {
-      errors.add(start(Kind.ERROR, caller, "gets", null, exception));
+      String text = server == null ? "gets" : "connects to " + server + ", and gets";
+      errors.add(start(Kind.ERROR, caller, text, null, exception));
     }
   }
 

@@ -151,6 +151,7 @@ public final class Tracer implements Observer, ThreadObserver {
   /// @param program the class of the run's `main`
   public void explain(String failure, List<Clue> hang, String threadDump, Class<?> program) {
     hasEnded = true;
+    connections.onEnd();
     Carrier.Failure end = carrier.failure();
     exceptions.describe(program, end != null ? end.thrown() : null);
     Cause cause = Cause.of(failure, blamed, hang, failure.isEmpty() ? List.of() : spans.all());
@@ -194,8 +195,7 @@ public final class Tracer implements Observer, ThreadObserver {
     return span;
   }
 
-  // ----------------------------------------------------------------------- events of the
-  // simulation
+  // ---------------------------------------------------------------------- events of the simulation
 
   @Override
   public void struck(Fault fault) {
@@ -218,6 +218,7 @@ public final class Tracer implements Observer, ThreadObserver {
         () -> {
           lastFault = spans.start(Kind.FAULT, Caller.on(victim), text);
           lastFault.finishAfter(nanos);
+          connections.onFault(lastFault);
         });
   }
 
@@ -320,8 +321,9 @@ public final class Tracer implements Observer, ThreadObserver {
     if (Exceptions.isNetworkError(exception)) {
       onThread(
           () -> {
+            String server = connections.unreachableServer(exception);
             if (connections.onError(exception)) {
-              exceptions.onNetworkError(exception);
+              exceptions.onNetworkError(exception, server);
             }
           });
     }
@@ -336,6 +338,24 @@ public final class Tracer implements Observer, ThreadObserver {
   public void onWrite(Socket socket, byte[] bytes, int offset, int length) {
     if (length > 0) {
       onThread(() -> connections.onWrite(socket, bytes, offset, length));
+    }
+  }
+
+  @Override
+  public void onWritten() {
+    onThread(connections::onWritten);
+  }
+
+  @Override
+  public void onConnectFailed(Socket socket) {
+    onThread(() -> connections.onConnectFailed(socket));
+  }
+
+  @Override
+  public void onBroken(Socket socket) {
+    Span fault = lastFault;
+    if (fault != null && fault.link() == null && fault.start().nanos() == spans.nowNanos()) {
+      outside(() -> connections.onHit(socket, fault));
     }
   }
 

@@ -47,12 +47,12 @@ public final class Waits {
   /// @param host the name of the client's machine
   public SessionSpans session(Lane lane, SocketAddress client, String host) {
     Caller unknown = Caller.on(host);
-    Supplier<Caller> caller =
-        () ->
-            Objects.requireNonNullElse(
-                tracer == null ? null : tracer.connections().lastWriter(client), unknown);
+    DatabaseClient end =
+        tracer == null ? new DatabaseClient() : tracer.connections().databaseClient(client);
+    Supplier<Caller> caller = () -> Objects.requireNonNullElse(end.lastWriter(), unknown);
     sessions.removeIf(SessionSpans::isClosed);
     sessions.add(new SessionSpans(spans, lane, caller));
+    end.onSession(sessions.getLast());
     return sessions.getLast();
   }
 

@@ -72,7 +72,7 @@ class Story {
       line = span.line, label = this.trace.letter(span) } = this.rows[at];
     const row = group('p', `${span.kind} ${this.trace.colour(span)}${decisive ? ' decisive' : ''}${span.culprit ? ' culprit' : ''}`,
       element('time', seconds(nanos / 1e3)),
-      element('i', label ?? ''),
+      element('i', label ?? '', { title: 'The rows of one request or task share a letter' }),
       element('b', machine, { title: machine }),
       group('span', '', times > 1 && element('em', `${times.toLocaleString('en')} ×`), ...withValues(text)),
       line && element('cite', line, { title: line }));

@@ -118,7 +118,7 @@ function describe(span) {
   const text = withArguments(span).replace(/^(select )(?:(?! from ).){40,}/i, '$1…')
     .replace(/^(select .+? from .+?)(?: left| inner)? join .{40,}?( where )/i, '$1 …$2');
   const result = span.result && span.result !== span.text ? ` → ${span.result}` : '';
-  const rows = span.kind === 'statement' && span.returned.length > 0 ? ` (${span.returned.join(', ')})` : '';
+  const rows = span.kind === 'statement' && span.returned.length > 0 ? `, returning (${span.returned.join(', ')})` : '';
   return (span.kind === 'lock_wait' ? 'waits for ' : '') + text + result + rows;
 }
 

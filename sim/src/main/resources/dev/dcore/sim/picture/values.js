@@ -5,7 +5,7 @@ const VALUE = new RegExp([
   /(?<!\w)'(?:[^']|'')+'/,
   /(?<![\w"])"[^"{}=]+"(?![:\w])/,
   /(?<=[?&"]\w+=)[^&\s"]+/,
-  /(?<![\w$#.-]|\w:|\d < |(?:SELECT|UPDATE|DELETE|INSERT|INSERT 0) )(?![a-z]+\d_\d)(?=[\w-]*\d)[\w-]+(?:\.\d+)*(?![\w-]|\.\w| m?s\b)/,
+  /(?<![\w$#.-]|\w:|\d < |(?:SELECT|UPDATE|DELETE|INSERT|INSERT 0) )(?![a-z]+\d_\d)(?=[\w-]*\d)[\w-]+(?:\.\d+)*(?![\w-]|\.\w| (?:m?s|rows?)\b)/,
 ].map(each => each.source).join('|'), 'g');
 
 /** Undoes the encoding of URLs and forms. */

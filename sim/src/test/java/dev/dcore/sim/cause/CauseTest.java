@@ -139,4 +139,32 @@ final class CauseTest {
 
     assertEquals(List.of(50), cause("never ready").rows().stream().map(Row::times).toList());
   }
+
+  @Test
+  void aLaterRoundOfTheTestIsLeftOutIfTheMessageNamesAnother() {
+    noise();
+
+    assertEquals(
+        List.of("sends GET /vets/150 -> 200"),
+        rows(cause("vet 150 is wrong")).lines().filter(row -> row.startsWith("sends")).toList());
+  }
+
+  @Test
+  void aRequestShowsRowCountsAndWarningsButNotALibrarysRoutineLogs() {
+    Request visit = new Request("POST /visit").reads("0");
+    Caller library = new Caller(visit.caller.lane(), visit.handler, null);
+    spans.start(Kind.OUTPUT, library, "12:00 INFO the servlet starts").finish();
+    spans.start(Kind.OUTPUT, library, "12:00 WARN no INFO header").finish();
+    spans.start(Kind.OUTPUT, visit.caller, "12:00 INFO booked").finish();
+    visit.replies();
+
+    assertEquals(
+        """
+        sends POST /visit
+        runs select o.address from owners o where o.id=2 -> 1 row, returning (0)
+        prints: 12:00 WARN no INFO header
+        prints: 12:00 INFO booked
+        replies 200""",
+        rows(cause("the audit fails")));
+  }
 }

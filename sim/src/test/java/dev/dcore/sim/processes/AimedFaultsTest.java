@@ -16,6 +16,7 @@ import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.service.Trial;
+import dev.dcore.sim.tracing.Tracer;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -159,7 +160,7 @@ final class AimedFaultsTest {
     "crash-before, before client, calling; FAULT; started",
     "crash-after, after client, applied; FAULT; started",
     "crash-after, after server syncs log at AimedFaultsTest.java, calling; FAULT",
-    "server-crash-halfway, halfway, applied; FAULT; head 1; body -1",
+    "server-crash-halfway, during the reply, applied; FAULT; head 1; body -1",
     "server-crash-after, after the reply, body 2; calling",
     "pause-after, after client, applied; FAULT; head 1; body 2",
     "failed-sync, as server syncs, calling; FAULT"
@@ -183,6 +184,46 @@ final class AimedFaultsTest {
 
     assertEquals(1, alone.faults.size());
     assertTrue(String.join("; ", alone.said).contains(expected), alone.said::toString);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "late-request | (\\w) client sends 0x01.*\\s.* \\1 fault: .*retransmits.*; this hits 0x01 to server:80",
+        "pause-before | (\\w) client is about to send 0x01.*\\s.* \\1 fault: before client sends",
+        "failed-sync | server fails to sync /log",
+        "server-crash-halfway | gets only 1 of the 2 bytes of 0x0102, and then the end of the stream"
+      })
+  void aFailureShowsWhatAFaultDidToItsRequest(String fault, String expected) {
+    String rows =
+        runs.stream()
+            .flatMap(run -> run.aimed.stream())
+            .filter(each -> each.contains("/" + fault))
+            .distinct()
+            .map(AimedFaultsTest::explain)
+            .filter(each -> each.contains("fault:"))
+            .findFirst()
+            .orElseThrow();
+
+    assertTrue(Pattern.compile(expected).matcher(rows).find(), rows);
+  }
+
+  /// Returns the rows of a failing run that has only this surprise.
+  private static String explain(String name) {
+    Simulated.Outcome failed =
+        Simulated.attempt(
+            new Trial(2, 0, FaultChoice.DRAWN, RunChoices.atMost(List.of(name)), Tracer::attach),
+            () -> {
+              Simulated.share("said", (Consumer<String>) _ -> {});
+              Simulated.heal();
+              Simulated.machine("server").start(Server.class).awaitPort(80);
+              Simulated.faults(Duration.ofSeconds(25));
+              startClient();
+              throw new AssertionError("the end");
+            });
+
+    return String.join("\n", failed.lately());
   }
 
   @Test

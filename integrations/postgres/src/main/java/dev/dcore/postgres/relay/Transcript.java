@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class Transcript {
   private static final int SQL_CHARACTERS_MAX = 300;
 
-  /// A span gets the rows of its result until it has this many values.
+  /// In a traced run, a span gets the rows of its result until it has this many values.
   private static final int RETURNED_VALUES = 40;
 
   private static final String DEADLOCK = "40P01";
@@ -201,7 +201,8 @@ final class Transcript {
         }
       }
       case 'D' -> {
-        if (portal != null && returned.size() < RETURNED_VALUES) {
+        if (portal != null
+            && (firstRow == null || (spans.isTraced() && returned.size() < RETURNED_VALUES))) {
           returned.addAll(Values.row(body, portal.formats, portal.statement.columns));
           firstRow = firstRow == null ? Values.joined(returned) : firstRow;
         }
