@@ -57,14 +57,19 @@ public final class KvSwap {
 
   /// Returns a swap without its write: a transaction that reads the key, and succeeds if the key
   /// has the expected value. Returns null for any other command.
+  ///
+  /// It reads only what the swap would, because the leader has budgeted for that result.
   public static KvMutation.@Nullable Txn comparison(KvMutation command) {
-    if (!(command instanceof KvMutation.Txn swap && is(swap))
-        || swap.otherwise().stream().anyMatch(KvMutation.class::isInstance)) {
+    if (!(command instanceof KvMutation.Txn swap && is(swap))) {
       return null;
     }
     KvCompare expected = swap.compares().getFirst();
-    return new KvMutation.Txn(
-        List.of(expected), List.of(new KvOp.Get(expected.key())), swap.otherwise());
+    for (KvOp step : swap.otherwise()) {
+      if (!(step instanceof KvOp.Get get && Arrays.equals(get.key(), expected.key()))) {
+        return null;
+      }
+    }
+    return new KvMutation.Txn(List.of(expected), swap.otherwise(), swap.otherwise());
   }
 
   /// Like [#comparison(KvMutation)], for an encoded command.

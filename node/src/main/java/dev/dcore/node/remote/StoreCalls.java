@@ -171,6 +171,7 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
       KvMutation command, Refusal denial, CallRights rights) throws DcoreException {
     KvMutation.Txn comparison = KvSwap.comparison(command);
     if (comparison == null
+        || comparison.then().isEmpty()
         || !rights.refusal(comparison).isEmpty()
         || !(keys() instanceof GroupStore)) {
       throw new DcoreException(denial.code(), denial.sentence());
