@@ -145,7 +145,7 @@ public final class StoredKeyValues extends KeyValues {
     }
 
     CompletableFuture<KvAnswer.Decided> execute() {
-      return transact(swap).exceptionallyCompose(this::onFailed).thenCompose(this::onDecided);
+      return decide(swap).exceptionallyCompose(this::onFailed).thenCompose(this::onDecided);
     }
 
     /// Handles a refusal that came without a [comparison][KvSwap#comparison], as in an older or
@@ -154,7 +154,7 @@ public final class StoredKeyValues extends KeyValues {
       ErrorCode code = ErrorCode.of(failure);
       if (code == ErrorCode.STORE_FULL) {
         // A store that accepts a swap which cannot match has refused this one because it matched.
-        return transact(new KvMutation.Txn(List.of(never(), never()), swap.then(), List.of()))
+        return decide(new KvMutation.Txn(List.of(never(), never()), swap.then(), List.of()))
             .handle((_, refused) -> refused == null)
             .thenCompose(
                 matched -> matched ? CompletableFuture.failedFuture(failure) : read(failure, code));
@@ -167,16 +167,6 @@ public final class StoredKeyValues extends KeyValues {
     /// The comparison that is always false. In second place, it marks a transaction as a swap.
     private KvCompare never() {
       return swap.compares().getLast();
-    }
-
-    /// Fails with the reason why the write was refused. The store repeats that reason for a
-    /// transaction that contains the write but never runs it, unless it has room again.
-    private CompletableFuture<KvAnswer.Decided> failAsRefused() {
-      return transact(new KvMutation.Txn(List.of(never()), swap.then(), List.of()))
-          .thenCompose(
-              _ ->
-                  CompletableFuture.failedFuture(
-                      new GroupFailed(ErrorCode.STORE_FULL, "the store was full; try again")));
     }
 
     private CompletableFuture<KvAnswer.Decided> read(Throwable failure, ErrorCode code) {
@@ -209,7 +199,7 @@ public final class StoredKeyValues extends KeyValues {
         return CompletableFuture.completedFuture(decided);
       }
       if (decided.succeeded()) {
-        return failAsRefused(); // Only the comparison was executed.
+        return failAsRefused(swap); // Only the comparison was executed.
       }
       KvItem current = found.items().getFirst();
       long next = lease == KvSwap.KEPT_LEASE ? KvMachine.keeping(current.lease()) : lease;
@@ -231,7 +221,31 @@ public final class StoredKeyValues extends KeyValues {
 
   @Override
   public CompletableFuture<KvAnswer.Decided> transact(KvMutation.Txn transaction) {
+    CompletableFuture<KvAnswer.Decided> answer = decide(transaction);
+    if (KvSwap.comparison(transaction) == null) {
+      return answer;
+    }
+    return answer.thenCompose(
+        decided ->
+            decided.succeeded()
+                    && decided.answers().stream().allMatch(KvAnswer.Found.class::isInstance)
+                ? failAsRefused(transaction)
+                : answer);
+  }
+
+  /// Unlike [#transact], reports success for a swap of which only the comparison was executed.
+  private CompletableFuture<KvAnswer.Decided> decide(KvMutation.Txn transaction) {
     return mutate(transaction, KvAnswer.Decided.class);
+  }
+
+  /// Fails with the reason why a swap's write was refused. The store repeats that reason for a
+  /// transaction that contains the write but never runs it, unless it has room again.
+  private CompletableFuture<KvAnswer.Decided> failAsRefused(KvMutation.Txn swap) {
+    return decide(new KvMutation.Txn(List.of(swap.compares().getLast()), swap.then(), List.of()))
+        .thenCompose(
+            _ ->
+                CompletableFuture.failedFuture(
+                    new GroupFailed(ErrorCode.STORE_FULL, "the store was full; try again")));
   }
 
   @Override

@@ -12,6 +12,8 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMachine;
+import dev.dcore.kernel.store.KvMutation;
+import dev.dcore.kernel.store.KvSwap;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.GroupFailed;
@@ -21,6 +23,7 @@ import dev.dcore.node.KeyValues;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.client.DcoreClient;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -113,6 +116,22 @@ final class RefusedWritesTest {
       assertRefused(ErrorCode.PERMISSION_DENIED, "team/key", match);
       assertRefused(ErrorCode.PERMISSION_DENIED, "secret", unreadable);
       assertArrayEquals(A, keys.get(KEY).get().orElseThrow().value());
+    }
+  }
+
+  @Test
+  void aRefusedSwapFailsAsAPlainTransactionToo() throws Exception {
+    try (DcoreClient client = CallOrder.startWithClient(new SecuredAgents())) {
+      KeyValues keys = client.keyValues().bytes();
+      long foreignLease = keys.put(KEY, A).get().revision();
+      var tooLarge = KvSwap.of(KEY, A, new byte[StoreLimits.DEFAULT.valueBytesMax() + 1], 0);
+      var denied = KvSwap.of(KEY, A, B, foreignLease);
+      var withoutRead = new KvMutation.Txn(denied.compares(), denied.then(), List.of());
+
+      assertRefused(ErrorCode.LIMIT_EXCEEDED, "the value has", keys.transact(tooLarge));
+      assertRefused(ErrorCode.PERMISSION_DENIED, "lease", keys.transact(denied));
+      assertRefused(ErrorCode.PERMISSION_DENIED, "lease", keys.transact(withoutRead));
+      assertTrue(keys.transact(KvSwap.of(KEY, A, B, 0)).get().succeeded());
     }
   }
 
