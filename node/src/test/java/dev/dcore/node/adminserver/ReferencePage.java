@@ -12,7 +12,7 @@ import java.util.Map;
 /// one table per feature and one row per operation.
 final class ReferencePage {
   private static final String COLUMNS =
-      "| operation | role | or [right](../operation/access.md) | description |\n|---|---|---|---|\n";
+      "| operation | role | or right | description |\n|---|---|---|---|\n";
 
   private ReferencePage() {}
 
@@ -34,14 +34,14 @@ final class ReferencePage {
 
   private static String row(String method, String path, JsonObject operation) throws IOException {
     boolean marked = operation.flag("x-idempotent") && !method.equals("GET");
-    return "| `%s %s` | %s | %s | %s%s%s |\n"
+    return "| `%s %s%s` | %s | %s | %s%s |\n"
         .formatted(
             method,
             path,
+            parameters(operation),
             role(operation),
             operation.containsKey("x-right") ? operation.exact("x-right") : "",
             operation.exact("summary"),
-            parameters(operation),
             marked ? " Idempotent." : "");
   }
 
@@ -60,9 +60,9 @@ final class ReferencePage {
     List<String> names = new ArrayList<>();
     for (JsonObject parameter : operation.list("parameters")) {
       if (parameter.flag("required") && parameter.exact("in").equals("query")) {
-        names.add("`" + parameter.exact("name") + "`");
+        names.add(parameter.exact("name"));
       }
     }
-    return names.isEmpty() ? "" : " Requires " + String.join(", ", names) + ".";
+    return names.isEmpty() ? "" : "?" + String.join("&", names);
   }
 }
