@@ -495,7 +495,7 @@ public final class KvCommand extends CommandGroup {
         paramLabel = "TIME",
         description =
             "Deletes the key after this time, such as 10s or 1m30s. The timer pauses while "
-                + "the store has no leader, and restarts in full under a new leader.")
+                + "the store has no leader, and under 5m it restarts with a new leader.")
     private @Nullable Duration ttl;
 
     @Option(

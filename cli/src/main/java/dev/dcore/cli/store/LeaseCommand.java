@@ -41,7 +41,7 @@ public final class LeaseCommand extends CommandGroup {
         required = true,
         description = {
           "Time to live without renewal, from 100 ms to a year, such as 30s, 500ms or 5m.",
-          "The timer restarts in full after a leader change."
+          "A time under 5m restarts after a leader change."
         })
     private Duration ttl = Duration.ZERO;
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// advances its version vector to the end of the interval (the causal merging condition of Almeida
 /// et al.).
 ///
-/// To keep a delta small, the sender *supportsAbridged* the version vector that accompanies it.
+/// To keep a delta small, the sender *abridges* the version vector that accompanies it.
 /// First it omits the entries that the rows do not need ([HeldDots]). Then it omits the entries
 /// covered by a *keyframe*, a whole vector that was broadcast recently ([Keyframes]). The receiver
 /// merges the rows exactly as it would with the whole vector.

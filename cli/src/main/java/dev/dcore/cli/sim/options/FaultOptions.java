@@ -37,7 +37,7 @@ public final class FaultOptions {
       paramLabel = "WHERE",
       description =
           "Where a program's threads can be preempted: synchronization (default), fields (also "
-              + "finds data races; slower), or none.")
+              + "at plain fields; slower), or none.")
   private @Nullable Preemption preemption;
 
   /// Applies `--quiet`, which disables all faults, and returns these options.
