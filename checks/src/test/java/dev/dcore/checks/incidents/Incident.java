@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 /// mistake: what is wrong
 /// report:  the URL of the public report
 /// symptom: a regular expression to find in the failure or its stack traces
+/// seeds:   only if it misses the goal of 20, which the manual must say: how many a campaign needs
 ///
 ///  a line of context
 /// -a line to remove
@@ -30,6 +31,9 @@ import java.util.stream.Stream;
 ///
 /// @param fix the text of `NAME.fix`
 record Incident(String name, String fix) {
+  /// What a team can afford for each commit.
+  private static final int SEEDS_GOAL = 20;
+
   private static final Path DIRECTORY =
       OutsideProject.checkout().resolve("checks/src/test/resources/incidents");
 
@@ -44,6 +48,10 @@ record Incident(String name, String fix) {
 
   Path source() {
     return DIRECTORY.resolve(name + ".java");
+  }
+
+  int seedsPerCampaign() {
+    return fix.contains("\nseeds:") ? Integer.parseInt(field("seeds")) : SEEDS_GOAL;
   }
 
   String field(String key) {

@@ -9,6 +9,7 @@ import dev.dcore.kernel.testing.Soak;
 import dev.dcore.sim.runner.RunLimit;
 import dev.dcore.sim.runner.RunResult;
 import dev.dcore.sim.runner.TargetPlan;
+import dev.dcore.testbed.maven.Manual;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,9 +28,6 @@ import org.postgresql.Driver;
 @Tag("slow")
 @Tag("soak")
 class IncidentsTest {
-  /// What a team can afford for each commit.
-  private static final int SEEDS = 20;
-
   /// The default, and nine arbitrary numbers.
   private static final List<Integer> FIRST_SEEDS =
       List.of(
@@ -84,9 +83,19 @@ class IncidentsTest {
     assertTrue(struck, "no fault had an effect");
   }
 
+  @Test
+  void theManualListsEachIncident() throws IOException {
+    String page = Files.readString(Manual.page("incidents"));
+
+    for (Incident each : Incident.all()) {
+      String row = "| %s | [%s](%s) |".formatted(each, each.field("mistake"), each.field("report"));
+      assertTrue(page.contains(row), "incidents.md lacks " + row);
+    }
+  }
+
   private static OptionalInt seedsToFailure(Incident incident, TargetPlan plan, long first) {
     Pattern symptom = Pattern.compile(incident.field("symptom"), Pattern.DOTALL);
-    for (int i = 0; i < SEEDS; i++) {
+    for (int i = 0; i < incident.seedsPerCampaign(); i++) {
       RunResult run = run(plan, first + i);
       if (!run.passed()) {
         String failure = describe(incident, run);
