@@ -3,6 +3,7 @@ import io.microraft.RaftConfig;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
 import io.microraft.model.message.RaftMessage;
+import io.microraft.model.message.VoteResponse;
 import io.microraft.statemachine.StateMachine;
 import io.microraft.transport.Transport;
 import java.util.List;
@@ -23,6 +24,9 @@ class RealTwoLeaders implements Transport, StateMachine {
   /// The pairs of sender and receiver whose messages arrive. At first, only `a` can be elected.
   static volatile Set<String> links = Set.of("ab", "ba", "ac", "ca", "ad", "da");
 
+  /// Votes for earlier terms are lost, because `c` and `d` may need several terms to elect a leader.
+  static volatile int firstTermWithVotes;
+
   public static void main(String[] arguments) throws Exception {
     List<RaftEndpoint> members =
         Stream.of("a", "b", "c", "d").<RaftEndpoint>map(Member::new).toList();
@@ -39,6 +43,7 @@ class RealTwoLeaders implements Transport, StateMachine {
     String leader = leads("c") ? "c" : "d";
     nodes.get(leader).replicate("second").join();
 
+    firstTermWithVotes = term(leader);
     links = Set.of("ab", "ba", "cd", "dc");
     await(() -> leads("a") && term("a") >= term(leader) && leads(leader));
     IO.println("a leads term " + term("a") + ", and " + leader + " leads term " + term(leader));
@@ -73,6 +78,7 @@ class RealTwoLeaders implements Transport, StateMachine {
   static void await(Callable<Boolean> condition) throws Exception {
     for (int attempt = 0; !condition.call(); attempt++) {
       if (attempt == 2_000) {
+        nodes.forEach((name, node) -> IO.println("not reproduced; " + name + ": " + node.getTerm()));
         Thread.dumpStack();
         System.exit(1);
       }
@@ -82,7 +88,8 @@ class RealTwoLeaders implements Transport, StateMachine {
 
   @Override
   public void send(RaftEndpoint target, RaftMessage message) {
-    if (links.contains("" + message.getSender().getId() + target.getId())) {
+    boolean isEarlyVote = message instanceof VoteResponse && message.getTerm() < firstTermWithVotes;
+    if (!isEarlyVote && links.contains("" + message.getSender().getId() + target.getId())) {
       nodes.get(target.getId()).handle(message);
     }
   }
