@@ -2,7 +2,7 @@
 // options: --faults none
 //
 // finding: commons-pool-3
-// seed:    632
+// seed:    4985
 // fails:   a borrower waits for an idle pool
 // real:    RealPool.java keyed
 // prints:  waiting 1, borrowed 0

@@ -2,7 +2,7 @@
 // options: --faults none
 //
 // finding: commons-pool-1
-// seed:    73
+// seed:    4
 // fails:   deadlock: .*DefaultPooledObject
 // real:    RealPool.java deadlock
 // prints:  the JVM reports a deadlock

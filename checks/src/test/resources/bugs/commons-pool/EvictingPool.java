@@ -2,7 +2,7 @@
 // options: --faults none
 //
 // finding: commons-pool-4
-// seed:    32
+// seed:    44
 // fails:   a borrower waits for an empty pool
 // real:    RealPool.java evicted
 // prints:  waiting 1, borrowed 0

@@ -2,13 +2,13 @@
 // options: --faults none
 //
 // finding: commons-pool-5
-// seed:    44
+// seed:    87
 // fails:   a borrower waits for a closed pool
 // real:    RealPool.java closed
 // prints:  waiting 1, borrowed 0
 //
 // finding: commons-pool-6
-// seed:    148
+// seed:    15
 // fails:   an object outlives the pool
 // real:    RealPool.java leak
 // prints:  created 2, destroyed 1

@@ -2,13 +2,13 @@
 // options: --faults none
 //
 // finding: hikaricp-1
-// seed:    205
+// seed:    74
 // fails:   a borrower times out at an unused pool, with suspensions
 // real:    RealHikari.java suspend
 // prints:  the waiter fails: .*total=0
 //
 // finding: hikaricp-2
-// seed:    60
+// seed:    379
 // fails:   a connection outlives the pool
 // real:    RealHikari.java leak
 // prints:  open connections: 1

@@ -1,8 +1,8 @@
 // release: org.apache.lucene:lucene-core:10.6.1
-// options: --faults crash,power-loss,disk-failures,disk-full
+// options: --faults disk-failures
 //
 // finding: lucene-1
-// seed:    10800416
+// seed:    40
 // fails:   CorruptIndexException: codec header mismatch: actual header=0
 // real:    RealFailedSync.java
 // prints:  after commit, the index is corrupt.*after rollback, the index opens

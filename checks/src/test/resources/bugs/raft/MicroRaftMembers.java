@@ -2,7 +2,7 @@
 //
 // finding: microraft-1
 // options: --faults partition,deaf-or-mute,one-way-cut,crash,loss --strength heavy --preempt none
-// seed:    1040
+// seed:    181
 // fails:   has two leaders
 // real:    RealTwoLeaders.java
 // prints:  a leads term (\d+), and [cd] leads term \1

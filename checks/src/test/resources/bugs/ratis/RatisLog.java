@@ -2,7 +2,7 @@
 //
 // finding: ratis-3
 // options: --faults power-loss,partition,disk-stalls,connection-reset,disk-failures
-// seed:    11
+// seed:    5
 // fails:   fails repeatedly.*ChecksumException
 
 /// Without snapshots: no acknowledged write is lost or doubled, and every server recovers.

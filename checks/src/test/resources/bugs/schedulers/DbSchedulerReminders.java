@@ -3,7 +3,7 @@
 //
 // finding: db-scheduler-1
 // options: --faults none --preempt none
-// seed:    1
+// seed:    18
 // fails:   runs before its time
 // real:    RealEarlyTask.java JDBC_URL
 // prints:  runs now: bob, due in 30 days

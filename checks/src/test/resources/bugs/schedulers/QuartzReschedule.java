@@ -3,7 +3,7 @@
 //
 // finding: quartz-2
 // options: --faults none --preempt none
-// seed:    5
+// seed:    3
 // fails:   was accepted, but is never sent
 // real:    -XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.defaultLogLevel=off RealLostReschedule.java JDBC_URL
 // prints:  replaced: true, fired: \[old\], the job exists: false

@@ -3,7 +3,7 @@
 //
 // finding: quartz-3
 // options: --faults none --preempt none
-// seed:    1
+// seed:    2
 // fails:   the job runs twice at once
 
 /// [QuartzCounter], with two triggers for the job.

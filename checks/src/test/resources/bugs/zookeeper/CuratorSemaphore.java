@@ -2,7 +2,7 @@
 //
 // finding: curator-2
 // options: --faults partition,crash,connection-reset
-// seed:    11
+// seed:    21
 // fails:   a lease that nobody holds
 // real:    RealCurator.java semaphore
 // prints:  the next caller gets null, lease nodes: 1

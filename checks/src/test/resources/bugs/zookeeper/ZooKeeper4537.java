@@ -2,7 +2,7 @@
 // release: org.apache.zookeeper:zookeeper:3.8.0 io.dropwizard.metrics:metrics-core:4.1.12.1 org.xerial.snappy:snappy-java:1.1.7.7 org.slf4j:slf4j-api:2.0.17 org.slf4j:slf4j-simple:2.0.17
 // fixed:   org.apache.zookeeper:zookeeper:3.8.1 io.dropwizard.metrics:metrics-core:4.1.12.1 org.xerial.snappy:snappy-java:1.1.7.7 org.slf4j:slf4j-api:2.0.17 org.slf4j:slf4j-simple:2.0.17
 // options: --faults none
-// seed:    18
+// seed:    29
 // fails:   a write takes \d+ s
 
 import dev.dcore.sim.program.Simulated;

@@ -1,18 +1,9 @@
-// options: --faults partition --strength heavy
-//
 // issue:   ZOOKEEPER-4925
 // release: org.apache.zookeeper:zookeeper:3.9.3 io.dropwizard.metrics:metrics-core:4.1.12.1 org.xerial.snappy:snappy-java:1.1.10.5 org.slf4j:slf4j-api:2.0.17 org.slf4j:slf4j-simple:2.0.17
 // fixed:   org.apache.zookeeper:zookeeper:3.9.4 io.dropwizard.metrics:metrics-core:4.1.12.1 org.xerial.snappy:snappy-java:1.1.10.5 org.slf4j:slf4j-api:2.0.17 org.slf4j:slf4j-simple:2.0.17
-// seed:    20
+// options: --faults partition --strength heavy
+// seed:    65
 // fails:   a server lacks a node that the others have
-// except:  15 zookeeper-3
-//
-// finding: zookeeper-3
-// release: org.apache.zookeeper:zookeeper:3.10.0 org.apache.curator:curator-recipes:5.9.0 io.dropwizard.metrics:metrics-core:4.1.12.1 org.xerial.snappy:snappy-java:1.1.10.5 org.slf4j:slf4j-api:2.0.17 org.slf4j:slf4j-simple:2.0.17
-// seed:    142
-// fails:   a server has a node that the others lack
-// real:    RealZooKeeper.java uncommitted
-// prints:  1 of 3 servers have the uncommitted node
 
 /// After partitions, all servers have the same data.
 class ZooKeeper4925 {

@@ -7,9 +7,16 @@
 // real:    RealZooKeeper.java log
 // prints:  0 of 3 servers have the acknowledged node
 //
+// finding: zookeeper-3
+// options: --faults partition,crash
+// seed:    24
+// fails:   a server has a node that the others lack
+// real:    RealZooKeeper.java uncommitted
+// prints:  1 of 3 servers have the uncommitted node
+//
 // finding: zookeeper-4
 // options: --faults partition,crash
-// seed:    11100114
+// seed:    126
 // fails:   is older than the last zxid
 // real:    RealZooKeeper.java epoch
 // prints:  is older than the last zxid

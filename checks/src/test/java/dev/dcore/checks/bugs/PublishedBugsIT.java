@@ -30,16 +30,7 @@ class PublishedBugsIT extends ReplaySuite {
   void seedsUpToTheFailingOnePassOnTheFixedRelease(Replay bug) throws Exception {
     int last = bug.number("seed");
     int first = Math.max(1, last - FIXED_SEEDS_MAX + 1);
-    List<String> except = bug.words("except");
 
-    if (!except.isEmpty()) {
-      int seed = Integer.parseInt(except.getFirst());
-      replayer.assertShows(bug, "fixed", seed, Replay.finding(except.getLast()));
-      if (first < seed) {
-        replayer.assertPasses(bug, "fixed", first, seed - 1);
-      }
-      first = Math.max(first, seed + 1);
-    }
     replayer.assertPasses(bug, "fixed", first, last);
   }
 }

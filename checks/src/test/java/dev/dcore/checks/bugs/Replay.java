@@ -25,7 +25,6 @@ import java.util.stream.Stream;
 /// // fixed:   like `release`, but the version with the fix
 /// // seed:    the first seed that fails
 /// // fails:   a regular expression to find in the failure message or its stack traces
-/// // except:  optional: an earlier seed, and the finding that it triggers on the fixed release
 /// //
 /// // finding: zookeeper-1, followed by `seed` and `fails`
 /// // real:    optional: the `java` arguments that reproduce it without the simulator
@@ -51,7 +50,7 @@ record Replay(Path source, Kind kind, Map<String, String> fields) {
 
   private static final Pattern FIELD =
       Pattern.compile(
-          "// (issue|finding|passes|release|needs|options|fixed|seed|fails|except|real|prints):(.*)");
+          "// (issue|finding|passes|release|needs|options|fixed|seed|fails|real|prints):(.*)");
 
   static List<Replay> all(Kind kind) throws IOException {
     List<Replay> replays = new ArrayList<>();
@@ -64,13 +63,6 @@ record Replay(Path source, Kind kind, Map<String, String> fields) {
     return replays.stream().filter(replay -> replay.kind == kind).toList();
   }
 
-  static Replay finding(String name) throws IOException {
-    return all(Kind.FINDING).stream()
-        .filter(replay -> replay.name().equals(name))
-        .findFirst()
-        .orElseThrow(() -> new AssertionError("no header has the finding " + name));
-  }
-
   /// The entries whose names contain a match for `-Ddcore.issues=REGEX`.
   static List<Replay> selected(Kind kind) throws IOException {
     Pattern wanted =
@@ -81,8 +73,7 @@ record Replay(Path source, Kind kind, Map<String, String> fields) {
   /// Returns no entries for reproductions and shared sources, which have no header.
   static List<Replay> parse(Path file, String text) {
     List<Replay> replays = new ArrayList<>();
-    Map<String, String> defaults =
-        new TreeMap<>(Map.of("needs", "", "options", "", "except", "", "real", ""));
+    Map<String, String> defaults = new TreeMap<>(Map.of("needs", "", "options", "", "real", ""));
     Map<String, String> fields = defaults;
     for (String line : text.lines().takeWhile(each -> each.matches("(//( .*)?)?")).toList()) {
       Matcher field = FIELD.matcher(line);

@@ -32,19 +32,13 @@ final class Replayer {
   }
 
   void assertFails(Replay bug) throws Exception {
-    assertShows(bug, "release", bug.number("seed"), bug);
-  }
+    Dcore.Ended ended = simulate(bug, "release", bug.number("seed"), bug.number("seed"));
 
-  /// @param libraries the field of `replay` that lists the libraries
-  void assertShows(Replay replay, String libraries, int seed, Replay bug) throws Exception {
-    Dcore.Ended ended = simulate(replay, libraries, seed, seed);
-
-    assertEquals(1, ended.exitCode(), () -> replay + " needs a new seed: " + ended);
+    assertEquals(1, ended.exitCode(), () -> bug + " needs a new seed: " + ended);
     assertTrue(ended.out().startsWith("{"), ended::toString);
     String failure = String.valueOf(JSON.std.mapFrom(ended.out()).get("failed"));
     assertTrue(
-        bug.pattern("fails").matcher(failure).find(),
-        () -> replay + " fails otherwise: " + failure);
+        bug.pattern("fails").matcher(failure).find(), () -> bug + " fails otherwise: " + failure);
   }
 
   /// @param libraries the field of `replay` that lists the libraries
