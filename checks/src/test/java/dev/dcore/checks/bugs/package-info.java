@@ -1,2 +1,3 @@
-/// Bugs that the simulator finds in other projects. Start with [dev.dcore.checks.bugs.Replay].
+/// Bugs that the simulator reproduces in other projects. Start with
+/// [dev.dcore.checks.bugs.Replay].
 package dev.dcore.checks.bugs;
