@@ -64,15 +64,14 @@ class BugsPageTest {
     for (Replay bug : Replay.all(Kind.FINDING)) {
       Path source = ROOT.relativize(bug.source());
       String page = "bugs/" + source.getName(source.getNameCount() - 2) + ".md";
-      String command =
-          oneLine(
-              "./dcore sim show %s --class-path 'lib/*' %s --seed %d "
-                  .formatted(source, bug.text("options"), bug.number("seed")));
+      String arguments =
+          "`%s %s --seed %d`"
+              .formatted(source.getFileName(), bug.text("options"), bug.number("seed"));
 
       assertTrue(
           read("bugs.md").contains("[" + bug + "](" + page + "#"),
           bug + " needs a link into " + page);
-      assertTrue(oneLine(read(page)).contains(command), page + " lacks " + command);
+      assertTrue(read(page).contains(arguments), page + " lacks " + arguments);
       for (String word : bug.words("real")) {
         if (word.endsWith(".java")) {
           String link = "(../../../" + source.resolveSibling(word) + ")";
@@ -124,9 +123,5 @@ class BugsPageTest {
 
   private static String read(String page) throws IOException {
     return Files.readString(Manual.page("bugs").resolveSibling(page));
-  }
-
-  private static String oneLine(String text) {
-    return text.replaceAll("[\\s\\\\]+", " ");
   }
 }
