@@ -3,7 +3,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.concurrent.locks.LockSupport;
 
 /// Crashes a child JVM during the commit of one large `UPDATE`, and opens its database twice. There
@@ -40,13 +42,13 @@ class RealHalfCommit {
 
   static void crashInCommit(String name) throws SQLException {
     Connection db = DriverManager.getConnection("jdbc:h2:" + name);
-    Bank.execute(
-        db,
+    Statement sql = db.createStatement();
+    sql.execute(
         "CREATE TABLE account(id INT PRIMARY KEY, balance INT, name CHAR(200))"
             + " AS SELECT x, 0, x FROM SYSTEM_RANGE(1, 100000)");
     db.setAutoCommit(false);
-    Bank.execute(db, "UPDATE account SET balance = 1");
-    Bank.execute(db, "CHECKPOINT SYNC");
+    sql.execute("UPDATE account SET balance = 1");
+    sql.execute("CHECKPOINT SYNC");
     File file = new File(name + ".mv.db");
     long grownBytes = file.length() + 6_000_000;
     Runnable crash =
@@ -63,10 +65,18 @@ class RealHalfCommit {
 
   static boolean isPartial(String name) throws SQLException {
     try (Connection db = DriverManager.getConnection("jdbc:h2:" + name)) {
-      long updated = Bank.query(db, "SELECT SUM(balance) FROM account").getFirst();
-      int free = Bank.query(db, "SELECT id FROM account FOR UPDATE SKIP LOCKED").size();
+      int updated = countRows(db, "SELECT id FROM account WHERE balance = 1");
+      int free = countRows(db, "SELECT id FROM account FOR UPDATE SKIP LOCKED");
       IO.println(updated + " of 100000 rows are updated, and " + (100_000 - free) + " are locked");
       return updated % 100_000 != 0;
     }
+  }
+
+  static int countRows(Connection db, String query) throws SQLException {
+    int count = 0;
+    for (ResultSet rows = db.createStatement().executeQuery(query); rows.next(); ) {
+      count++;
+    }
+    return count;
   }
 }
