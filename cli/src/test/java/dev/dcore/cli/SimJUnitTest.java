@@ -53,6 +53,24 @@ final class SimJUnitTest {
   }
 
   @Test
+  void aRaceFailsASimulatedTestButOnlyWarnsInASeedsMethod() throws Exception {
+    String test =
+        """
+        int sold;
+        @org.junit.jupiter.api.BeforeEach void sell() throws Exception {
+          Thread other = Thread.ofPlatform().start(() -> sold++);
+          sold++;
+          other.join();
+        }
+        @SimulatedTest void fails() {}
+        @Seeds(3) void warns(long seed) {}
+        """;
+
+    assertSays(1, "runs fail.*race.*Shop.sold", run(test, "#fails", JUNIT));
+    assertSays(0, "warning: .*race.*Shop.sold", run(test, "#warns", JUNIT));
+  }
+
+  @Test
   void oneOfSeveralTestsIsChosenByName() throws Exception {
     String test =
         """

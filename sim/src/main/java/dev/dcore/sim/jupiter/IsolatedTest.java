@@ -39,7 +39,6 @@ final class IsolatedTest implements Simulated.Program, Delegating {
   @Override
   public void run() throws Exception {
     Simulated.preempt(preemption);
-    Simulated.failOnRaces();
     var loader = path.forTest(className, preemption, IsolatedTest.class.getClassLoader());
     type = loader.loadClass(className);
     TestProcess.run(loader, type, body);

@@ -3,6 +3,7 @@ package dev.dcore.sim.jupiter;
 import dev.dcore.sim.junit.SimulatedTest;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.loading.MainMethod;
+import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runner.ProgramTarget;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -50,6 +51,9 @@ public final class TestFinder {
         type.getSimpleName() + "." + method.getName(),
         path,
         type.getName(),
-        copy -> new MainMethod(copy, copy.getDeclaredMethod(method.getName())).launch(0));
+        copy -> {
+          Simulated.failOnRaces();
+          new MainMethod(copy, copy.getDeclaredMethod(method.getName())).launch(0);
+        });
   }
 }

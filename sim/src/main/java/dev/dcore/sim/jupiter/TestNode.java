@@ -1,6 +1,7 @@
 package dev.dcore.sim.jupiter;
 
 import dev.dcore.sim.junit.Seeds;
+import dev.dcore.sim.junit.SimulatedTest;
 import dev.dcore.sim.loading.ClassPath;
 import java.lang.annotation.Annotation;
 import java.util.List;
@@ -123,7 +124,12 @@ final class TestNode extends AbstractTestDescriptor {
 
   TestProgram program(ClassPath path, Map<String, String> settings) {
     UniqueId id = moved(getUniqueId(), UniqueId.forEngine(Jupiter.ID));
-    return new TestProgram(path, method().getClassName(), id, settings);
+    return new TestProgram(
+        path,
+        method().getClassName(),
+        id,
+        settings,
+        nearest(SimulatedTest.class).isPresent() || nearest(Seeds.class).isEmpty());
   }
 
   /// Adds one of this method's [invocations][TestProgram#invocations], and returns it.

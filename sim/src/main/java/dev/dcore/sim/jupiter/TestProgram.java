@@ -27,13 +27,21 @@ import org.opentest4j.TestAbortedException;
 ///
 /// @param id Jupiter's ID of the test
 /// @param settings JUnit's configuration parameters
-record TestProgram(ClassPath path, String className, UniqueId id, Map<String, String> settings) {
-
+/// @param failsOnRaces false for a `@Seeds` method, in which a data race is only a warning
+record TestProgram(
+    ClassPath path,
+    String className,
+    UniqueId id,
+    Map<String, String> settings,
+    boolean failsOnRaces) {
   ProgramTarget target(String name) {
     return IsolatedTest.target(name, path, className, _ -> run());
   }
 
   private void run() {
+    if (failsOnRaces) {
+      Simulated.failOnRaces();
+    }
     Results results = new Results();
     Jupiter.execute(id, settings, results);
     results.requireNotSkipped();
