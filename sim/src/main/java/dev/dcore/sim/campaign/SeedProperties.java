@@ -58,13 +58,21 @@ public final class SeedProperties {
   private static final long FRESH_MAX = 900_000_000;
 
   private final Properties properties;
+  private final boolean ignoresInvalidNumbers;
 
   public SeedProperties(Properties properties) {
-    this.properties = properties;
+    this(properties, false);
   }
 
+  private SeedProperties(Properties properties, boolean ignoresInvalidNumbers) {
+    this.properties = properties;
+    this.ignoresInvalidNumbers = ignoresInvalidNumbers;
+  }
+
+  /// Returns the properties as `@Seeds` reads them. An invalid [#SEED] or [#TIMES] is only a
+  /// warning, because builds for earlier releases may pass one.
   public static SeedProperties ofSystem() {
-    return new SeedProperties(System.getProperties());
+    return new SeedProperties(System.getProperties(), true);
   }
 
   /// Reports each unknown name that resembles one of ours. The caller decides whether that is an
@@ -84,7 +92,7 @@ public final class SeedProperties {
   /// Like [#seeds(long, int)], but adds enough seeds to fill a time budget, unless [#TIMES] limits
   /// them.
   public List<Long> seedsForBudget(long first, int count) {
-    return seeds(first, count, hasTimeBudget() && text(TIMES).isEmpty());
+    return seeds(first, count, hasTimeBudget() && number(TIMES).isEmpty());
   }
 
   private List<Long> seeds(long first, int count, boolean fillsBudget) {
@@ -95,7 +103,7 @@ public final class SeedProperties {
     Optional<Long> times = number(TIMES);
     int timesMax = Integer.MAX_VALUE / Math.max(1, count);
     if (times.filter(factor -> factor < 0 || factor > timesMax).isPresent()) {
-      throw invalid(TIMES, "a number from 0 to " + timesMax);
+      times = onInvalidNumber(TIMES, "a number from 0 to " + timesMax);
     }
     Shard shard = shard();
     long wanted = Math.max(0, count) * times.orElse(1L);
@@ -136,7 +144,7 @@ public final class SeedProperties {
 
   /// Whether the user has selected a single seed.
   public boolean isReplay() {
-    return text(SEED).isPresent();
+    return number(SEED).isPresent();
   }
 
   public boolean hasTimeBudget() {
@@ -200,7 +208,16 @@ public final class SeedProperties {
 
   private Optional<Long> number(String name) {
     return text(name)
-        .map(text -> parseNumber(text).orElseThrow(() -> invalid(name, "a whole number")));
+        .flatMap(text -> parseNumber(text).or(() -> onInvalidNumber(name, "a whole number")));
+  }
+
+  private Optional<Long> onInvalidNumber(String name, String expected) {
+    IllegalArgumentException error = invalid(name, expected);
+    if (!ignoresInvalidNumbers) {
+      throw error;
+    }
+    Warnings.printOnce(error.getMessage() + ", so it is ignored");
+    return Optional.empty();
   }
 
   private static Optional<Long> parseNumber(String text) {

@@ -36,7 +36,7 @@ final class SeedsReview implements RunListener {
   private final PrintStream log;
   private final Findings findings;
   private final OutsideThreads outside = new OutsideThreads();
-  private final boolean isReplay = new SeedProperties(System.getProperties()).isReplay();
+  private final boolean isReplay = SeedProperties.ofSystem().isReplay();
   private final long startNanos = System.nanoTime();
 
   /// The review's own warnings. Each run has already printed its own.

@@ -1,5 +1,6 @@
 package dev.dcore.sim.junit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +10,8 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMetho
 
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.ParallelSeeds;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -196,6 +199,27 @@ final class SeedsTest {
 
     assertEquals(List.of(5L), List.copyOf(RUN));
     assertEquals(List.of("seed 5"), NAMES);
+  }
+
+  @Test
+  void anInvalidNumberIsIgnoredWithAWarning() {
+    System.setProperty(Seeds.SEED_PROPERTY, "random");
+    System.setProperty(Seeds.TIMES_PROPERTY, "-1");
+    PrintStream original = System.err;
+    var printed = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(printed, true, UTF_8));
+    try {
+      assertEquals(List.of(), run("holds", long.class));
+      System.setProperty(Seeds.TIMES_PROPERTY, "1.5");
+      assertEquals(ParallelSeeds.chosen(1, 20), List.copyOf(RUN));
+    } finally {
+      System.setErr(original);
+    }
+
+    assertEquals(ParallelSeeds.range(1, 20), List.copyOf(RUN));
+    for (String value : List.of("random", "-1", "1.5")) {
+      assertTrue(printed.toString(UTF_8).contains(value + "\", so it is ignored"), value);
+    }
   }
 
   @Test
