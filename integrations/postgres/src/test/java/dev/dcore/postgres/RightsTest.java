@@ -68,6 +68,25 @@ final class RightsTest {
   }
 
   @Test
+  void whatNeedsNoSuperuserIsNotRefused() {
+    Simulated.run(
+        1,
+        () -> {
+          SimulatedPostgres db = Sql.start();
+          Connection superuser = DriverManager.getConnection(db.jdbcUrl() + "&user=postgres");
+          Sql.ask(superuser, "grant pg_monitor to test");
+          Connection owner = Sql.connect(db);
+          assertEquals(
+              List.of("t", "ok", "ok", "ok"),
+              List.of(
+                  Sql.ask(owner, "select count(*) > 0 from pg_ls_waldir()"),
+                  Sql.ask(owner, "drop database if exists absent"),
+                  Sql.ask(owner, "drop tablespace if exists absent"),
+                  Sql.ask(owner, "drop subscription if exists absent")));
+        });
+  }
+
+  @Test
   void aSuperuserStaysInsideTheSimulation(@TempDir Path directory) {
     String file = "'" + directory.resolve("rows") + "'";
     Simulated.run(

@@ -16,7 +16,8 @@ extern char *get_func_name(uint32_t);
 extern void get_share_path(const char *, char *);
 extern void GetUserIdAndSecContext(uint32_t *, int *), SetUserIdAndSecContext(uint32_t, int);
 extern void pfree(void *);
-enum { ERROR = 21, SQLSTATE_42501 = 16797828, FUNCTION_EXECUTE = 4, LOCAL_USER_CHANGE = 1 };
+enum { ERROR = 21, SQLSTATE_42501 = 16797828, LOCAL_USER_CHANGE = 1 };
+enum { DROP = 1, FUNCTION_EXECUTE = 4, PG_DATABASE = 1262, PG_TABLESPACE = 1213, PG_SUBSCRIPTION = 6100 };
 
 /* The ids of the first two objects that Templates.SETUP creates. */
 enum { TEST = 16384, POSTGRES };
@@ -32,23 +33,36 @@ static void refuse(const char *what, const char *remedy) {
 }
 
 void check_command(const char *command, const char *sql) {
-  if (MATCHES(command, "ALTER SYSTEM|CREATE DATABASE|DROP DATABASE")) {
+  if (MATCHES(command, "ALTER SYSTEM|CREATE DATABASE")) {
     refuse(command, "move it to a script of SimulatedPostgres");
-  } else if (MATCHES(command, "CHECKPOINT|* TABLESPACE|* SUBSCRIPTION")) {
+  } else if (MATCHES(command, "CHECKPOINT|@(CREATE|ALTER) @(TABLESPACE|SUBSCRIPTION)")) {
     refuse(command, "omit it in this test");
   } else if (MATCHES(command, "CREATE LANGUAGE") && !strcasestr(sql, " trusted ")) {
     refuse("an untrusted language", "omit it in this test");
   }
 }
 
-static void check_function(int access, uint32_t catalog, uint32_t id, int column, void *unused) {
-  char *name = access == FUNCTION_EXECUTE ? get_func_name(id) : NULL;
+/* The object exists, so a DROP ... IF EXISTS without effect is not refused. */
+static void check_drop(uint32_t catalog) {
+  if (catalog == PG_DATABASE) refuse("DROP DATABASE", "move it to a script of SimulatedPostgres");
+  if (catalog == PG_TABLESPACE) refuse("DROP TABLESPACE", "omit it in this test");
+  if (catalog == PG_SUBSCRIPTION) refuse("DROP SUBSCRIPTION", "omit it in this test");
+}
+
+/* The role pg_monitor may list directories of the run's own server, as with pg_ls_waldir. */
+static void check_function(uint32_t id) {
+  char *name = get_func_name(id);
   if (!name) return;
-  if (MATCHES(name, "pg_read_*file*|pg_stat_file|pg_ls_*|pg_file_*|lo_import|lo_export|pg_reload_conf"
+  if (MATCHES(name, "pg_read_*file*|pg_stat_file|pg_ls_dir|pg_file_*|lo_import|lo_export|pg_reload_conf"
                     "|pg_backup_start|pg_start_backup|pg_import_system_collations|autoprewarm_*")) {
     refuse(name, "omit it in this test");
   }
   pfree(name);
+}
+
+static void check_access(int access, uint32_t catalog, uint32_t id, int column, void *unused) {
+  if (access == DROP) check_drop(catalog);
+  if (access == FUNCTION_EXECUTE) check_function(id);
 }
 
 /* COPY and file_fdw use AllocateFile. So does the server, for its data and its installed files. */
@@ -107,6 +121,6 @@ static void add_hint(void *error) {
 
 void hook_rights(void) {
   confined = true;
-  object_access_hook = check_function;
+  object_access_hook = check_access;
   emit_log_hook = add_hint;
 }
