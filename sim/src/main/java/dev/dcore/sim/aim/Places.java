@@ -1,5 +1,6 @@
 package dev.dcore.sim.aim;
 
+import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.threads.Stacks;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -104,6 +105,6 @@ final class Places {
   private Place create(String name, String what, List<StackTraceElement> frames) {
     int hash = (what + frames.stream().map(StackTraceElement::getMethodName).toList()).hashCode();
     int number = countsByHash.merge(hash, 1, Integer::sum);
-    return new Place(name, Integer.toUnsignedString(hash) + "-" + number);
+    return new Place(ShownText.of(name), Integer.toUnsignedString(hash) + "-" + number);
   }
 }

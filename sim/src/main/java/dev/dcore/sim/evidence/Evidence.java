@@ -3,14 +3,19 @@ package dev.dcore.sim.evidence;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /// What one run has tested, or several runs together. Not thread-safe.
 public final class Evidence {
+  /// With random names in its paths, each seed has new places. Only the first in alphabetical order
+  /// are kept, so the order of runs and shards does not matter.
+  static final int PLACES_MAX = 2_000;
+
   private final Map<Count, Long> counts = new TreeMap<>();
   private final Map<String, Boolean> reached = new LinkedHashMap<>();
   private final Map<String, Boolean> calls = new TreeMap<>();
-  private final Map<String, Map<String, Boolean>> places = new TreeMap<>();
+  private final NavigableMap<String, Map<String, Boolean>> places = new TreeMap<>();
 
   public void count(Count what, long times) {
     counts.merge(what, times, Long::sum);
@@ -29,6 +34,9 @@ public final class Evidence {
   /// Records that a fault can strike at a place in the program, and whether it has.
   public void place(String place, String fault, boolean struck) {
     places.computeIfAbsent(place, _ -> new TreeMap<>()).merge(fault, struck, Boolean::logicalOr);
+    if (places.size() > PLACES_MAX) {
+      places.pollLastEntry();
+    }
   }
 
   public void add(Evidence other) {

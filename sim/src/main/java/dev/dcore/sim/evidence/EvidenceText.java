@@ -51,7 +51,7 @@ public final class EvidenceText {
     String head =
         "  places that met every fault: "
             + (places.size() - open.size())
-            + " of "
+            + (places.size() < Evidence.PLACES_MAX ? " of " : " of the first ")
             + places.size()
             + "\n";
     String end =

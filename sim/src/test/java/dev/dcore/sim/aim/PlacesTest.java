@@ -34,6 +34,12 @@ final class PlacesTest {
   }
 
   @Test
+  void aNameHasNoControlCharacters() {
+    Place place = new Places().of("shop writes", "a\n\033b", "", List.of());
+    assertEquals("shop writes a??b", place.name);
+  }
+
+  @Test
   void linesSeparatePlacesButMovingThemKeepsTheIds() {
     Places places = new Places();
     assertEquals(at(new Places(), "GET /", 20).id, at(places, "GET /", 10).id);
