@@ -13,7 +13,8 @@ import java.util.Objects;
 /// ```java
 /// SimulatedPostgres db =
 /// SimulatedPostgres.on(Simulated.machine("db")).script("schema.sql").start();
-/// Simulated.machine("orders").environment("DATABASE_URL", db.jdbcUrl()).startJar("orders.jar");
+/// String url = db.jdbcUrl() + "&socketTimeout=5";
+/// Simulated.machine("orders").environment("DATABASE_URL", url).startJar("orders.jar");
 /// ```
 ///
 /// It needs Linux, PostgreSQL (15 and 18 are tested), and a C compiler. Use an instance only inside

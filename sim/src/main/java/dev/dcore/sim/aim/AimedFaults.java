@@ -30,6 +30,7 @@ import dev.dcore.sim.threads.Carrier;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,7 @@ public final class AimedFaults implements Exchange.Listener {
   private final FaultChoice faults;
   private final IpNetwork network;
   private final Places places = new Places();
+  private final Stalls stalls = new Stalls();
   private final Selection selection;
   private final BitSet databases = new BitSet();
   private final Set<String> diskUsers = new TreeSet<>();
@@ -95,6 +97,11 @@ public final class AimedFaults implements Exchange.Listener {
       injector.heal();
       injector = null;
     }
+  }
+
+  /// Returns advice for a failed run, if a client may still be waiting for a stalled reply.
+  public Optional<String> stallAdvice() {
+    return stalls.advice(simulation.queue().nowNanos());
   }
 
   /// Declares that the server on this machine reports its commits.
@@ -282,7 +289,10 @@ public final class AimedFaults implements Exchange.Listener {
                 "between a " + (hasCommitted ? "commit" : "request") + " and its reply");
         case LATE_REQUEST -> period.delay(strike, connection, "request");
         case LATE_REPLY -> period.delay(strike, connection, "reply");
-        case STALLED_REPLY -> period.stall(strike, connection);
+        case STALLED_REPLY -> {
+          period.stall(strike, connection);
+          stalls.add(connection, simulation.queue().nowNanos());
+        }
         case PARTITION -> period.partition(strike, connection);
         case CRASH_AFTER, PAUSE_AFTER -> stop(period, strike, connection.clientMachine());
         case CRASH_BEFORE, PAUSE_BEFORE -> {

@@ -22,6 +22,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Injects faults into a simulated program, and restarts its machines once the faults have ended.
@@ -115,6 +116,11 @@ public final class ProgramFaults implements Observer {
 
   AimedFaults aimed() {
     return aimed;
+  }
+
+  /// See [AimedFaults#stallAdvice].
+  public Optional<String> stallAdvice() {
+    return aimed.stallAdvice();
   }
 
   /// Must be called after each event of the simulation.

@@ -100,10 +100,11 @@ final class ProgramRun {
     simulation.observer().noted(new RunEnded(world.now(), world.evidence()));
     String message = simulation.named(failureMessage());
     String details = explain(world, message, collectFailureDetails(world));
-    failureDetails = details.isEmpty() ? null : details;
     if (!message.isEmpty()) {
+      details = world.programFaults().stallAdvice().map(it -> it + "\n").orElse("") + details;
       simulation.observer().violated(message);
     }
+    failureDetails = details.isEmpty() ? null : details;
     Throwable thrown = thrown();
     outcome =
         new Simulated.Outcome(

@@ -72,6 +72,11 @@ public final class Connection {
     return isIntact() && !client.isClosed();
   }
 
+  /// Whether the client has neither closed the connection nor been told that it is dead.
+  public boolean seemsOpenToClient() {
+    return !client.isClosed() && !client.isBroken();
+  }
+
   /// Whether the process that opened the connection still exists.
   public boolean isClientAlive() {
     return !client.owner.hasEnded();

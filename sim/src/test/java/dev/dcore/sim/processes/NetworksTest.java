@@ -12,6 +12,9 @@ import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.program.SimulatedMachine;
+import dev.dcore.sim.runtime.Fault;
+import dev.dcore.sim.runtime.Observer;
+import dev.dcore.sim.service.Trial;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -29,7 +32,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,6 +88,7 @@ final class NetworksTest {
         server.createContext(
             "/",
             call -> {
+              say("served");
               call.sendResponseHeaders(200, 0);
               call.getResponseBody().write("secret".getBytes(UTF_8));
               call.close();
@@ -116,22 +123,64 @@ final class NetworksTest {
     return file.toString();
   }
 
+  private static void startSecure(String keys) throws InterruptedException {
+    for (String store : List.of("javax.net.ssl.keyStore", "javax.net.ssl.trustStore")) {
+      for (String name : List.of("server", "client")) {
+        Simulated.machine(name).property(store, keys).property(store + "Password", "secret");
+      }
+    }
+    Simulated.machine("server").start(Secure.class, "serves").awaitPort(443);
+    Simulated.machine("client").start(Secure.class, "calls");
+  }
+
+  @Test
+  @Tag("slow")
+  void aimedFaultsStrikeBetweenAnEffectAndItsReplyOverTls(@TempDir Path directory)
+      throws Exception {
+    String keys = keyStore(directory);
+    StringBuilder story = new StringBuilder();
+    Consumer<String> tell = line -> story.append(line).append('\n');
+    Observer faults =
+        new Observer() {
+          @Override
+          public void struck(Fault fault) {
+            tell.accept(fault.words());
+          }
+        };
+    for (long seed : List.of(2, 3, 4, 6, 7)) {
+      Trials.assertPassed(
+          Simulated.attempt(
+              new Trial(
+                  seed,
+                  0,
+                  FaultChoice.DRAWN,
+                  it -> it.observe(Observer.both(it.observer(), faults))),
+              () -> {
+                Simulated.share("said", tell);
+                Simulated.faults(Duration.ofSeconds(20));
+                startSecure(keys);
+                Thread.sleep(20_000);
+              }));
+    }
+
+    for (String fault : List.of("is reset between", "the reply stalls", "the reply is delayed")) {
+      Pattern afterEffect =
+          Pattern.compile("served\nafter client sends .* to server:443.*" + fault);
+      assertTrue(afterEffect.matcher(story).find(), () -> fault + " is not in\n" + story);
+    }
+  }
+
   @Test
   void tlsWorksThroughPartitionsAndRepeats(@TempDir Path directory) throws Exception {
     String keys = keyStore(directory);
     Trials.Test test =
         said -> {
           Simulated.faults(Duration.ofSeconds(6));
-          for (String store : List.of("javax.net.ssl.keyStore", "javax.net.ssl.trustStore")) {
-            for (String name : List.of("server", "client")) {
-              Simulated.machine(name).property(store, keys).property(store + "Password", "secret");
-            }
-          }
-          Simulated.machine("server").start(Secure.class, "serves").awaitPort(443);
-          Simulated.machine("client").start(Secure.class, "calls");
+          startSecure(keys);
           Thread.sleep(8_000);
           Simulated.heal();
           Thread.sleep(6_000);
+          said.removeIf("served"::equals);
           assertTrue(said.contains("nothing") && said.getLast().equals("secret"), said::toString);
         };
     FaultChoice cuts = Trials.heavy(FaultKind.DEAF_OR_MUTE);
