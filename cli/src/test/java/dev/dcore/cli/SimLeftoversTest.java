@@ -80,6 +80,21 @@ class SimLeftoversTest {
     assertPassesWith("the task scheduled at Left.java:2 had not run", run(body));
   }
 
+  @Test
+  void aThreadThatTheJdkStartsForItselfIsNotNamed() throws IOException {
+    String body =
+        """
+        com.sun.net.httpserver.HttpServer.create(
+            new InetSocketAddress(80), 0, "/", call -> call.sendResponseHeaders(204, -1)).start();
+        URI.create("http://localhost/").toURL().openStream().close();
+        """;
+
+    Ended ended = run(body, "--preempt=none");
+
+    assertTrue(ended.out().contains("all 5 runs pass"), ended::toString);
+    assertFalse(ended.err().contains("Keep-Alive-Timer"), ended::toString);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"ofPlatform().daemon()", "ofVirtual()"})
   void aDaemonThatTheJvmWouldEndCannotFailTheRun(String builder) throws IOException {

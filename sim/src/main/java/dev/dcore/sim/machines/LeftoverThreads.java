@@ -153,7 +153,8 @@ public final class LeftoverThreads {
         .or(
             () ->
                 Optional.ofNullable(thread.creator)
-                    .filter(creator -> thread.isReady() && isOwn.test(creator.getClassName()))
+                    .filter(_ -> thread.isReady() && !thread.isOfJdk())
+                    .filter(creator -> isOwn.test(creator.getClassName()))
                     .map(_ -> name + " was waiting for its turn"));
   }
 

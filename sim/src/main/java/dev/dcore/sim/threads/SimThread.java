@@ -321,6 +321,11 @@ public final class SimThread implements Executor {
     return !isStandIn() || (known.isDaemon() && carrier.daemons.contains(known));
   }
 
+  /// Whether the JDK has started the thread for its own housekeeping, out of the program's reach.
+  public boolean isOfJdk() {
+    return known.getClass().getName().equals("jdk.internal.misc.InnocuousThread");
+  }
+
   /// Whether the thread can continue without being woken.
   public boolean isReady() {
     return continuation != null;
