@@ -209,11 +209,16 @@ final class AimedFaultsTest {
     assertTrue(Pattern.compile(expected).matcher(rows).find(), rows);
   }
 
-  /// Returns the rows of a failing run that has only this surprise.
+  /// Returns the rows of a failing run that has only this fault. A disk draws its errors itself.
   private static String explain(String name) {
     Simulated.Outcome failed =
         Simulated.attempt(
-            new Trial(2, 0, FaultChoice.DRAWN, RunChoices.atMost(List.of(name)), Tracer::attach),
+            new Trial(
+                2,
+                0,
+                FaultChoice.DRAWN,
+                RunChoices.atMost(List.of(name, "world/server/disk/operation-fails")),
+                Tracer::attach),
             () -> {
               Simulated.share("said", (Consumer<String>) _ -> {});
               Simulated.heal();
