@@ -217,7 +217,7 @@ final class AimedFaultsTest {
                 2,
                 0,
                 FaultChoice.DRAWN,
-                RunChoices.atMost(List.of(name, "world/server/disk/operation-fails")),
+                RunChoices.atMost(List.of(name, "world/server/disk/operation-fails#1")),
                 Tracer::attach),
             () -> {
               Simulated.share("said", (Consumer<String>) _ -> {});
