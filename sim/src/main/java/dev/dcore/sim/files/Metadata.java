@@ -2,7 +2,7 @@ package dev.dcore.sim.files;
 
 import static java.nio.file.StandardWatchEventKinds.ENTRY_MODIFY;
 
-import dev.dcore.sim.spans.Span;
+import dev.dcore.sim.threads.ThreadObserver.FileOperation;
 import java.io.IOException;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
@@ -80,7 +80,7 @@ final class Metadata {
   @Nullable String renamedTo;
 
   /// The changes since the last sync, if the run is traced.
-  final List<Span> unsynced = new ArrayList<>();
+  final List<FileOperation> unsynced = new ArrayList<>();
 
   private record ProcessUser() implements GroupPrincipal {
     @Override

@@ -8,11 +8,11 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.dcore.sim.persistence.DirectFiles;
 import dev.dcore.sim.persistence.DiskFault;
-import dev.dcore.sim.spans.Span;
 import dev.dcore.sim.threads.Home;
 import dev.dcore.sim.threads.OpenDescriptors;
 import dev.dcore.sim.threads.Order;
 import dev.dcore.sim.threads.ThreadObserver;
+import dev.dcore.sim.threads.ThreadObserver.FileOperation;
 import java.io.IOException;
 import java.nio.file.OpenOption;
 import java.util.Collection;
@@ -182,9 +182,9 @@ final class OpenFile {
   }
 
   private void trace(Supplier<String> change, byte... data) {
-    Span span = ThreadObserver.current().onFile(change, data);
-    if (span != null) {
-      metadata.unsynced.add(span);
+    FileOperation operation = ThreadObserver.current().onFile(change, data);
+    if (operation != null) {
+      metadata.unsynced.add(operation);
     }
   }
 

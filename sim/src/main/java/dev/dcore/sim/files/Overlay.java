@@ -6,9 +6,9 @@ import static dev.dcore.sim.files.FileTree.prefix;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.persistence.DirectFiles;
 import dev.dcore.sim.persistence.SimDisk;
-import dev.dcore.sim.spans.Span;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.ThreadObserver;
+import dev.dcore.sim.threads.ThreadObserver.FileOperation;
 import dev.dcore.sim.time.EventQueue;
 import java.io.File;
 import java.io.IOException;
@@ -85,8 +85,8 @@ public final class Overlay implements FileTree {
   /// The directory changes that are not durable yet. Each element is applied atomically.
   private final List<Map<String, Entry>> journal = new ArrayList<>();
 
-  /// The span of each change in the journal, if the run is traced.
-  private final List<@Nullable Span> journalSpans = new ArrayList<>();
+  /// The operation behind each change in the journal, if the run is traced.
+  private final List<@Nullable FileOperation> journalOperations = new ArrayList<>();
 
   private final Set<DirectFiles.Open> dirty = new LinkedHashSet<>();
   private final List<Runnable> beforeWriteBack = new ArrayList<>();
@@ -350,7 +350,7 @@ public final class Overlay implements FileTree {
       }
     }
     journal.add(changes);
-    journalSpans.add(
+    journalOperations.add(
         ThreadObserver.current()
             .onFile(() -> describe(changes, "renames ", "deletes ", "creates ")));
     writeBackLater();
@@ -401,7 +401,7 @@ public final class Overlay implements FileTree {
   private void commit() {
     journal.forEach(this::persist);
     journal.clear();
-    journalSpans.clear();
+    journalOperations.clear();
   }
 
   private void persist(Map<String, Entry> changes) {
@@ -446,11 +446,13 @@ public final class Overlay implements FileTree {
       String first =
           describe(journal.get(survivingCount), "rename of ", "deletion of ", "creation of ");
       losses.accept("loses the unsynced " + first + rest);
-      ThreadObserver.current()
-          .onUndone(journalSpans.stream().skip(survivingCount).filter(Objects::nonNull).toList());
+      journalOperations.stream()
+          .skip(survivingCount)
+          .filter(Objects::nonNull)
+          .forEach(each -> each.onUndone().run());
     }
     journal.clear();
-    journalSpans.clear();
+    journalOperations.clear();
     dirty.clear();
     visible.clear();
     visible.putAll(durable);
@@ -459,15 +461,15 @@ public final class Overlay implements FileTree {
           if (entry instanceof Inode file) {
             String name = file.metadata.describe(key);
             file.metadata.renamedTo = null;
-            List<Span> unsynced =
+            List<FileOperation> unsynced =
                 file.metadata.unsynced.stream()
-                    .filter(each -> each.start().nanos() >= lastWriteBackNanos)
+                    .filter(each -> each.nanos() >= lastWriteBackNanos)
                     .toList();
             file.metadata.unsynced.clear();
             file.content.onLoss(
                 how -> {
                   losses.accept("loses unsynced data: " + name + " " + how);
-                  ThreadObserver.current().onUndone(unsynced);
+                  unsynced.forEach(each -> each.onUndone().run());
                 });
           }
         });

@@ -1,8 +1,6 @@
 package dev.dcore.sim.threads;
 
-import dev.dcore.sim.spans.Span;
 import java.net.SocketAddress;
-import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +19,11 @@ public interface ThreadObserver {
 
     boolean isServerEnd();
   }
+
+  /// A recorded operation on a file.
+  ///
+  /// @param onUndone to be run right after the loss of its unsynced data has been reported
+  record FileOperation(long nanos, Runnable onUndone) {}
 
   /// Returns the observer of the caller's run.
   static ThreadObserver current() {
@@ -65,11 +68,8 @@ public interface ThreadObserver {
 
   /// @param action such as `syncs /data/log`
   /// @param data what is written, if anything
-  /// @return the operation's span, for [#onUndone]; null if it has none
-  default @Nullable Span onFile(Supplier<String> action, byte... data) {
+  /// @return null unless the operation is recorded
+  default @Nullable FileOperation onFile(Supplier<String> action, byte... data) {
     return null;
   }
-
-  /// Called with the unsynced operations behind the loss of data that was just reported.
-  default void onUndone(List<Span> operations) {}
 }

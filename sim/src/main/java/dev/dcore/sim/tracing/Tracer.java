@@ -370,23 +370,20 @@ public final class Tracer implements Observer, ThreadObserver {
   }
 
   @Override
-  public @Nullable Span onFile(Supplier<String> action, byte... data) {
-    return isOnThread() ? carrier.really(() -> fileSpan(action.get(), data)) : null;
+  public @Nullable FileOperation onFile(Supplier<String> action, byte... data) {
+    return isOnThread() ? carrier.really(() -> fileOperation(action.get(), data)) : null;
   }
 
-  private Span fileSpan(String action, byte[] data) {
+  private FileOperation fileOperation(String action, byte[] data) {
     Payload payload = Payload.of(data, 0, data.length);
     Span span =
         start(Kind.FILE, action + (data.length == 0 ? "" : ": " + payload), payload.values());
     span.finish();
-    return span;
-  }
-
-  @Override
-  public void onUndone(List<Span> operations) {
-    for (Span each : operations) {
-      each.linkTo(lastFault);
-      each.fail();
-    }
+    return new FileOperation(
+        span.start().nanos(),
+        () -> {
+          span.linkTo(lastFault);
+          span.fail();
+        });
   }
 }
