@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 /// report:  the URL of the public report
 /// symptom: a regular expression to find in the failure or its stack traces
 /// seeds:   only if it misses the goal of 20, which the manual must say: how many a campaign needs
+/// found:   instead, if that number is unknown: how many of ten campaigns find it within 20
 ///
 ///  a line of context
 /// -a line to remove
@@ -33,6 +34,8 @@ import java.util.stream.Stream;
 record Incident(String name, String fix) {
   /// What a team can afford for each commit.
   private static final int SEEDS_GOAL = 20;
+
+  private static final int FOUND_OF_TEN_GOAL = 9;
 
   private static final Path DIRECTORY =
       OutsideProject.checkout().resolve("checks/src/test/resources/incidents");
@@ -52,6 +55,10 @@ record Incident(String name, String fix) {
 
   int seedsPerCampaign() {
     return fix.contains("\nseeds:") ? Integer.parseInt(field("seeds")) : SEEDS_GOAL;
+  }
+
+  int foundOfTen() {
+    return fix.contains("\nfound:") ? Integer.parseInt(field("found")) : FOUND_OF_TEN_GOAL;
   }
 
   String field(String key) {

@@ -49,7 +49,7 @@ class IncidentsTest {
 
   @ParameterizedTest
   @MethodSource("incidents")
-  void nineOfTenCampaignsFindTheMistake(Incident incident) throws Exception {
+  void campaignsFindTheMistakeAsOftenAsPublished(Incident incident) throws Exception {
     TargetPlan plan = plan(incident.source());
 
     List<OptionalInt> campaigns =
@@ -63,7 +63,8 @@ class IncidentsTest {
         "%s: %d of %d campaigns fail, after %s seeds"
             .formatted(incident, found.size(), campaigns.size(), found);
     IO.println(result);
-    assertTrue(10 * found.size() >= 9 * campaigns.size(), result);
+    assertTrue(10 * found.size() >= incident.foundOfTen() * campaigns.size(), result);
+    assertTrue(incident.foundOfTen() > 0 || found.isEmpty(), "no longer a miss: " + result);
   }
 
   @ParameterizedTest
