@@ -2,7 +2,7 @@ import module java.base;
 import dev.dcore.postgres.SimulatedPostgres;
 import dev.dcore.sim.junit.SimulatedTest;
 import dev.dcore.sim.program.Simulated;
-import dev.dcore.sim.program.Workload;
+import dev.dcore.sim.program.SimulatedClient;
 
 /// Enrols students in courses that have few seats.
 class Courses {
@@ -38,7 +38,7 @@ class CoursesTest {
 
     Simulated.faults(Duration.ofSeconds(20));
     Set<String> courses = new ConcurrentSkipListSet<>();
-    Workload.run(10, n -> courses.add(apply(n, "ann")), n -> courses.add(apply(n, "bob")), n -> courses.add(apply(n, "eve")));
+    SimulatedClient.run(10, n -> courses.add(apply(n, "ann")), n -> courses.add(apply(n, "bob")), n -> courses.add(apply(n, "eve")));
 
     Simulated.heal();
     for (String course : courses) {

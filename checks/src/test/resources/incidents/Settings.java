@@ -2,7 +2,7 @@ import module java.base;
 import dev.dcore.sim.junit.SimulatedTest;
 import dev.dcore.sim.program.Register;
 import dev.dcore.sim.program.Simulated;
-import dev.dcore.sim.program.Workload;
+import dev.dcore.sim.program.SimulatedClient;
 
 /// Serves the users' settings, which only this service changes.
 class Settings {
@@ -52,7 +52,7 @@ class SettingsTest {
 
     Simulated.faults(Duration.ofSeconds(20));
     Register<String> theme = Register.of("theme", "default");
-    Workload.run(20,
+    SimulatedClient.run(20,
         n -> theme.write("theme-" + n, () -> Web.post("http://settings/change?theme=theme-" + n)),
         n -> theme.read(() -> Web.get("http://settings/show?theme")));
 

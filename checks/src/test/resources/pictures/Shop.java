@@ -3,7 +3,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.dcore.postgres.SimulatedPostgres;
 import dev.dcore.sim.program.Register;
 import dev.dcore.sim.program.Simulated;
-import dev.dcore.sim.program.Workload;
+import dev.dcore.sim.program.SimulatedClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -29,7 +29,7 @@ public class Shop {
             .start();
     Simulated.machine("shop").start(Service.class, db.jdbcUrl()).awaitPort(80);
     Register<String> address = Register.of("address", "Oak St.");
-    Workload.run(
+    SimulatedClient.run(
         20,
         n -> address.write(n + " Elm St.", () -> send("PUT", "?address=" + n + "+Elm+St.")),
         n -> send("POST", "/orders"),

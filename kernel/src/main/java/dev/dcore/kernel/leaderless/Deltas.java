@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 /// advances its version vector to the end of the interval (the causal merging condition of Almeida
 /// et al.).
 ///
-/// To keep a delta small, the sender *abridges* the version vector that accompanies it.
-/// First it omits the entries that the rows do not need ([HeldDots]). Then it omits the entries
-/// covered by a *keyframe*, a whole vector that was broadcast recently ([Keyframes]). The receiver
-/// merges the rows exactly as it would with the whole vector.
+/// To keep a delta small, the sender *abridges* the version vector that accompanies it. First it
+/// omits the entries that the rows do not need ([HeldDots]). Then it omits the entries covered by a
+/// *keyframe*, a whole vector that was broadcast recently ([Keyframes]). The receiver merges the
+/// rows exactly as it would with the whole vector.
 final class Deltas {
   /// The pause after a delta, during which further updates are batched. Each delta costs every
   /// member a disk sync. Without the pause, a caller that makes updates one at a time would cause a

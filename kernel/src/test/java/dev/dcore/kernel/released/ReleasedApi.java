@@ -47,6 +47,22 @@ public final class ReleasedApi {
     }
     Promises latest = releases.isEmpty() ? new Promises() : releases.lastEntry().getValue();
     assertListed(offered, latest, Promises.additions());
+    assertNoNameIsReused(offered.subjects(), latest.subjects());
+  }
+
+  /// A program that imports two packages or a whole module would find such a name ambiguous.
+  private static void assertNoNameIsReused(Set<String> types, Set<String> released) {
+    List<String> taken = released.stream().map(ReleasedApi::withoutPackage).toList();
+    assertEquals(
+        List.of(),
+        types.stream()
+            .filter(type -> !released.contains(type) && taken.contains(withoutPackage(type)))
+            .toList(),
+        "these new types have the simple name of a released one: rename them");
+  }
+
+  private static String withoutPackage(String type) {
+    return type.substring(type.lastIndexOf('.') + 1);
   }
 
   /// Asserts that the list names exactly the exports added since the latest release.

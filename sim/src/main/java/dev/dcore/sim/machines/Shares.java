@@ -20,7 +20,7 @@ public final class Shares {
           "dev.dcore.sim.program.Register",
           "dev.dcore.sim.program.Simulated",
           "dev.dcore.sim.program.SimulatedMachine",
-          "dev.dcore.sim.program.Workload",
+          "dev.dcore.sim.program.SimulatedClient",
           "dev.dcore.sim.runtime.Preemption");
 
   /// Maps each name to all objects ever shared under it, newest last. Replaced objects are kept,

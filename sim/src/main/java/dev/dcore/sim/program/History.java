@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```java
 /// History<ArrayDeque<Integer>> jobs = History.of("jobs", ArrayDeque::new);
-/// Workload.run(20,
+/// SimulatedClient.run(20,
 ///     n -> jobs.run("add " + n, () -> service.add(n), model -> model.add(n)),
 ///     n -> jobs.call("poll", service::poll, ArrayDeque::poll));
 /// ```

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```java
 /// Register<String> address = Register.of("address", shop.address());
-/// Workload.run(20,
+/// SimulatedClient.run(20,
 ///     n -> address.write(n + " Elm St.", () -> shop.moveTo(n + " Elm St.")),
 ///     n -> shop.order("tea"),
 ///     n -> address.read(shop::address));

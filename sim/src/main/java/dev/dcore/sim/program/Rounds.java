@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the clients of a [Workload]. They begin each round together, because clients that drift
+/// Runs a test's [SimulatedClient]s. They begin each round together, because clients that drift
 /// apart rarely overlap.
 final class Rounds {
   /// Spreads the rounds over the seconds in which faults strike.
@@ -23,11 +23,11 @@ final class Rounds {
 
   private static final class Client {
     final String name;
-    final Workload work;
+    final SimulatedClient work;
     boolean hasSucceeded;
     @Nullable Exception failure;
 
-    Client(String name, Workload work) {
+    Client(String name, SimulatedClient work) {
       this.name = name;
       this.work = work;
     }
@@ -48,7 +48,7 @@ final class Rounds {
 
   private Rounds() {}
 
-  static void run(int rounds, List<Workload> workloads) throws InterruptedException {
+  static void run(int rounds, List<SimulatedClient> workloads) throws InterruptedException {
     World world = World.current();
     Choice delays =
         world.shared(

@@ -3,7 +3,7 @@ package dev.dcore.samples.calls;
 import dev.dcore.sim.program.History;
 import dev.dcore.sim.program.Register;
 import dev.dcore.sim.program.Simulated;
-import dev.dcore.sim.program.Workload;
+import dev.dcore.sim.program.SimulatedClient;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -28,8 +28,8 @@ public final class Recorded {
     public static void main(String[] arguments) throws Exception {
       AtomicInteger tickets = new AtomicInteger();
       History<Counter> history = History.of("tickets", Counter::new);
-      Workload client = _ -> history.call("next", tickets::incrementAndGet, Counter::next);
-      Workload.run(10, client, client, client);
+      SimulatedClient client = _ -> history.call("next", tickets::incrementAndGet, Counter::next);
+      SimulatedClient.run(10, client, client, client);
     }
   }
 
@@ -44,8 +44,8 @@ public final class Recorded {
 
     public static void main(String[] arguments) throws Exception {
       History<Counter> history = History.of("tickets", Counter::new);
-      Workload client = _ -> history.call("next", ReadThenWrite::next, Counter::next);
-      Workload.run(10, client, client, client);
+      SimulatedClient client = _ -> history.call("next", ReadThenWrite::next, Counter::next);
+      SimulatedClient.run(10, client, client, client);
     }
   }
 
@@ -55,7 +55,7 @@ public final class Recorded {
 
     public static void main(String[] arguments) throws Exception {
       Register<Integer> register = Register.of("value", 0);
-      Workload.run(
+      SimulatedClient.run(
           1,
           _ -> register.write(1, () -> value = 1),
           _ -> {

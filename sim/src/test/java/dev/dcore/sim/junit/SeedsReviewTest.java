@@ -9,7 +9,7 @@ import dev.dcore.samples.Stock;
 import dev.dcore.sim.program.History;
 import dev.dcore.sim.program.Register;
 import dev.dcore.sim.program.Simulated;
-import dev.dcore.sim.program.Workload;
+import dev.dcore.sim.program.SimulatedClient;
 import dev.dcore.sim.runtime.ParallelSeeds;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -123,7 +123,7 @@ class SeedsReviewTest {
     Simulated.Program forgets =
         () -> {
           Register<Integer> stock = Register.of("stock", 0);
-          Workload.run(2, n -> stock.write(n, () -> {}), _ -> stock.read(() -> 0));
+          SimulatedClient.run(2, n -> stock.write(n, () -> {}), _ -> stock.read(() -> 0));
         };
 
     assertContains("(?s)not linearizable.*the calls that conflict", failureOf(forgets));

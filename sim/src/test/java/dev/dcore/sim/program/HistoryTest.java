@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/// Tests [History], [Register] and [Workload] in simulated runs.
+/// Tests [History], [Register] and [SimulatedClient] in simulated runs.
 class HistoryTest {
   private final List<String> warnings = new ArrayList<>();
   private final Map<String, Boolean> reached = new TreeMap<>();
@@ -71,7 +71,7 @@ class HistoryTest {
             1,
             () -> {
               Register<String> address = Register.of("address", "");
-              Workload.run(
+              SimulatedClient.run(
                   20,
                   n -> {
                     address.write(n + " Elm St.", () -> {});
@@ -113,7 +113,7 @@ class HistoryTest {
         verdict(
             () -> {
               Register<Integer> stock = Register.of("stock", 0);
-              Workload.run(
+              SimulatedClient.run(
                   40, n -> stock.write(n, HistoryTest::timeOut), n -> stock.read(() -> n / 10));
             }));
     assertEquals(
@@ -153,7 +153,8 @@ class HistoryTest {
         verdict(
             () -> {
               History<AtomicInteger> sum = History.of("sum", AtomicInteger::new);
-              Workload.run(40, _ -> sum.run("add", HistoryTest::timeOut, it -> it.addAndGet(2)));
+              SimulatedClient.run(
+                  40, _ -> sum.run("add", HistoryTest::timeOut, it -> it.addAndGet(2)));
               sum.call("get", () -> 41, AtomicInteger::get);
             });
 

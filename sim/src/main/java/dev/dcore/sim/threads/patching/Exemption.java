@@ -105,7 +105,7 @@ public enum Exemption {
           row("dev.dcore.sim.program.History", NOT_USER_CODE),
           row("dev.dcore.sim.program.Register", NOT_USER_CODE),
           row("dev.dcore.sim.program.Rounds", NOT_USER_CODE),
-          row("dev.dcore.sim.program.Workload", NOT_USER_CODE),
+          row("dev.dcore.sim.program.SimulatedClient", NOT_USER_CODE),
           row("io.micrometer.", NOT_USER_CODE),
           row("io.netty.", NOT_USER_CODE),
           row("org.assertj.", NOT_USER_CODE),

@@ -6,7 +6,7 @@ import java.util.List;
 /// What one of a test's concurrent clients does. See [Register] for an example.
 @ExtensionPoint
 @FunctionalInterface
-public interface Workload {
+public interface SimulatedClient {
   /// Makes the client's calls of one round. An exception ends only this round of this client,
   /// because calls fail under faults. An `AssertionError` fails the run.
   ///
@@ -19,7 +19,7 @@ public interface Workload {
   ///
   /// @throws IllegalArgumentException if there is no round or no client
   /// @throws IllegalStateException outside a run
-  static void run(int rounds, Workload... clients) throws InterruptedException {
+  static void run(int rounds, SimulatedClient... clients) throws InterruptedException {
     if (rounds < 1 || clients.length == 0) {
       throw new IllegalArgumentException("a workload needs at least one round and one client");
     }
