@@ -211,14 +211,11 @@ final class AimedFaultsTest {
 
   /// Returns the rows of a failing run that has only this fault. A disk draws its errors itself.
   private static String explain(String name) {
+    List<String> surprises = new ArrayList<>(List.of(name));
+    LongStream.range(1, 200).forEach(n -> surprises.add("world/server/disk/operation-fails#" + n));
     Simulated.Outcome failed =
         Simulated.attempt(
-            new Trial(
-                2,
-                0,
-                FaultChoice.DRAWN,
-                RunChoices.atMost(List.of(name, "world/server/disk/operation-fails#1")),
-                Tracer::attach),
+            new Trial(2, 0, FaultChoice.DRAWN, RunChoices.atMost(surprises), Tracer::attach),
             () -> {
               Simulated.share("said", (Consumer<String>) _ -> {});
               Simulated.heal();
