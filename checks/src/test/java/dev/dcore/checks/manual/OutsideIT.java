@@ -55,7 +55,7 @@ class OutsideIT {
         run(
             "ls lib | grep 'jar$' | grep -v ^dcore- | " + withoutClassifier + " | sort -u",
             archive),
-        run("sed -nE 's/^[a-z.-]+:(.+):/\\1-/p' THIRD-PARTY.txt | sort -u", archive));
+        run("sed -nE 's/^[a-z0-9.-]+:(.+):/\\1-/p' THIRD-PARTY.txt | sort -u", archive));
   }
 
   /// If this fails for a new library, add its licence to `dist/licenses`.

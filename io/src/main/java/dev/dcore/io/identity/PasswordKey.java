@@ -40,6 +40,7 @@ public final class PasswordKey {
   ///
   /// @param costAndSalt an array that begins with the cost and the salt, in the layout of a stored
   ///   hash
+  @SuppressWarnings("deprecation") // A program's older Bouncy Castle lacks the replacement.
   private PasswordKey(String password, byte[] costAndSalt) {
     // Hash first, because bcrypt ignores everything after 72 bytes.
     byte[] prehashed = Hex.encode(sha256(Bytes.utf8(password)));
