@@ -48,7 +48,7 @@ class EncodingFuzzTest extends FuzzTarget {
           Wire.UserAddRequest.getDefaultInstance(),
           Wire.GrantPermissionRequest.getDefaultInstance());
 
-  private enum Format {
+  enum Format {
     GRPC,
     JSON;
 
