@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a test's [SimulatedClient]s. They begin each round together, because clients that drift
-/// apart rarely overlap.
+/// Runs each [SimulatedClient] of a test. They begin each round together, because clients that
+/// drift apart rarely overlap.
 final class Rounds {
   /// Spreads the rounds over the seconds in which faults strike.
   private static final Duration PAUSE = Duration.ofMillis(500);

@@ -142,10 +142,6 @@ public final class Span implements Comparable<Span> {
     return end == null;
   }
 
-  public boolean overlaps(Span other) {
-    return start.isBefore(other.end()) && other.start.isBefore(end());
-  }
-
   /// Such as `204` or `UPDATE 1`.
   public @Nullable String result() {
     return result;
