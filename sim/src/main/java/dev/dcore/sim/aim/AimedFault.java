@@ -18,7 +18,7 @@ enum AimedFault {
   SERVER_CRASH_HALFWAY(Family.CRASH, 1),
   SERVER_CRASH_AFTER(Family.CRASH, 0.5),
   /// Many programs halt after it. The others lose data only if the power fails too.
-  FAILED_SYNC(Family.CRASH, 0.25),
+  FAILED_SYNC(Family.CRASH, 1),
   PAUSE_BEFORE(Family.ABSENCE, 1),
   PAUSE_AFTER(Family.ABSENCE, 1),
   PARTITION(Family.ABSENCE, 0.5);
@@ -26,26 +26,30 @@ enum AimedFault {
   /// Faults that cost a run about the same, and so share a budget.
   enum Family {
     /// The caller gets an error at once.
-    ERROR(Duration.ofMillis(700), 1),
+    ERROR(Duration.ofMillis(700), 0.8, 0.3),
     /// Other calls overtake this one.
-    DELAY(Duration.ofSeconds(2), 0.2),
+    DELAY(Duration.ofSeconds(2), 0.3, 0),
     /// The caller waits until its timeout.
-    STALL(Duration.ofSeconds(2), 0.3),
+    STALL(Duration.ofSeconds(2), 0.4, 0),
     /// A process restarts, which takes real processor time.
-    CRASH(Duration.ofSeconds(5), 0.8),
+    CRASH(Duration.ofSeconds(5), 0.8, 0.25),
     /// A machine is away until its leases expire.
-    ABSENCE(Duration.ofSeconds(8), 0.15);
+    ABSENCE(Duration.ofSeconds(8), 0.15, 0);
 
     /// In the long run, one fault of the family strikes in this time.
     final Duration interval;
 
-    /// Scales the chance of striking a first visit. It is low for faults that hold the program up,
-    /// because the first place would otherwise take all the time.
-    final double firstVisitShare;
+    /// The chance of striking an early first visit in an eager seed. It is low for faults that hold
+    /// the program up, because the first place would otherwise take all the time.
+    final double eagerChance;
 
-    Family(Duration interval, double firstVisitShare) {
+    /// The same in a patient seed.
+    final double patientChance;
+
+    Family(Duration interval, double eagerChance, double patientChance) {
       this.interval = interval;
-      this.firstVisitShare = firstVisitShare;
+      this.eagerChance = eagerChance;
+      this.patientChance = patientChance;
     }
   }
 

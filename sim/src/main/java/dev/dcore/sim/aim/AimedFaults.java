@@ -82,9 +82,14 @@ public final class AimedFaults implements Exchange.Listener {
     this.selection = new Selection(simulation, faults.strength(), evidence);
   }
 
+  /// Every fourth seed has only random faults.
+  public static boolean aimsIn(long seed) {
+    return Math.floorMod(seed, 4) != 1;
+  }
+
   /// Whether this run aims faults at all.
   public boolean areEnabled() {
-    return Selection.aims(simulation.seed()) && faults.strength() != FaultChoice.Strength.NONE;
+    return aimsIn(simulation.seed()) && faults.strength() != FaultChoice.Strength.NONE;
   }
 
   /// Aims faults until `lastNanos`, and counts them with those of the schedule.
@@ -110,13 +115,18 @@ public final class AimedFaults implements Exchange.Listener {
   }
 
   /// Whether random outages should wait, because a machine that is down reaches no place. They do
-  /// not if the user has asked for heavy faults, or for certain kinds.
+  /// not if the user has asked for heavy faults. If the user has chosen the kinds, they wait only
+  /// in eager seeds.
   boolean haveHeadStart() {
     return injector != null
-        && faults.kinds().isEmpty()
+        && (faults.kinds().isEmpty() || isEager())
         && faults.strength() != FaultChoice.Strength.HEAVY
         && selection.hasTargets()
         && injector.hasHeadStart();
+  }
+
+  boolean isEager() {
+    return Focus.of(simulation.seed()).isEager();
   }
 
   boolean usesDisk(String machine) {
@@ -254,9 +264,13 @@ public final class AimedFaults implements Exchange.Listener {
         // Delaying a transaction's commit does all that delaying one of its statements does.
         return fault.family == AimedFault.Family.DELAY ? MINOR_IMPORTANCE / 5 : MINOR_IMPORTANCE;
       }
+      boolean isRead = Places.isRead(detail);
       return switch (fault) {
+        // What a caller has read goes stale while it waits, but a late read is still correct.
+        case LATE_REPLY, PAUSE_AFTER -> isRead ? 3 : 0.7;
+        case PAUSE_BEFORE -> isRead ? MINOR_IMPORTANCE : 1;
         // A late request matters most if another can overtake it.
-        case LATE_REQUEST -> place.isConcurrent ? 2 : 0.4;
+        case LATE_REQUEST -> isRead ? MINOR_IMPORTANCE : place.isConcurrent ? 2 : 0.4;
         // The processes hardly notice what happens to the test's connections.
         case LOST_REQUEST, LOST_REPLY -> connection.clientMachine() == IpNetwork.OUTSIDE ? 0.4 : 1;
         // HTTP libraries notice a truncated reply.

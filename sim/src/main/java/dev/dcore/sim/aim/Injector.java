@@ -27,8 +27,11 @@ final class Injector {
 
   private static final Range DELAY = new Range(700, 8_000);
 
-  /// Long enough for typical leases to expire.
-  private static final Range ABSENCE = new Range(4_000, 16_000);
+  /// In eager seeds, an absence outlasts common timeouts.
+  private static final Range SHORT_ABSENCE = new Range(3_000, 12_000);
+
+  /// In patient seeds, it outlasts common leases of 10, 15 or 30 seconds.
+  private static final Range LONG_ABSENCE = new Range(12_000, 45_000);
 
   private static final long LIGHT_NANOS_MAX = Duration.ofSeconds(3).toNanos();
 
@@ -43,9 +46,10 @@ final class Injector {
   private final long beginNanos;
   private final long lastNanos;
   private final List<Runnable> repairs = new ArrayList<>();
-  private long awayUntilNanos = -1;
-  private long delayedUntilNanos;
+  private final Range absence;
+  private long busyUntilNanos;
   private boolean hasStalled;
+  private boolean hasFailedSync;
   private boolean healed;
 
   /// The aimed fault that the schedule is injecting at this moment.
@@ -58,6 +62,7 @@ final class Injector {
     this.schedule = schedule;
     this.beginNanos = simulation.queue().nowNanos();
     this.lastNanos = lastNanos;
+    this.absence = Focus.of(simulation.seed()).isEager() ? SHORT_ABSENCE : LONG_ABSENCE;
   }
 
   boolean isActive() {
@@ -86,14 +91,10 @@ final class Injector {
     return hasStalled || headStartElapsed() < 1;
   }
 
-  /// Whether a similar fault is in progress. While one machine is away, the others must be free to
+  /// Whether an aimed fault is in progress. While one machine is away, the others must be free to
   /// take over. While one call is late, the others must be free to overtake it.
-  boolean isBusy(AimedFault.Family family) {
-    return switch (family) {
-      case CRASH, ABSENCE -> now() <= awayUntilNanos;
-      case DELAY, STALL -> now() < delayedUntilNanos;
-      case ERROR -> false;
-    };
+  boolean isBusy() {
+    return now() < busyUntilNanos;
   }
 
   // ----------------------------------------------------------------------------------- connections
@@ -114,7 +115,7 @@ final class Injector {
         Fault.NETWORK,
         "the " + what + " is delayed until TCP retransmits it: packets are lost",
         nanos);
-    delayedUntilNanos = now() + nanos;
+    busyUntilNanos = now() + nanos;
     connection.discard();
     repairAfter(nanos, connection::forward);
   }
@@ -132,15 +133,15 @@ final class Injector {
   // -------------------------------------------------------------------------------------- machines
 
   /// Kills the process after the running thread's turn. A machine with files more often loses
-  /// power.
+  /// power, and always after a failed sync, whose damage the page cache would hide.
   void crash(Strike strike, SimProcess victim, boolean hasFiles) {
     List<FaultKind> kinds = enabledKinds(strike.fault());
-    boolean losesPower = hasFiles && kinds.size() > 1 && draw(strike, "power").chance(0.6);
+    boolean losesPower = hasFiles && kinds.size() > 1 && (hasFailedSync || draw(strike, "power").chance(0.6));
     delegate(strike, kinds.get(losesPower ? 1 : 0), victim, nanos(strike, DOWNTIME));
   }
 
   void pause(Strike strike, SimProcess victim) {
-    delegate(strike, FaultKind.PAUSE, victim, nanos(strike, ABSENCE));
+    delegate(strike, FaultKind.PAUSE, victim, nanos(strike, absence));
   }
 
   /// Cuts one end of the connection off from all other machines.
@@ -148,8 +149,8 @@ final class Injector {
     BitSet side = new BitSet();
     side.set(
         draw(strike, "side").chance(0.5) ? connection.clientMachine() : connection.serverMachine());
-    long nanos = nanos(strike, ABSENCE);
-    awayUntilNanos = now() + nanos;
+    long nanos = nanos(strike, absence);
+    busyUntilNanos = now() + nanos;
     report(strike, Fault.NETWORK, Fault.split(simulation, side, nanos).words(), nanos);
     simulation.network().split(side);
     repairAfter(nanos, () -> simulation.network().rejoin(side));
@@ -157,12 +158,13 @@ final class Injector {
 
   void failSync(Strike strike, SimProcess victim) {
     report(strike, victim.name(), victim + " has disk errors", SYNC_NANOS);
+    hasFailedSync = true;
     victim.disk().failWith(new DiskFaults(0, 0, 1, 0, 0, 0));
     repairAfter(SYNC_NANOS, () -> victim.disk().failWith(DiskFaults.NONE));
   }
 
   private void delegate(Strike strike, FaultKind kind, SimProcess victim, long nanos) {
-    awayUntilNanos = now() + nanos - 1;
+    busyUntilNanos = now() + nanos;
     Runnable injection =
         () -> {
           if (!healed) {

@@ -63,6 +63,11 @@ final class Places {
     return request.contains(" /");
   }
 
+  /// Whether a result of [#describe] is a `GET`, as in HTTP, Redis or memcached.
+  static boolean isRead(String request) {
+    return request.startsWith("GET /") || request.equalsIgnoreCase("GET");
+  }
+
   /// Omits the directory, which may differ between the computers that replay a seed.
   static String describeFile(String path) {
     return withoutIds(path.substring(Math.max(path.lastIndexOf('/'), path.lastIndexOf('\\')) + 1));

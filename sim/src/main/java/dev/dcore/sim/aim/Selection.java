@@ -6,142 +6,75 @@ import static dev.dcore.sim.aim.AimedFault.Family.DELAY;
 import static dev.dcore.sim.aim.AimedFault.Family.ERROR;
 import static dev.dcore.sim.aim.AimedFault.Family.STALL;
 
-import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Mix;
 import dev.dcore.sim.aim.AimedFault.Family;
 import dev.dcore.sim.chaos.FaultChoice.Strength;
 import dev.dcore.sim.evidence.Evidence;
 import dev.dcore.sim.runtime.Simulation;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which visits to a place meet which fault. A run knows neither the places that are still
 /// to come, nor what other seeds have tried. Four rules make up for that:
 ///
-/// - A seed concentrates on two [families][Family] of faults, and consecutive seeds take turns.
-/// - A first visit has a high chance, because there may be no second.
-/// - Apart from that, each fault is due at one later visit to each place, and then ever more
-///   rarely. A hot place therefore gets little more than a cold one.
-/// - Each family has a budget that refills with time, so that the program makes progress. Part of
-///   it is reserved for places that it has not struck yet.
+/// - A seed begins with one [Family] of faults, and adds two later. Its [Focus] says which.
+/// - A family's [targets][Target] queue in a random order, and it waits for the foremost one. A hot
+///   or early place therefore gets no more faults than a cold or late one.
+/// - A first visit may jump the queue, because there may be no second.
+/// - Each family has a budget that refills with time, so that the program makes progress.
 ///
 /// A saved or shrunk run bypasses these rules. It lists its faults by place and visit, so removing
 /// one does not affect the others.
 final class Selection {
-  /// A seed takes the first two families of its row that can affect the program. The number of rows
-  /// is coprime to that of the preemption strategies, so 20 seeds have every combination.
-  private static final List<List<Family>> PREFERENCES =
-      List.of(
-          List.of(CRASH, ERROR, ABSENCE, STALL, DELAY),
-          List.of(DELAY, ERROR, ABSENCE, CRASH, STALL),
-          List.of(CRASH, ABSENCE, ERROR, DELAY, STALL),
-          List.of(DELAY, STALL, ERROR, CRASH, ABSENCE),
-          List.of(STALL, ABSENCE, CRASH, ERROR, DELAY));
+  /// When the first families of the focus begin, as fractions of the head start.
+  private static final List<Double> STARTS = List.of(0.0, 0.55, 1.0);
 
-  /// How much attention the first and the second family get, unless that is [Family#ERROR].
-  private static final List<Double> SHARES = List.of(1.0, 0.7);
+  /// For this fraction of the head start, a run is still learning the program's places.
+  private static final double QUIET_FRACTION = 0.25;
 
-  /// Errors cost no time, so every seed has some.
-  private static final double MINOR_ERROR_SHARE = 0.7;
+  /// A fraction of 2^64. Its multiples spread evenly, also if only every fifth is used.
+  private static final long STEP = 0xB93E_4B8B_8CA8_7F37L;
 
-  /// Fractions of 2^64. Their multiples spread evenly, also if only every fifth is used.
-  private static final long FIRST_VISIT_STEP = 0xB93E_4B8B_8CA8_7F37L;
+  /// How many faults a family may be ahead of its rate. Half of them are reserved for first visits.
+  private static final double BURST = 4;
 
-  private static final long LATER_VISIT_STEP = 0x4868_6147_FD8C_2835L;
+  /// The probability that an error also strikes the retry.
+  private static final double RETRY_PROBABILITY = 0.3;
 
-  /// The later visit is one of at least this many, so that some state has built up.
-  private static final int VISITS_MIN = 5;
-
-  /// After a strike, the same fault waits this many times longer at that place.
-  private static final int BACKOFF = 4;
-
-  /// How many faults a family may be ahead of its rate, at a place that it has not struck yet.
-  /// Other places get one less, and a fault that repeats itself gets one.
-  private static final int BURST = 4;
-
-  /// The probability that an error also strikes the next visit, which is often the retry.
-  private static final double RETRY_PROBABILITY = 0.2;
-
-  /// A lost reply shows a bug only if the retry succeeds. For this long, no other fault strikes its
-  /// place, and no minor fault strikes anywhere.
-  private static final long RETRY_NANOS = 200_000_000;
+  /// The probability that the foremost target is struck at a visit, unless it is very light. If it
+  /// were 1, the same visit of a burst would be struck in every seed.
+  private static final double VISIT_PROBABILITY = 0.8;
 
   /// A fault that strikes now.
   ///
   /// @param label names the draws for its details
   record Strike(Place place, AimedFault fault, String label) {}
 
-  /// One fault at one place.
-  private final class Target {
-    final String label;
-
-    /// Has one draw for each visit, which is a surprise if the fault strikes.
-    final Choice strikes;
-
-    final Choice random;
-    double weight;
-    long visits;
-    long lastStruckVisit;
-    int timesStruck;
-
-    Target(Place place, AimedFault fault) {
-      label = place.id + "/" + fault.toString().replace(' ', '-');
-      strikes = simulation.choices("chaos").of("aim").choice(label);
-      random = simulation.choices("aim").choice(label);
-    }
-
-    /// Returns a number from 0 to 1, which consecutive seeds spread evenly over that range.
-    double quantile(long step) {
-      return ((Mix.combine(step, label) + turn * step) >>> 11) * 0x1.0p-53;
-    }
-  }
-
-  /// The state of one family.
-  private static final class Budget {
-    final Set<String> struckPlaces = new TreeSet<>();
-
-    /// The total weight of the targets that have been visited again, and so compete for visits.
-    double weight;
-
+  /// The targets of one family, and its budget.
+  private static final class Queue {
+    final List<Target> targets = new ArrayList<>();
     long refilledNanos;
   }
 
   private final Simulation simulation;
   private final Strength strength;
   private final Evidence evidence;
-
-  /// The seed's position among those that aim.
-  private final long turn;
-
-  /// Whether later visits are also spread over time. Otherwise hot places come first, which suits a
-  /// workload that ends long before the faults do.
-  private final boolean isPaced;
-
+  private final Focus focus;
   private final Map<String, Map<AimedFault, Target>> targets = new TreeMap<>();
 
   /// Has the families that have had an opportunity to strike.
-  private final Map<Family, Budget> budgets = new EnumMap<>(Family.class);
-
-  private @Nullable Place retriedPlace;
-  private long retryEndNanos;
+  private final Map<Family, Queue> queues = new EnumMap<>(Family.class);
 
   Selection(Simulation simulation, Strength strength, Evidence evidence) {
     this.simulation = simulation;
     this.strength = strength;
     this.evidence = evidence;
-    this.turn = simulation.seed() - Math.floorDiv(simulation.seed() + 2, 4);
-    this.isPaced = turn % 2 == 0;
-  }
-
-  /// Every fourth seed has only random faults.
-  static boolean aims(long seed) {
-    return Math.floorMod(seed, 4) != 1;
+    this.focus = Focus.of(simulation.seed());
   }
 
   boolean hasTargets() {
@@ -152,97 +85,82 @@ final class Selection {
   ///
   /// @param importance usually 1; low if the same fault at another place would show the same bugs
   @Nullable Strike visit(Place place, AimedFault fault, double importance, Injector period) {
-    Budget budget = budgets.computeIfAbsent(fault.family, _ -> new Budget());
+    Queue queue = queues.computeIfAbsent(fault.family, _ -> new Queue());
     Target target =
         targets
             .computeIfAbsent(place.id, _ -> new EnumMap<>(AimedFault.class))
-            .computeIfAbsent(fault, _ -> new Target(place, fault));
-    target.visits++;
+            .computeIfAbsent(fault, _ -> new Target(simulation, place, fault));
+    target.onVisit(now(), fault.weight * importance);
     if (target.visits == 1) {
+      queue.targets.add(target);
       evidence.place(place.name, fault.toString(), false);
     }
-    double weight = fault.weight * importance;
-    if (target.visits > 1) {
-      budget.weight += weight - (target.visits == 2 ? 0 : target.weight);
-    }
-    target.weight = weight;
-    boolean isDue = simulation.log().isRestricted() || isDue(place, fault, target, budget, period);
+    boolean isDue = simulation.log().isRestricted() || isDue(target, fault.family, queue, period);
     if (!target.strikes.chance(isDue ? 1 : 0)) {
       return null;
     }
-    if (fault == AimedFault.LOST_REPLY) {
-      retriedPlace = place;
-      retryEndNanos = now() + RETRY_NANOS;
-    }
-    target.timesStruck++;
-    target.lastStruckVisit = target.visits;
-    budget.struckPlaces.add(place.id);
-    budget.refilledNanos = Math.max(now(), budget.refilledNanos) + fault.family.interval.toNanos();
+    target.onStrike();
+    queue.targets.forEach(each -> each.quietVisits = 0);
+    queue.refilledNanos = Math.max(now(), queue.refilledNanos) + fault.family.interval.toNanos();
     evidence.place(place.name, fault.toString(), true);
     return new Strike(place, fault, target.label + "-" + target.visits);
   }
 
-  private boolean isDue(
-      Place place, AimedFault fault, Target target, Budget budget, Injector period) {
-    Family family = fault.family;
-    double share = share(family, period) * intensity();
-    if (share == 0 || period.isBusy(family)) {
+  private boolean isDue(Target target, Family family, Queue queue, Injector period) {
+    if (!hasBegun(family, period) || period.isBusy()) {
       return false;
     }
-    long waited = target.visits - Math.max(1, target.lastStruckVisit);
-    if (family == ERROR && target.timesStruck == 1 && waited == 1) {
+    if (family == ERROR && target.isFirstRetry()) {
       return target.random.chance(RETRY_PROBABILITY);
     }
-    if (now() < retryEndNanos && (place.equals(retriedPlace) || target.weight < 1)) {
-      return false;
-    }
-    double debt =
-        Math.max(0, budget.refilledNanos - now()) / (family.interval.toNanos() * intensity());
+    double debt = (queue.refilledNanos - now()) / (family.interval.toNanos() * intensity());
     if (target.visits == 1) {
-      double chance =
-          Math.min(1, share * target.weight) * family.firstVisitShare * (isPaced ? 0.5 : 1);
-      return target.quantile(FIRST_VISIT_STEP) < chance / StrictMath.pow(2, Math.max(0, debt - 1));
+      return debt < BURST && quantile(target) < firstVisitChance(family, period) * target.weight;
     }
-    // With this window, about one fault strikes in each pass through the program's places.
-    double window = Math.max(VISITS_MIN, budget.weight) / (share * target.weight);
-    double quantile = target.quantile(LATER_VISIT_STEP);
-    double dueAfter =
-        target.timesStruck == 0
-            ? window * quantile
-            : window * (0.5 + quantile) * StrictMath.pow(BACKOFF, target.timesStruck - 1);
-    int burst =
-        target.timesStruck > 0 ? 1 : budget.struckPlaces.contains(place.id) ? BURST - 1 : BURST;
-    if (waited < dueAfter
-        || debt >= burst
-        || (isPaced
-            && family != ERROR
-            && period.headStartElapsed() < Math.min(1, quantile / target.weight))) {
-      return false;
-    }
-    // An overdue fault would otherwise always strike the first visit of a burst.
-    return waited < dueAfter + 1 || target.random.chance(0.5);
+    return debt < BURST / 2
+        && (focus.isEager() || period.headStartElapsed() >= QUIET_FRACTION)
+        && target.hasRecovered()
+        && queue.targets.stream().noneMatch(other -> target.yieldsTo(other, focus.isEager()))
+        && target.random.chance(Math.min(VISIT_PROBABILITY, 2 * target.weight));
   }
 
-  private double share(Family family, Injector period) {
+  /// The chance grows with time, because a late fault keeps the program from fewer places.
+  private double firstVisitChance(Family family, Injector period) {
+    double elapsed = period.headStartElapsed();
+    double atStart = focus.isEager() ? family.eagerChance : family.patientChance;
+    return intensity() * Math.max(atStart, Math.min(1, elapsed * elapsed) / 2);
+  }
+
+  /// Returns a number from 0 to 1, which consecutive seeds spread evenly over that range. Every 64
+  /// turns reshuffle the targets, so that none stays in the shadow of an earlier one.
+  private double quantile(Target target) {
+    long turn = Focus.turn(simulation.seed());
+    return ((Mix.combine(turn >> 6, target.label) + turn * STEP) >>> 11) * 0x1.0p-53;
+  }
+
+  private boolean hasBegun(Family family, Injector period) {
+    if (focus.isEager() && family == ERROR) {
+      return true;
+    }
     int rank = 0;
-    for (Family each : PREFERENCES.get(Math.floorMod(turn, PREFERENCES.size()))) {
-      if (each == family) {
+    for (Family each : focus.families()) {
+      if (each == family && isPromising(each, period)) {
         break;
       }
-      rank += budgets.containsKey(each) || mayStillCome(each, period) ? 1 : 0;
+      rank += isPromising(each, period) ? 1 : 0;
     }
-    if (family == ERROR) {
-      return rank < SHARES.size() ? 1 : MINOR_ERROR_SHARE;
-    }
-    boolean waitsForFirst = rank > 0 && isPaced && period.headStartElapsed() < 0.5;
-    return rank < SHARES.size() && !waitsForFirst ? SHARES.get(rank) : 0;
+    return rank < STARTS.size() && period.headStartElapsed() >= STARTS.get(rank);
   }
 
-  /// Whether it is too early to conclude that the family cannot affect the program.
-  private boolean mayStillCome(Family family, Injector period) {
-    return period.headStartElapsed() < 0.25
-        && simulation.processes().size() > 1
-        && Stream.of(AimedFault.values()).anyMatch(it -> it.family == family && period.allows(it));
+  /// Whether the family keeps its position in the focus: it has targets, or it is too early to tell.
+  /// The absence of a lone process comes last, because no other process can take over.
+  private boolean isPromising(Family family, Injector period) {
+    if (simulation.processes().size() == 1) {
+      return family != ABSENCE && queues.containsKey(family);
+    }
+    return queues.containsKey(family)
+        || (period.headStartElapsed() < QUIET_FRACTION
+            && Stream.of(AimedFault.values()).anyMatch(it -> it.family == family && period.allows(it)));
   }
 
   private double intensity() {

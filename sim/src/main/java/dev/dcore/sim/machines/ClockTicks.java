@@ -2,6 +2,7 @@ package dev.dcore.sim.machines;
 
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.aim.AimedFaults;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.tracing.Tracer;
 import java.time.temporal.ChronoField;
@@ -14,9 +15,6 @@ import java.util.function.Supplier;
 ///
 /// A thread's first read after a wait is never delayed, so a measured sleep stays exact.
 final class ClockTicks {
-  /// One seed in this many has no ticks, because they can hide a collision of timestamps.
-  private static final int SEEDS_PER_QUIET_SEED = 4;
-
   private static final double RATE = 0.5;
   private static final int TICK_NANOS = 1_000_000;
 
@@ -68,11 +66,12 @@ final class ClockTicks {
     return TICK_NANOS - process.now().getLong(ChronoField.NANO_OF_SECOND) % TICK_NANOS;
   }
 
-  /// A plain `main` has no JVM of its own, and may rely on exact virtual durations.
+  /// A plain `main` has no JVM of its own, and may rely on exact virtual durations. Seeds that
+  /// do not aim have no ticks either, because ticks can hide a collision of timestamps.
   private boolean areEnabled() {
     return process.jvm != null
         && !disabled
-        && Math.floorMod(world.simulation().seed(), SEEDS_PER_QUIET_SEED) != 1
+        && AimedFaults.aimsIn(world.simulation().seed())
         && world.preemption() != Preemption.NONE
         && world.programFaults().mayDisturbClocks();
   }

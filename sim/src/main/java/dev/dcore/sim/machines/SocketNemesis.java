@@ -189,7 +189,7 @@ final class SocketNemesis {
     if (!mayBegin(CONNECTION_RESET)) {
       return false;
     }
-    if (skipsLeft < 0 && decidesToInject("reply")) {
+    if (skipsLeft < 0 && decidesToInject("reply") && !filter.skips(CONNECTION_RESET, draws("reply"))) {
       Choices draws = draws("reply");
       skipsLeft = draws.choice("spared").below(1 + draws.choice("length").below(SKIPS_MAX + 1));
     }
