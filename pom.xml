@@ -104,14 +104,17 @@
     <!-- How many JVMs run the tests of `cli` and `checks`, whose classes cannot share one concurrently. -->
     <dcore.test.forks>1</dcore.test.forks>
     <!-- Tests on a real clock need short pauses. -->
-    <dcore.test.collector>-XX:+UseG1GC</dcore.test.collector>
+    <dcore.test.tuning>-XX:+UseG1GC</dcore.test.tuning>
+    <!-- The highest JIT tier for the tests of `sim`. C2 pays off only in their long forms. -->
+    <dcore.test.simTier>1</dcore.test.simTier>
     <!-- The time limit of each test. A test that ignores the interrupt is ended with its JVM. -->
     <dcore.test.limit>10m</dcore.test.limit>
     <dcore.test.jvmLimitSeconds>4800</dcore.test.jvmLimitSeconds>
     <!-- ./dcore sets the flag for huge pages where the system has them. -->
     <dcore.test.hugePages></dcore.test.hugePages>
-    <!-- JDK 25 warns about native access and Unsafe, which Netty uses; tests stay silent. -->
-    <dcore.test.jvmFlags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf=true -Ddcore.seeds.quiet=true -Xshare:auto -Xmx${dcore.test.heap} ${dcore.test.hugePages}</dcore.test.jvmFlags>
+    <!-- JDK 25 warns about native access and Unsafe, which Netty uses; tests stay silent. Without C2,
+         the default code cache is too small for the simulator's copies of classes. -->
+    <dcore.test.jvmFlags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf=true -Ddcore.seeds.quiet=true -Xshare:auto -XX:ReservedCodeCacheSize=240m -Xmx${dcore.test.heap} ${dcore.test.hugePages}</dcore.test.jvmFlags>
     <dcore.test.heap>2g</dcore.test.heap>
   </properties>
 
@@ -380,7 +383,7 @@
           <configuration>
             <useModulePath>false</useModulePath>
             <!-- With less inlining C2 is done before the tests are. -->
-            <argLine>${dcore.test.jvmFlags} ${dcore.test.collector} -XX:FreqInlineSize=100 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6</argLine>
+            <argLine>${dcore.test.jvmFlags} ${dcore.test.tuning} -XX:FreqInlineSize=100 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6</argLine>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
@@ -689,6 +692,7 @@
       </activation>
       <properties>
         <dcore.test.limit>20m</dcore.test.limit>
+        <dcore.test.simTier>4</dcore.test.simTier>
       </properties>
     </profile>
     <!-- Adds the jars of sources and Javadoc, which Maven Central requires. -->

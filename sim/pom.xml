@@ -18,7 +18,7 @@
     <!-- All of them are in virtual time. -->
     <dcore.test.parallel>true</dcore.test.parallel>
     <!-- Pauses do not matter in virtual time, and this collector costs the least. -->
-    <dcore.test.collector>-XX:+UseSerialGC -Xms1g</dcore.test.collector>
+    <dcore.test.tuning>-XX:+UseSerialGC -Xms1g -XX:TieredStopAtLevel=${dcore.test.simTier}</dcore.test.tuning>
   </properties>
 
   <dependencies>

@@ -51,7 +51,8 @@ final class SecondJvmTest {
         new ArrayList<>(
             List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
+                "-XX:TieredStopAtLevel=" + (Soak.ON ? 1 : 4), // Only one of the two JVMs has C2.
+                "-XX:CICompilerCount=2",
                 "-XX:+UseSerialGC",
                 "-XX:+UnlockExperimentalVMOptions",
                 "-XX:hashCode=2",
