@@ -8,8 +8,9 @@ source "$root/scripts/summary.sh"
 # The phases of `check`, in the order in which they run.
 phases='quick static computing real-time'
 
-# Every file of this commit has passed the formatter and the linter.
-last_release=85863692
+# Every file of this commit has passed the formatter and the linter. Any later commit that has passed
+# `check static` may replace it, which shortens that phase.
+lint_baseline=caec3cd4f
 
 parts_table=$root/scripts/soak-parts.txt
 
@@ -224,9 +225,9 @@ show_progress() {
   done
 }
 
-# The files that differ from the last release. Fails in a clone without its history.
+# The files that differ from the baseline. Fails in a clone without its history.
 changed_files() {
-  git -C "$root" diff --name-only "$last_release" -- && git -C "$root" ls-files --others --exclude-standard
+  git -C "$root" diff --name-only "$lint_baseline" -- && git -C "$root" ls-files --others --exclude-standard
 }
 
 # Whole paths would exceed the size limit of an argument.
