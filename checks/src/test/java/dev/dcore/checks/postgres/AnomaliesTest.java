@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /// Plays each [Anomaly] at each isolation level, on an ordinary server and on a simulated one.
 /// Every statement must wait, fail or answer alike.
-@Tag("real-time")
+@Tag("slow")
 @Needs({"postgresql", "gcc", "libc6-dev"})
 class AnomaliesTest {
   private static final List<String> LEVELS =

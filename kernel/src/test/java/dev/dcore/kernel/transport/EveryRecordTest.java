@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Finds the schema of every record that the kernel reads, including the services' records, and
 /// feeds it random field values. The decoder must either throw `MalformedFrame` or return a value
 /// that survives a round trip.
+@Tag("slow")
 class EveryRecordTest {
   private static final int DRAWS = 300;
 

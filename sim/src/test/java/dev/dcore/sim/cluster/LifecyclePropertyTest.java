@@ -38,6 +38,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 
 /// Tests how nodes join, leave and restart while the membership checker observes them.
+@Tag("slow")
 @Tag("soak")
 final class LifecyclePropertyTest {
   private static final int NODES = 8;

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests a leader whose disk hangs or is slow.
+@Tag("slow")
 @Tag("soak")
 final class HungDiskTest {
   private static final Duration RESUMES_WITHIN =

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The manual's simulated comparisons and plots match the product's output.
+@Tag("slow")
 @Tag("soak")
 final class MeasuringPageTest {
   private static final Path PAGE = Path.of("../docs/reference/simulated-results.md");

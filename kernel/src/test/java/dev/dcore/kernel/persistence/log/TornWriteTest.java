@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks that a torn write is distinguished from corruption at every position in a sector.
+@Tag("slow")
 final class TornWriteTest {
   private static final int SECTOR = 512;
   private static final int BATCH_BYTES_MAX = 1 << 20;
