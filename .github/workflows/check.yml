@@ -23,9 +23,6 @@ jobs:
         with:
           distribution: temurin
           java-version: 25.0.3
-      # For the other builds of the JDK.
-      - uses: mamba-org/setup-micromamba@v2
-      - run: sudo ln -s "$MAMBA_EXE" /usr/local/bin/micromamba
       - run: sudo --preserve-env=JAVA_HOME .ci/run
 
   maven:

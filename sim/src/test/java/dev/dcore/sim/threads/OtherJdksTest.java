@@ -3,10 +3,8 @@ package dev.dcore.sim.threads;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.testing.Programs;
-import dev.dcore.kernel.testing.Soak;
 import dev.dcore.sim.threads.patching.TestedJdks;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,10 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs the engine's contracts on other builds of the JDK. The project's own tests run on the
-/// newest tested build; `check` adds the oldest, and `soak` all. `-Ddcore.jdk=HOME` tries any
-/// other.
+/// newest tested build, and `soak` adds the older ones. `-Ddcore.jdk=HOME` tries any other.
 @Tag("slow")
 @Tag("soak")
+@Tag("soak-only")
 final class OtherJdksTest {
   private static final String HOME = System.getProperty("dcore.jdk");
 
@@ -28,10 +26,7 @@ final class OtherJdksTest {
           "processes.ContractsTest",
           "processes.PoolsTest",
           "program.BlockingJavaTest",
-          "program.DeadlocksTest");
-
-  private static final List<String> LONGER =
-      List.of(
+          "program.DeadlocksTest",
           "program.ThreadLifeTest",
           "processes.EscapesTest",
           "processes.IsolationTest",
@@ -44,19 +39,15 @@ final class OtherJdksTest {
   static List<String> builds() {
     return HOME != null
         ? List.of(HOME)
-        : TestedJdks.BUILDS.subList(0, Soak.ON ? TestedJdks.BUILDS.size() - 1 : 1);
+        : TestedJdks.BUILDS.subList(0, TestedJdks.BUILDS.size() - 1);
   }
 
   @ParameterizedTest
   @MethodSource("builds")
   void contractsHold(String build, @TempDir Path directory) throws Exception {
     Path java = HOME != null ? Path.of(HOME, "bin", "java") : Programs.path("java-" + build);
-    List<String> tests = new ArrayList<>(CONTRACTS);
-    if (Soak.ON || HOME != null) {
-      tests.addAll(LONGER);
-    }
 
-    String said = new NewJvm(java).test(directory, tests);
+    String said = new NewJvm(java).test(directory, CONTRACTS);
 
     assertTrue(said.contains(NewJvm.PASSED), said);
   }
