@@ -465,6 +465,7 @@ class ClusterIT {
   /// Corrupts one byte while the agent is down, alternating between its log and its checkpoint.
   @Test
   @Order(11)
+  @Tag("soak-only") // `DamagedReplicaTest` is the short form.
   void aDamagedReplicaServesAllKeysAgain() throws Exception {
     Random random = new Random(SEED);
     for (int run = 0; run < DAMAGES; run++) {

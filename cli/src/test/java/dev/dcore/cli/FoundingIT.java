@@ -34,6 +34,8 @@ class FoundingIT {
   }
 
   @Test
+  @Tag("soak")
+  @Tag("soak-only") // `FoundingTest` is the short form.
   void theExpectedNumberOfAgentsBootstrapAStore() throws Exception {
     Dcore dcore = new Dcore(directory);
     String[] put = {"kv", "put", "a", "b", "--data-dir", "n1"};

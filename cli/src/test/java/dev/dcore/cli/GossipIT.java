@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// same behaviour in the simulator in every `check`.
 @Tag("real-time")
 @Tag("soak")
+@Tag("soak-only")
 class GossipIT {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 

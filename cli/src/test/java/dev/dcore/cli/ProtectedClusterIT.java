@@ -29,8 +29,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests keys and certificates on one cluster of real agents. The cluster starts insecure and is
 /// secured while it runs.
+///
+/// [AuthorityDirectoryTest] and `KeyRotationTest` are the short forms.
 @Tag("real-time")
 @Tag("soak")
+@Tag("soak-only")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ProtectedClusterIT {

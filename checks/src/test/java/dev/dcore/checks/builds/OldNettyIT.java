@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A member in a project whose other dependencies bring Netty 4.1.
 @Tag("real-time")
+@Tag("soak")
 class OldNettyIT {
   private static final String SENTENCE =
       "a member needs Netty 4.2, but the class path has 4.1.\\S+: import .*netty-bom";
@@ -57,9 +57,18 @@ class OldNettyIT {
     assertFinds("refused: " + SENTENCE, projects.run(name, "Member"));
   }
 
-  @ParameterizedTest
-  @CsvSource({"s3-bom, Bucket", "boot-bom, Web"})
-  void withTheRemedyTheMemberAndTheLibraryWork(String name, String program) throws Exception {
+  @Test
+  void withTheRemedyTheMemberAndS3Work() throws Exception {
+    assertBothWork("s3-bom", "Bucket");
+  }
+
+  @Test
+  @Tag("soak-only")
+  void withTheRemedyTheMemberAndWebFluxWork() throws Exception {
+    assertBothWork("boot-bom", "Web");
+  }
+
+  private static void assertBothWork(String name, String program) throws Exception {
     String said = projects.run(name, program);
 
     assertFinds("(?s)read hello.*the library answers", said);
@@ -77,6 +86,7 @@ class OldNettyIT {
   }
 
   @Test
+  @Tag("soak-only")
   void aSimulatedClusterNeedsNoRemedy() throws Exception {
     assertFinds("read hello", projects.run("boot", "Cluster"));
   }

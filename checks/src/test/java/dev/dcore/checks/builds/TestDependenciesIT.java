@@ -6,6 +6,7 @@ import static dev.dcore.checks.builds.Projects.ours;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.testing.Soak;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,10 +15,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `dcore-sim-core` and `dcore-postgres-core` add the simulator to a build, and nothing else.
 @Tag("slow")
+@Tag("soak")
 class TestDependenciesIT {
   private static Projects projects;
 
@@ -69,8 +72,14 @@ class TestDependenciesIT {
         jars::toString);
   }
 
+  static List<String> simulatedProjects() {
+    return Soak.ON
+        ? List.of("plain", "vertx", "grpc", "curator", "s3", "boot")
+        : List.of("plain", "boot");
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"plain", "vertx", "grpc", "curator", "s3", "boot"})
+  @MethodSource("simulatedProjects")
   void aSimulationFindsALostWrite(String name) throws Exception {
     String said = projects.run(name + "-last", "LostWrite");
 

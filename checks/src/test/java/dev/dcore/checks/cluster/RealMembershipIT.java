@@ -32,8 +32,11 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs real agents in two linked namespaces. The test kills a fifth of the agents at once,
 /// restarts them, partitions the cluster, and drops a fifth of its packets. Without namespaces, it
 /// runs on loopback and skips the network faults.
+///
+/// `ClusterIT` and `MembershipPropertyTest` are the short forms.
 @Tag("real-time")
 @Tag("soak")
+@Tag("soak-only")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RealMembershipIT {

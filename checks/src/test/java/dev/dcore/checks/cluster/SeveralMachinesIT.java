@@ -24,8 +24,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the manual's multi-machine commands verbatim, in network namespaces connected by a bridge.
+///
+/// `AuthorityDirectoryTest` is the short form.
 @Tag("real-time")
 @Tag("soak")
+@Tag("soak-only")
 @Needs("unshare")
 class SeveralMachinesIT {
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Runs the pods of the simulation's Job as processes, with its command and variables.
 @Tag("real-time")
+@Tag("soak")
 @Needs("kubectl")
 class SimulationJobIT {
   private static final Path ROOT = Manifest.DEPLOY.resolve("..").normalize();
@@ -89,6 +90,7 @@ class SimulationJobIT {
   }
 
   @Test
+  @Tag("soak-only") // `SimCampaignTest` is the short form.
   void threeMergedShardsReportWhatOneCampaignDoes() throws Exception {
     startPods(3, "--runs 20");
     for (Dcore.Running pod : pods) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 @Needs("etcd")
 class SameAnswersTest {
-  private static final int CALLS = Soak.size("dcore.etcd.calls", 2_000, 100_000);
+  private static final int CALLS = Soak.size("dcore.etcd.calls", 1_000, 100_000);
   private static final int USER_ROUNDS = Soak.size("dcore.etcd.userRounds", 1, 40);
   private static final int MEMBERS = Soak.size("dcore.etcd.members", 1, 3);
 

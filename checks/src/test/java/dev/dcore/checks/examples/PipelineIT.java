@@ -18,9 +18,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// `check` runs this example only in the simulator, in [OwnRacesTest].
 @Tag("real-time")
 @Needs("curl")
 @Tag("soak")
+@Tag("soak-only")
 class PipelineIT {
   @TempDir private Path directory;
 

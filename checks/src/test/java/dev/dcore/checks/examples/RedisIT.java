@@ -19,9 +19,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/// [RedisCommandsTest] is the short form.
 @Tag("real-time")
 @Needs("redis-cli")
 @Tag("soak")
+@Tag("soak-only")
 class RedisIT {
   private static final int BEFORE = 50;
 

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.Timeout;
 class LibrariesIT {
   private static final int SEEDS = Soak.size("dcore.libraries.seeds", 1, 12);
 
+  private static final List<Programs> IN_CHECK = List.of(Programs.ZOOKEEPER, Programs.GRPC);
+
   /// The first seed, chosen because it makes all machines lose power.
   private static final long FIRST = 2;
 
@@ -36,7 +38,7 @@ class LibrariesIT {
   @Test
   @Timeout(value = 2, unit = TimeUnit.HOURS)
   void everyProgramRecoversAndRepeatsOnReusedClassesInAnotherJvm() throws Exception {
-    List<Programs> all = List.of(Programs.values());
+    List<Programs> all = Soak.ON ? List.of(Programs.values()) : IN_CHECK;
     List<Long> seeds = LongStream.range(FIRST, FIRST + SEEDS).boxed().toList();
 
     List<String> first = traces(all, seeds, false);

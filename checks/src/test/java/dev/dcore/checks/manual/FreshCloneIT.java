@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A user's first hour in a new checkout, with real builds.
+/// A user's first hour in a new checkout, with real builds. `GateTest` is the short form.
+@Tag("soak")
+@Tag("soak-only")
 @Needs("git")
 class FreshCloneIT {
   private static final String SIMULATE = "./dcore sim raft --runs 1";
@@ -41,7 +43,6 @@ class FreshCloneIT {
   }
 
   @Test
-  @Tag("slow")
   void commandsRunAfterInstall() throws Exception {
     // The Javadoc takes as long as the compiler, and `JavadocTest` builds it.
     var _ = clone.run("./dcore install -Dmaven.javadoc.skip=true");
@@ -54,8 +55,6 @@ class FreshCloneIT {
   }
 
   @Test
-  @Tag("soak")
-  @Tag("soak-only")
   void theManualsCommandInstallsTheLibrariesFromAGitUrl() throws Exception {
     String command = ManualPage.named("embedding").find("(?m)^(.*git clone.*)$");
 
@@ -66,10 +65,7 @@ class FreshCloneIT {
     }
   }
 
-  /// `GateTest` has the short form, without Maven.
   @Test
-  @Tag("soak")
-  @Tag("soak-only")
   void commandsRunAfterEveryKindOfBuild() throws Exception {
     for (String before :
         new String[] {
@@ -90,8 +86,6 @@ class FreshCloneIT {
 
   @Test
   @Tag("real-time")
-  @Tag("soak")
-  @Tag("soak-only")
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void theReadmeAndTheTutorialRunAsShown() throws Exception {
     follow(ManualPage.readme());

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// program with no dependency on this project then calls the agent through that client.
 @Tag("real-time")
 @Tag("soak")
+@Tag("soak-only")
 class GeneratedClientIT {
   /// The build copies the generator here, so that its libraries stay off the tests' class path.
   private static final String TOOLS =
@@ -41,7 +42,6 @@ class GeneratedClientIT {
 
   /// Like the test above, but generates and compiles a client for the whole API.
   @Test
-  @Tag("soak-only")
   void aClientOfAllOperationsCompiles() throws Exception {
     Path sources = generateAndUse("apis");
     List<String> arguments = new ArrayList<>(List.of("-cp", TOOLS + "*", "-d", "classes"));

@@ -30,7 +30,7 @@ import org.opentest4j.TestAbortedException;
 /// Runs the examples in the manual and checks that they print the documented output. [ManualPage]
 /// describes how examples are marked, and [ShownOutput] how output is compared.
 ///
-/// `check` runs all programs, and the commands of a few pages. `soak` runs all commands, including
+/// `check` runs all programs, and the commands of the README. `soak` runs all commands, including
 /// the long-running ones. `-Ddcore.pages='store|log'` selects pages; add `-Ddcore.soak=true` to
 /// include their long-running commands.
 @Tag("real-time")
@@ -39,8 +39,7 @@ class ManualIT {
   private static final String CHOSEN = System.getProperty("dcore.pages");
 
   /// The pages whose commands `check` runs. When a page fails in `soak`, add it here.
-  private static final List<String> IN_CHECK =
-      List.of("README", "store", "replication", "store-capacity");
+  private static final List<String> IN_CHECK = List.of("README");
 
   private static List<ManualPage> pages;
   private static PagePrograms programs;

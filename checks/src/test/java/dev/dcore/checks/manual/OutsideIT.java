@@ -118,6 +118,7 @@ class OutsideIT {
   }
 
   @Test
+  @Tag("soak-only")
   void theManualsJavaLockRunsOnTheJarsOfTheArchive() throws Exception {
     runOnTheJars(
         ManualPage.named("locks").blocks(Kind.JAVA).stream()

@@ -23,8 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs every code block of `docs/operation/operations.md` verbatim on [Machines], under a
 /// [ProcedureLoad]. The procedures run one after another on the same cluster, as they would in
-/// production. The quick counterparts are `SeveralMachinesIT`, `ProtectedClusterIT`,
-/// `StoreRecoveryIT` and `RollingUpgradeIT`.
+/// production. The quick counterparts are `StoreRecoveryIT` and `RollingUpgradeIT`.
 @Tag("real-time")
 @Tag("soak")
 @Tag("soak-only")

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("soak")
 class RandomClassesTest {
-  private static final int CLASSES = Soak.size("dcore.codecs.classes", 80, 3_000);
+  private static final int CLASSES = Soak.size("dcore.codecs.classes", 40, 3_000);
   private static final int VALUES_PER_CLASS = 8;
   private static final String REPLAY =
       "replay with -Ddcore.seeds.fresh=" + Soak.FRESH_SEED + " -Ddcore.codecs.classes=" + CLASSES;

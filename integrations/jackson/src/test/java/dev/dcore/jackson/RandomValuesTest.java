@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("soak")
 class RandomValuesTest {
-  private static final int TYPES = Soak.size("dcore.codecs.types", 120, 5_000);
+  private static final int TYPES = Soak.size("dcore.codecs.types", 60, 5_000);
   private static final int VALUES_PER_TYPE = 8;
   private static final Codec JACKSON = JacksonCodec.create();
 

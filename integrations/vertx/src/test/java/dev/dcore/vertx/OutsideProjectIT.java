@@ -19,8 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Builds and runs the manual's example under Vert.x's BOM, which overrides our versions of Netty
 /// and Jackson. For another release, pass `-Ddcore.vertx.versions=VERTX,NETTY,JACKSON`.
+///
+/// [ClusterManagerTest] is the short form.
 @Tag("real-time")
 @Tag("soak")
+@Tag("soak-only")
 class OutsideProjectIT {
   /// The Vert.x version, followed by the Netty and Jackson versions in its BOM.
   private static final String VERSIONS = "5.2.3,4.2.20.Final,2.21.8";

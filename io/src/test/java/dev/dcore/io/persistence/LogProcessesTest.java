@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real-time")
 @Tag("soak")
 final class LogProcessesTest {
-  private static final int KILLS = Soak.size("dcore.log.kills", 10, 100);
+  private static final int KILLS = Soak.size("dcore.log.kills", 4, 100);
 
   @TempDir private Path directory;
 

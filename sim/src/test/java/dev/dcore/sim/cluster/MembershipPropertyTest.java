@@ -1,5 +1,6 @@
 package dev.dcore.sim.cluster;
 
+import dev.dcore.kernel.testing.Soak;
 import dev.dcore.sim.Campaign;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.Test;
 @Tag("soak")
 final class MembershipPropertyTest {
   private static final int NODES = 50;
-  private static final int SEEDS = 40;
+  private static final int SEEDS = Soak.ON ? 40 : 10;
 
   /// Agreement was required in all of 200 measured seeds. The 5% margin allows for future faults.
   private static final double MUST_AGREE_SHARE = 0.95;

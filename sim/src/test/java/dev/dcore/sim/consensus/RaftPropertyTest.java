@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
 /// Checks the guarantees of the replicated store. Each seed enables its own subset of fault kinds.
 @Tag("slow")
 final class RaftPropertyTest {
-  private static final int SEEDS_OF_THREE = Soak.ON ? 500 : 300;
-  private static final int SEEDS_OF_FIVE = Soak.ON ? 150 : 80;
-  private static final int SEEDS_OF_KEPT = Soak.ON ? 150 : 80;
+  private static final int SEEDS_OF_THREE = Soak.ON ? 500 : 150;
+  private static final int SEEDS_OF_FIVE = Soak.ON ? 150 : 40;
+  private static final int SEEDS_OF_KEPT = Soak.ON ? 150 : 40;
 
   /// Many short runs find more bugs than a few long ones, because each picks a different fault mix.
   private static final int FAULT_SECONDS = 10;

@@ -2,7 +2,6 @@ package dev.dcore.sim.mutants;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.sim.Sample;
 import dev.dcore.sim.runtime.ParallelSeeds;
 import java.util.Collections;
 import java.util.List;
@@ -13,10 +12,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A run that detects a mutant must shrink to a size that a person can follow. `check` tries the
-/// first consensus mutant and the first membership mutant, and `soak` tries all.
+/// A run that detects a mutant must shrink to a size that a person can follow. `ShrinkTest` is the
+/// short form.
 @Tag("slow")
 @Tag("soak")
+@Tag("soak-only")
 final class ShrunkMistakesTest {
   /// The limit for the one mutant that may exceed `ShrunkRun.FEW`.
   private static final int SURPRISES_MAX = 100;
@@ -26,9 +26,7 @@ final class ShrunkMistakesTest {
   @Test
   void allButOneNeedFewSurprisesAndNoneMany() {
     List<Mutant> tried =
-        Stream.of(ConsensusMutants.ALL, MembershipMutants.ALL)
-            .flatMap(zoo -> Sample.of(zoo, zoo.size()).stream())
-            .toList();
+        Stream.of(ConsensusMutants.ALL, MembershipMutants.ALL).flatMap(List::stream).toList();
     List<Integer> left =
         ParallelSeeds.run(ParallelSeeds.range(0, tried.size()), i -> surprises(tried.get((int) i)));
 

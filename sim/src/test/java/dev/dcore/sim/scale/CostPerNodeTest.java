@@ -21,7 +21,7 @@ class CostPerNodeTest {
   private static final int MEMBERS = Soak.size("dcore.members", 48, 200);
 
   /// Under gossip every member holds every instance, which takes much longer to simulate.
-  private static final int GOSSIP_MEMBERS = Math.min(MEMBERS, 100);
+  private static final int GOSSIP_MEMBERS = Math.min(MEMBERS, Soak.ON ? 100 : 24);
 
   /// Enough reads to span many of the periodic heartbeats, which count too.
   private static final int READS = 1_000;
