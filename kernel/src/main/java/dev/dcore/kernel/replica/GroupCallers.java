@@ -343,7 +343,10 @@ final class GroupCallers {
           leads && !draining && !results.holdsSession(each.operation)
               ? state.translateSwap(each.operation, commonAbilities)
               : null;
-      if (translated != null && bytes > 0 && blockedReason.isEmpty() && mayConflict(each)) {
+      if (translated != null
+          && bytes > 0
+          && blockedReason.isEmpty()
+          && mayConflict(each, bytes, commonAbilities)) {
         results.holdSession(each.operation);
         draining = bytesInFlight > 0;
       }
@@ -382,9 +385,13 @@ final class GroupCallers {
     return new RaftInput.Propose(allowed);
   }
 
-  /// The entries of earlier leaders are not tracked, so any of them may conflict.
-  private boolean mayConflict(Proposal swap) {
-    return !companionLeads || conflicts.mayInvalidate(swap.operation);
+  /// The entries of earlier leaders are not tracked, so any of them may conflict. So may any entry
+  /// if the store is full, because the leader then compares the value itself.
+  private boolean mayConflict(Proposal swap, long bytesInFlight, Abilities abilities) {
+    return !companionLeads
+        || conflicts.mayInvalidate(swap.operation)
+        || state.codedRefusal(swap.operation, bytesInFlight, abilities).code()
+            == ErrorCode.STORE_FULL;
   }
 
   private Caller trackConflicts(Caller caller, Operation operation) {

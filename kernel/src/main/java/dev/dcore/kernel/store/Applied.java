@@ -59,8 +59,8 @@ public sealed interface Applied {
     WINDOW_FULL,
     /// The command was already executed, but its result has since been discarded.
     RESULT_FORGOTTEN,
-    /// The command would have exceeded the storage quota of a key prefix. A command without a
-    /// session can be rejected for this reason too.
+    /// The command would have exceeded the storage quota of a key prefix, or the store's size
+    /// limit. A command without a session can be rejected for this reason too.
     OVER_QUOTA
   }
 }

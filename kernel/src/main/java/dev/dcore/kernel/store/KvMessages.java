@@ -97,7 +97,7 @@ public final class KvMessages {
                       in.number(4),
                       in.bytes(5)));
 
-  private static final RecordCodec<KvMutation.Txn> TXN =
+  static final RecordCodec<KvMutation.Txn> TXN =
       RecordCodec.<KvMutation.Txn>of("transaction")
           .list(1, COMPARE, KvMutation.Txn::compares)
           .list(2, OP, KvMutation.Txn::then)

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// not reached [#VERSION] yet [translates][#translate] each swap instead.
 ///
 /// A mismatch is no error, even if the write lacks space or rights. To find it in the order of the
-/// caller's writes, whoever refuses the write executes the swap's [#comparison] in its place.
+/// caller's writes, whoever refuses the write evaluates the swap's [#comparison] in its place, and
+/// answers with either the mismatch or the refusal. A swap succeeds only if it has written its key.
 @Internal
 public final class KvSwap {
   /// A special lease id, which means that the key keeps its current lease.
@@ -48,11 +49,14 @@ public final class KvSwap {
     boolean keepsLease = lease == KEPT_LEASE;
     byte[] mark = (keepsLease ? KEEPS_LEASE : SETS_LEASE).clone();
     return new KvMutation.Txn(
-        List.of(
-            KvCompare.valueIs(key, expected),
-            new KvCompare(key, KvCompare.Target.VERSION, KvCompare.Relation.LESS, 0, mark)),
+        List.of(KvCompare.valueIs(key, expected), never(key, mark)),
         List.of(new KvOp.Put(key, value, keepsLease ? 0 : lease)),
         List.of(new KvOp.Get(key)));
+  }
+
+  /// Returns a comparison that is always false.
+  static KvCompare never(byte[] key, byte[] mark) {
+    return new KvCompare(key, KvCompare.Target.VERSION, KvCompare.Relation.LESS, 0, mark);
   }
 
   /// Returns a swap without its write: a transaction that reads the key, and succeeds if the key
@@ -73,9 +77,8 @@ public final class KvSwap {
   }
 
   /// Like [#comparison(KvMutation)], for an encoded command.
-  static byte @Nullable [] comparisonIn(byte[] command) {
-    KvMutation comparison = isIn(command) ? comparison(decode(command)) : null;
-    return comparison == null ? null : KvMessages.MUTATIONS.encode(comparison);
+  static KvMutation.@Nullable Txn comparisonIn(byte[] command) {
+    return isIn(command) ? comparison(decode(command)) : null;
   }
 
   /// Returns whether an encoded command is a swap.

@@ -471,10 +471,9 @@ public final class ReplicatedState {
     return withCommand(execute, command);
   }
 
-  /// Returns the part of a refused operation that the leader proposes in its place: the
-  /// [comparison][KvSwap#comparison] of a swap, or a command [without its optional
-  /// data][Metered#withoutOptionalData]. If the client sent that part itself, its later writes
-  /// could overtake it.
+  /// Returns the part of a refused operation that the leader proposes in its place: a
+  /// [RefusedSwap], or a command [without its optional data][Metered#withoutOptionalData]. If the
+  /// client sent that part itself, its later writes could overtake it.
   ///
   /// @return null if the refusal stands
   public @Nullable Operation substitute(
@@ -484,17 +483,29 @@ public final class ReplicatedState {
     }
     StateReader reader = reader(bytesInFlight, abilities);
     Refusal refusal = machine.codedRefusal(execute.command(), reader);
-    // Agents of releases 0.4 and 0.5 would audit a successful comparison as a write.
-    boolean hasOldAudit = version == KvSwap.VERSION - 1 || version == KvSwap.VERSION;
-    byte[] command = hasOldAudit ? null : KvSwap.comparisonIn(execute.command());
-    if (command == null && refusal.code() != ErrorCode.LIMIT_EXCEEDED) {
-      command = withoutOptionalData(execute);
-    }
-    if (refusal.isEmpty() || command == null) {
+    if (refusal.isEmpty() || refusal.code() == ErrorCode.LIMIT_EXCEEDED) {
       return null;
     }
-    Operation.Execute substitute = withCommand(execute, command);
-    return refusal(substitute, reader).isEmpty() ? substitute : null;
+    KvMutation.Txn comparison = KvSwap.comparisonIn(execute.command());
+    byte[] part =
+        comparison == null ? withoutOptionalData(execute) : KvMessages.MUTATIONS.encode(comparison);
+    if (part == null || !refusal(withCommand(execute, part), reader).isEmpty()) {
+      return null;
+    }
+    return comparison == null
+        ? withCommand(execute, part)
+        : substituteSwap(execute, new RefusedSwap(comparison, refusal.sentence()), abilities);
+  }
+
+  private @Nullable Operation substituteSwap(
+      Operation.Execute execute, RefusedSwap swap, Abilities abilities) {
+    if (version >= RefusedSwap.VERSION) {
+      return withCommand(execute, swap.encode());
+    }
+    // A translated swap has waited for the entries in flight, so the leader can compare it here.
+    return translateSwap(execute, abilities) == null || swap.matches(reader())
+        ? null
+        : withCommand(execute, swap.asMismatch());
   }
 
   private byte @Nullable [] withoutOptionalData(Operation.Execute execute) {
@@ -602,6 +613,13 @@ public final class ReplicatedState {
   private Applied onNewCommand(
       long position, long now, Operation.Execute execute, boolean inSession, boolean enforceQuotas)
       throws UnknownCommand {
+    if (hasKeyValues() && RefusedSwap.isIn(execute.command())) {
+      RefusedSwap swap = RefusedSwap.decode(execute.command());
+      return swap.matches(reader())
+          ? onNoRoom(position, now, execute, inSession, swap.reason())
+          : onNewCommand(
+              position, now, withCommand(execute, swap.asMismatch()), inSession, enforceQuotas);
+    }
     StateWriter writer = new StateWriter(reader(), position, now, version);
     byte[] result = machine.apply(execute.command(), writer);
     String quotaError = quotas.charge(execute.command(), writer, enforceQuotas);
@@ -611,11 +629,7 @@ public final class ReplicatedState {
       if (smaller != null && NamedMachines.replicasAreAfter05(writer)) {
         return onNewCommand(position, now, withCommand(execute, smaller), inSession, enforceQuotas);
       }
-      changes.clear();
-      if (inSession) {
-        sessions.refuse(position, execute, quotaError, changes);
-      }
-      return onOverQuota(position, now, quotaError, changes);
+      return onNoRoom(position, now, execute, inSession, quotaError);
     }
     if (inSession) {
       sessions.complete(position, execute, result, changes);
@@ -629,6 +643,16 @@ public final class ReplicatedState {
     }
     write(position, now, writer.horizon(), changes, writer.journals() || hasJournal());
     return new Applied.Executed(position, result, writer.written());
+  }
+
+  /// Refuses a new command. Its session keeps the reason, so that a retry is refused too.
+  private Applied onNoRoom(
+      long position, long now, Operation.Execute execute, boolean inSession, String reason) {
+    List<Change> changes = new ArrayList<>();
+    if (inSession) {
+      sessions.refuse(position, execute, reason, changes);
+    }
+    return onOverQuota(position, now, reason, changes);
   }
 
   private Applied onOverQuota(long position, long now, String reason, List<Change> changes) {

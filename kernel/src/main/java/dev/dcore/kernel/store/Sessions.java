@@ -33,7 +33,7 @@ import java.util.Map;
 ///
 /// If the highest bit of `firstIncomplete` is set, the record holds no result. The rest of the
 /// value is then empty if the result was evicted, or an error message if the command exceeded a
-/// quota.
+/// quota or was a [RefusedSwap].
 ///
 /// All in-memory state can be rebuilt from these records, so a replica that was restored from a
 /// snapshot evicts the same sessions as the others. A session's last use is the log position of its
@@ -215,7 +215,7 @@ final class Sessions {
     complete(position, command, 0, result, changes);
   }
 
-  /// Records that a new command was refused for exceeding a quota, so that a duplicate of it is not
+  /// Records that a new command was refused for lack of room, so that a duplicate of it is not
   /// executed later.
   void refuse(long position, Operation.Execute command, String reason, List<Change> changes) {
     complete(position, command, NO_RESULT_FLAG, Bytes.utf8(reason), changes);

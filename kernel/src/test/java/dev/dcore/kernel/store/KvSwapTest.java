@@ -3,7 +3,9 @@ package dev.dcore.kernel.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.dcore.kernel.base.Abilities;
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
 import java.util.List;
@@ -12,21 +14,24 @@ import org.junit.jupiter.api.Test;
 
 final class KvSwapTest {
   private static final byte[] KEY = Bytes.utf8("key");
-  private static final KvMutation.Txn SWAP = KvSwap.of(KEY, KEY, KEY, 0);
+  private static final KvMutation.Txn SWAP = KvSwap.of(KEY, KEY, new byte[100], 0);
+  private static final Abilities FULL = new Abilities(RefusedSwap.VERSION, 1, List.of());
+
+  private final ReplicatedState state =
+      new ReplicatedState(
+          new StateStore(new MemoryBytes()),
+          new KvMachine(StoreLimits.DEFAULT),
+          ReplicatedState.Config.DEFAULT);
 
   /// The leader reserves memory for the swap's result before it substitutes the comparison.
   @Test
   void aComparisonReturnsNoMoreThanItsSwap() throws UnknownCommand {
-    ReplicatedState state =
-        new ReplicatedState(
-            new StateStore(new MemoryBytes()),
-            new KvMachine(StoreLimits.DEFAULT),
-            ReplicatedState.Config.DEFAULT);
     byte[] put = KvMessages.MUTATIONS.encode(new KvOp.Put(KEY, new byte[100_000]));
-    var _ = state.apply(1, new ReplicatedEntry(0, Operation.Execute.once(put)).encode());
+    var _ = apply(Operation.Execute.once(put));
 
     for (byte[] swap : List.of(withElse(new KvOp.Get(KEY)), withElse())) {
-      byte[] comparison = Objects.requireNonNull(KvSwap.comparisonIn(swap));
+      byte[] comparison =
+          new RefusedSwap(Objects.requireNonNull(KvSwap.comparisonIn(swap)), "full").asMismatch();
       assertEquals(state.resultBytesMax(swap, 0, 0), state.resultBytesMax(comparison, 0, 0));
     }
   }
@@ -35,6 +40,43 @@ final class KvSwapTest {
   void aSwapThatDoesMoreThanReadItsKeyHasNoComparison() {
     assertNull(KvSwap.comparisonIn(withElse(new KvOp.Put(KEY, KEY))));
     assertNull(KvSwap.comparisonIn(withElse(new KvOp.Get(Bytes.utf8("other")))));
+  }
+
+  @Test
+  void aRetryStaysRefusedAtANewLeaderThatHasRoom() throws UnknownCommand {
+    Operation swap = matchingSwap(RefusedSwap.VERSION);
+    var refused = new ClientReply.Rejected(ErrorCode.STORE_FULL, state.refusal(swap, 0, FULL));
+
+    assertEquals(refused, state.reply(apply(substitute(swap))));
+    state.reload();
+    assertEquals(refused, state.reply(apply(swap)));
+    assertEquals(1, Objects.requireNonNull(KvState.item(state.reader(), KEY)).version());
+  }
+
+  @Test
+  void theRefusalStandsWhileOlderReplicasRemain() throws UnknownCommand {
+    assertNull(state.substitute(matchingSwap(RefusedSwap.VERSION - 1), 0, FULL));
+  }
+
+  @Test
+  void aClientCannotSubmitARefusedSwap() throws UnknownCommand {
+    Operation forged = substitute(matchingSwap(RefusedSwap.VERSION));
+    assertEquals(ErrorCode.UNSUPPORTED, state.codedRefusal(forged, 0, FULL).code());
+  }
+
+  private Operation matchingSwap(int version) throws UnknownCommand {
+    var _ = apply(new Operation.AllowVersion(version));
+    var _ = apply(Operation.Execute.once(KvMessages.MUTATIONS.encode(new KvOp.Put(KEY, KEY))));
+    var opened = (Applied.Opened) apply(new Operation.OpenSession(1));
+    return new Operation.Execute(opened.session(), 1, 1, KvMessages.MUTATIONS.encode(SWAP));
+  }
+
+  private Operation substitute(Operation swap) {
+    return Objects.requireNonNull(state.substitute(swap, 0, FULL));
+  }
+
+  private Applied apply(Operation operation) throws UnknownCommand {
+    return state.apply(state.position() + 1, new ReplicatedEntry(0, operation).encode());
   }
 
   private static byte[] withElse(KvOp... steps) {

@@ -13,7 +13,6 @@ import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
-import dev.dcore.kernel.store.KvSwap;
 import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.StoreTransaction;
 import dev.dcore.kernel.store.WatchMessages;
@@ -163,10 +162,8 @@ final class CallAudit {
       AuditEntry entry, KvMutation.Txn txn, @Nullable KvAnswer answer, boolean hasSteps) {
     entry.operation("kv.txn");
     if (answer instanceof KvAnswer.Decided decided) {
-      // A swap whose write was refused can succeed as a mere comparison.
-      boolean onlyCompared = KvSwap.comparison(txn) != null && StoreCalls.onlyRead(decided);
       List<KvOp> writes =
-          (decided.succeeded() && !onlyCompared ? txn.then() : txn.otherwise())
+          (decided.succeeded() ? txn.then() : txn.otherwise())
               .stream().filter(KvMutation.class::isInstance).toList();
       writes.forEach(step -> describeStep(entry, step));
       if (writes.isEmpty() && !(hasSteps && decided.succeeded())) {

@@ -88,14 +88,10 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
     try {
       return write.kind() == Kind.EXECUTE
           && KvMessages.ANSWERS.decode(answer) instanceof KvAnswer.Decided decided
-          && onlyRead(decided);
+          && decided.answers().stream().allMatch(KvAnswer.Found.class::isInstance);
     } catch (MalformedFrame _) {
       return false;
     }
-  }
-
-  static boolean onlyRead(KvAnswer.Decided decided) {
-    return decided.answers().stream().allMatch(KvAnswer.Found.class::isInstance);
   }
 
   CompletableFuture<byte[]> submit(
@@ -166,12 +162,12 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
   /// Executes as much of a denied [KvSwap] as the caller may, before its later writes. That is the
   /// comparison, and also the write if it names a foreign lease that the key already has.
   ///
-  /// @throws DcoreException with the denial, for any other command
+  /// @throws DcoreException with the denial, unless the command is a swap that does not match or
+  ///   keeps its lease
   private CompletableFuture<KvAnswer> onDenied(
       KvMutation command, Refusal denial, CallRights rights) throws DcoreException {
     KvMutation.Txn comparison = KvSwap.comparison(command);
     if (comparison == null
-        || comparison.then().isEmpty()
         || !rights.refusal(comparison).isEmpty()
         || !(keys() instanceof GroupStore)) {
       throw new DcoreException(denial.code(), denial.sentence());
@@ -183,13 +179,13 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
         return CompletableFuture.completedFuture(compared);
       }
       List<KvCompare> unchanged =
-          ((KvAnswer.Found) match.answers().getFirst())
-              .items().stream()
-                  .map(item -> KvCompare.revisionIs(item.key(), item.revision()))
-                  .toList();
+          match.answers().stream()
+              .flatMap(read -> ((KvAnswer.Found) read).items().stream())
+              .map(item -> KvCompare.revisionIs(item.key(), item.revision()))
+              .toList();
       KvMutation byRevision = new KvMutation.Txn(unchanged, write, List.of());
-      if (!rights.refusal(byRevision).isEmpty()) {
-        return CompletableFuture.completedFuture(compared);
+      if (unchanged.isEmpty() || !rights.refusal(byRevision).isEmpty()) {
+        throw new DcoreException(denial.code(), denial.sentence());
       }
       KvAnswer written = await(() -> execute(byRevision));
       if (!(written instanceof KvAnswer.Decided decided) || decided.succeeded()) {

@@ -145,21 +145,22 @@ public final class StoredKeyValues extends KeyValues {
     }
 
     CompletableFuture<KvAnswer.Decided> execute() {
-      return decide(swap).exceptionallyCompose(this::onFailed).thenCompose(this::onDecided);
+      return transact(swap).exceptionallyCompose(this::onFailed).thenCompose(this::onDecided);
     }
 
-    /// Handles a refusal that came without a [comparison][KvSwap#comparison], as in an older or
-    /// external store. If the value differs, the caller gets a mismatch instead of the error.
+    /// An older or external store refuses a swap without [comparing][KvSwap#comparison] it. If the
+    /// value differs, the caller still gets a mismatch instead of the error.
     private CompletableFuture<KvAnswer.Decided> onFailed(Throwable failure) {
       ErrorCode code = ErrorCode.of(failure);
-      if (code == ErrorCode.STORE_FULL) {
-        // A store that accepts a swap which cannot match has refused this one because it matched.
-        return decide(new KvMutation.Txn(List.of(never(), never()), swap.then(), List.of()))
-            .handle((_, refused) -> refused == null)
+      if (code == ErrorCode.STORE_FULL || code == ErrorCode.PERMISSION_DENIED) {
+        // Only such a store also refuses a swap that cannot match.
+        return transact(new KvMutation.Txn(List.of(never(), never()), swap.then(), List.of()))
+            .handle((_, refused) -> refused != null && ErrorCode.of(refused) == code)
             .thenCompose(
-                matched -> matched ? CompletableFuture.failedFuture(failure) : read(failure, code));
+                mustRead ->
+                    mustRead ? read(failure, code) : CompletableFuture.failedFuture(failure));
       }
-      return code == ErrorCode.LIMIT_EXCEEDED || code == ErrorCode.PERMISSION_DENIED
+      return code == ErrorCode.LIMIT_EXCEEDED
           ? read(failure, code)
           : CompletableFuture.failedFuture(failure);
     }
@@ -198,9 +199,6 @@ public final class StoredKeyValues extends KeyValues {
       if (!(decided.answers().getFirst() instanceof KvAnswer.Found found && matches(found))) {
         return CompletableFuture.completedFuture(decided);
       }
-      if (decided.succeeded()) {
-        return failAsRefused(swap); // Only the comparison was executed.
-      }
       KvItem current = found.items().getFirst();
       long next = lease == KvSwap.KEPT_LEASE ? KvMachine.keeping(current.lease()) : lease;
       KvOp put = new KvOp.Put(key, value, next);
@@ -221,31 +219,7 @@ public final class StoredKeyValues extends KeyValues {
 
   @Override
   public CompletableFuture<KvAnswer.Decided> transact(KvMutation.Txn transaction) {
-    CompletableFuture<KvAnswer.Decided> answer = decide(transaction);
-    if (KvSwap.comparison(transaction) == null) {
-      return answer;
-    }
-    return answer.thenCompose(
-        decided ->
-            decided.succeeded()
-                    && decided.answers().stream().allMatch(KvAnswer.Found.class::isInstance)
-                ? failAsRefused(transaction)
-                : answer);
-  }
-
-  /// Unlike [#transact], reports success for a swap of which only the comparison was executed.
-  private CompletableFuture<KvAnswer.Decided> decide(KvMutation.Txn transaction) {
     return mutate(transaction, KvAnswer.Decided.class);
-  }
-
-  /// Fails with the reason why a swap's write was refused. The store repeats that reason for a
-  /// transaction that contains the write but never runs it, unless it has room again.
-  private CompletableFuture<KvAnswer.Decided> failAsRefused(KvMutation.Txn swap) {
-    return decide(new KvMutation.Txn(List.of(swap.compares().getLast()), swap.then(), List.of()))
-        .thenCompose(
-            _ ->
-                CompletableFuture.failedFuture(
-                    new GroupFailed(ErrorCode.STORE_FULL, "the store was full; try again")));
   }
 
   @Override

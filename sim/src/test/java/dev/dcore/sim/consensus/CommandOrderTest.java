@@ -45,18 +45,17 @@ final class CommandOrderTest {
   static final RaftConfig TIGHT =
       new RaftConfig(500_000_000, 100_000_000, 256 << 10, 16, 2 << 20, 1 << 20, 16L << 20);
 
-  private final SimulatedGroup group =
-      new SimulatedGroup(
-          5,
-          3,
-          3,
-          _ -> new KvMachine(StoreLimits.DEFAULT),
-          voters -> GroupConfig.of(voters).withRaft(TIGHT));
+  private SimulatedGroup group = groupWith(StoreLimits.DEFAULT);
 
   /// The revisions of the acknowledged writes, keyed by call number.
   private final SortedMap<Integer, Long> revisions = new TreeMap<>();
 
   private int calls;
+
+  private static SimulatedGroup groupWith(StoreLimits limits) {
+    return new SimulatedGroup(
+        5, 3, 3, _ -> new KvMachine(limits), voters -> GroupConfig.of(voters).withRaft(TIGHT));
+  }
 
   private void start() {
     group.startAll();
@@ -146,6 +145,23 @@ final class CommandOrderTest {
     assertInOrder(5);
     assertEquals(revisions.get(2), item().revision());
     assertEquals(granted.lease(), item().lease());
+  }
+
+  @Test
+  void aFullStoreWithAVoterMissingRefusesOnlyTheSwapThatMatches() {
+    group = groupWith(StoreLimits.DEFAULT.withStateBytes(20_000));
+    startWithAVoterMissing();
+    SimProcess at = group.leader();
+    group.put(at, "key", "old");
+
+    submit(at, PUT);
+    submit(at, KvSwap.of(KEY, Bytes.utf8("old"), new byte[20_000], 0));
+    submit(at, KvSwap.of(KEY, KEY, new byte[20_000], 0));
+    submit(at, KvOp.Delete.of(KEY));
+    group.runFor(1);
+
+    assertInOrder(3);
+    assertEquals(List.of(0, 1, 3), List.copyOf(revisions.keySet()));
   }
 
   @Test

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,10 +64,12 @@ final class RefusedWritesTest {
     var _ = keys.put(KEY, A);
     var mismatch = keys.compareAndSet(KEY, B, new byte[STORE_BYTES]);
     var match = keys.compareAndSet(KEY, A, new byte[STORE_BYTES]);
+    var raw = keys.store().execute(KvSwap.of(KEY, A, new byte[STORE_BYTES], 0));
     var later = keys.put(KEY, B);
 
     assertMismatch(mismatch.get(), later.get());
     assertRefused(ErrorCode.STORE_FULL, reason, match);
+    assertFails(ErrorCode.STORE_FULL, raw);
   }
 
   @Test
@@ -124,13 +127,17 @@ final class RefusedWritesTest {
     try (DcoreClient client = CallOrder.startWithClient(new SecuredAgents())) {
       KeyValues keys = client.keyValues().bytes();
       long foreignLease = keys.put(KEY, A).get().revision();
-      var tooLarge = KvSwap.of(KEY, A, new byte[StoreLimits.DEFAULT.valueBytesMax() + 1], 0);
+      byte[] tooLargeValue = new byte[StoreLimits.DEFAULT.valueBytesMax() + 1];
+      var tooLarge = KvSwap.of(KEY, A, tooLargeValue, 0);
       var denied = KvSwap.of(KEY, A, B, foreignLease);
       var withoutRead = new KvMutation.Txn(denied.compares(), denied.then(), List.of());
 
       assertRefused(ErrorCode.LIMIT_EXCEEDED, "the value has", keys.transact(tooLarge));
       assertRefused(ErrorCode.PERMISSION_DENIED, "lease", keys.transact(denied));
       assertRefused(ErrorCode.PERMISSION_DENIED, "lease", keys.transact(withoutRead));
+      assertFails(ErrorCode.LIMIT_EXCEEDED, keys.store().execute(tooLarge));
+      assertFails(ErrorCode.PERMISSION_DENIED, keys.store().execute(denied));
+      assertFalse(keys.compareAndSet(KEY, B, tooLargeValue).get().succeeded());
       assertTrue(keys.transact(KvSwap.of(KEY, A, B, 0)).get().succeeded());
     }
   }
@@ -192,6 +199,10 @@ final class RefusedWritesTest {
     assertFalse(swap.succeeded());
     assertArrayEquals(A, ((KvAnswer.Found) swap.answers().getFirst()).items().getFirst().value());
     assertTrue(swap.revision() < later.revision(), "a later write has overtaken it");
+  }
+
+  private static void assertFails(ErrorCode code, CompletableFuture<?> call) {
+    assertEquals(code, ErrorCode.of(assertThrows(ExecutionException.class, call::get)));
   }
 
   private static void assertRefused(ErrorCode code, String reason, CompletableFuture<?> call) {

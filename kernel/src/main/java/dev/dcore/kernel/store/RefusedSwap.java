@@ -1,0 +1,63 @@
+package dev.dcore.kernel.store;
+
+import dev.dcore.kernel.transport.MessageTable;
+import dev.dcore.kernel.transport.RecordCodec;
+import java.util.List;
+
+/// A command that the leader logs in place of a [KvSwap] that a full store has no room for. It
+/// decides, in the order of the caller's writes, whether the caller gets a mismatch or the refusal.
+/// It never succeeds.
+///
+/// @param comparison the swap's [comparison][KvSwap#comparison]
+/// @param reason the error message for a swap that matches
+record RefusedSwap(KvMutation.Txn comparison, String reason) {
+  /// The command version that introduced this command.
+  static final int VERSION = 7;
+
+  /// No other command of the key-value store may have this type.
+  private static final int TYPE = 125;
+
+  private static final MessageTable.Typed<RefusedSwap> COMMANDS =
+      new MessageTable.Builder<RefusedSwap>()
+          .add(
+              TYPE,
+              RefusedSwap.class,
+              RecordCodec.<RefusedSwap>of("refused swap")
+                  .record(1, KvMessages.TXN, RefusedSwap::comparison)
+                  .text(2, RefusedSwap::reason)
+                  .build(in -> new RefusedSwap(in.record(1, KvMessages.TXN), in.text(2))))
+          .typed();
+
+  RefusedSwap {
+    if (comparison.compares().size() != 1) {
+      throw new IllegalArgumentException("a refused swap must have one comparison");
+    }
+  }
+
+  boolean matches(StateReader state) {
+    return expected().holds(KvState.item(state, expected().key()));
+  }
+
+  /// Returns a command that answers like a swap that does not match, in every command version.
+  byte[] asMismatch() {
+    KvCompare never = KvSwap.never(expected().key(), new byte[0]);
+    return KvMessages.MUTATIONS.encode(
+        new KvMutation.Txn(List.of(never), List.of(), comparison.otherwise()));
+  }
+
+  private KvCompare expected() {
+    return comparison.compares().getFirst();
+  }
+
+  static boolean isIn(byte[] command) {
+    return command.length > 0 && command[0] == TYPE;
+  }
+
+  byte[] encode() {
+    return COMMANDS.encode(this);
+  }
+
+  static RefusedSwap decode(byte[] command) throws UnknownCommand {
+    return COMMANDS.decodeOrThrow(command, "a command", UnknownCommand::new);
+  }
+}
