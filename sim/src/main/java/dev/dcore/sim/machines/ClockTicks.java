@@ -3,7 +3,6 @@ package dev.dcore.sim.machines;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.runtime.Preemption;
-import dev.dcore.sim.tracing.Tracer;
 import java.time.temporal.ChronoField;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -62,9 +61,9 @@ final class ClockTicks {
     world
         .simulation()
         .observer()
-        .preempted(
+        .preemptedUntilTick(
             process.machine == null ? null : process.machine.process,
-            ShownText.of("preempts \"" + thread + "\" at " + location + Tracer.UNTIL_TICK));
+            ShownText.of("preempts \"" + thread + "\" at " + location + " until the clock ticks"));
     return TICK_NANOS - process.now().getLong(ChronoField.NANO_OF_SECOND) % TICK_NANOS;
   }
 

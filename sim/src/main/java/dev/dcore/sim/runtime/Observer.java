@@ -44,6 +44,11 @@ public interface Observer {
   ///   Stock.java:41 for …`
   default void preempted(@Nullable SimProcess process, String description) {}
 
+  /// Called when a thread is preempted between two reads of the clock, until the clock ticks.
+  default void preemptedUntilTick(@Nullable SimProcess process, String description) {
+    preempted(process, description);
+  }
+
   /// Called when a thread in a long loop yields to other threads. By default, this is reported like
   /// a preemption.
   default void interruptedLoop(@Nullable SimProcess process, String description) {
@@ -122,6 +127,12 @@ public interface Observer {
       public void preempted(@Nullable SimProcess process, String description) {
         first.preempted(process, description);
         second.preempted(process, description);
+      }
+
+      @Override
+      public void preemptedUntilTick(@Nullable SimProcess process, String description) {
+        first.preemptedUntilTick(process, description);
+        second.preemptedUntilTick(process, description);
       }
 
       @Override

@@ -53,11 +53,8 @@ public final class Carrier extends Thread {
   ///
   /// @param why a message that names the source line. It is empty if `thrown` explains the failure
   /// @param stacks the stack traces of stuck threads, or an empty string
-  public record Failure(String why, String stacks, @Nullable Throwable thrown) {
-    public boolean isDeadlock() {
-      return why.startsWith(Deadlocks.PREFIX);
-    }
-  }
+  public record Failure(
+      String why, String stacks, @Nullable Throwable thrown, boolean isDeadlock) {}
 
   private final Runnable events;
   private final Monitors monitors = new Monitors();
@@ -487,24 +484,28 @@ public final class Carrier extends Thread {
   }
 
   public void fail(String why, String stacks) {
-    fail(new Failure(why, stacks, null));
+    fail(new Failure(why, stacks, null, false));
   }
 
   public void fail(Throwable thrown) {
     if (thrown.equals(mayBeCaught)) {
       mayBeCaught = null;
     }
-    fail(new Failure("", "", thrown));
+    fail(new Failure("", "", thrown, false));
   }
 
   public void fail(String why, Throwable thrown) {
-    fail(new Failure(why, "", thrown));
+    fail(new Failure(why, "", thrown, false));
   }
 
   private void fail(Failure first) {
     if (!over) {
       failure.compareAndSet(null, first);
     }
+  }
+
+  void failWithDeadlock(String why, String stacks) {
+    fail(new Failure("deadlock: " + why, stacks, null, true));
   }
 
   public @Nullable Failure failure() {

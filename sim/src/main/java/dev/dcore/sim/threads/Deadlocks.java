@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// thread.
 @SuppressWarnings({"ReferenceEquality", "UnusedVariable"})
 final class Deadlocks {
-  static final String PREFIX = "deadlock: ";
-
   private static final Field OWNER =
       Privates.field(AbstractOwnableSynchronizer.class.getName(), "exclusiveOwnerThread");
 
@@ -167,7 +165,7 @@ final class Deadlocks {
     cycle
         .getFirst()
         .carrier
-        .fail(PREFIX + why.formatted(processes, lines), details.toString().strip());
+        .failWithDeadlock(why.formatted(processes, lines), details.toString().strip());
   }
 
   private static String sorted(Stream<String> words, String separator) {

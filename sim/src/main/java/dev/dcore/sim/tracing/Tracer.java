@@ -38,9 +38,6 @@ import org.jspecify.annotations.Nullable;
 /// All its work happens [outside the simulation][Carrier#really], where it draws no identity hash,
 /// reads no simulated clock, and is not preempted.
 public final class Tracer implements Observer, ThreadObserver {
-  /// Ends the description of a preemption between two reads of the clock.
-  public static final String UNTIL_TICK = " until the clock ticks";
-
   private final Carrier carrier;
   private final Simulation simulation;
   private final Spans spans;
@@ -245,6 +242,15 @@ public final class Tracer implements Observer, ThreadObserver {
 
   @Override
   public void preempted(@Nullable SimProcess process, String description) {
+    onPreempted("");
+  }
+
+  @Override
+  public void preemptedUntilTick(@Nullable SimProcess process, String description) {
+    onPreempted(" until the clock ticks");
+  }
+
+  private void onPreempted(String suffix) {
     onThread(
         () -> {
           Caller caller = callers.current();
@@ -253,7 +259,7 @@ public final class Tracer implements Observer, ThreadObserver {
           String text =
               "is preempted"
                   + (OwnFrames.callerOfHook().isEmpty() ? " inside a library" : "")
-                  + (description.endsWith(UNTIL_TICK) ? UNTIL_TICK : "");
+                  + suffix;
           preemptions.put(
               caller.lane().number(),
               spans.start(Kind.PREEMPTION, isIdle ? caller.within(null) : caller, text));

@@ -38,7 +38,8 @@ public enum Exemption {
   /// The nodes log through the class. It may hand its work to a thread outside the run.
   NODE_LOGGER,
 
-  /// Reports skip the class when they look for the user's line.
+  /// Reports skip the class when they look for the user's line. What it does counts as its caller's
+  /// work, so our own test libraries are listed here, and not with the product in `Stacks`.
   NOT_USER_CODE;
 
   /// One row of the table.
