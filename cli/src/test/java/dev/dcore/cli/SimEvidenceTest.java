@@ -104,6 +104,33 @@ final class SimEvidenceTest {
   }
 
   @Test
+  void faultsThatCannotAffectAProgramAreNoGap() throws IOException {
+    String source =
+        """
+        import dev.dcore.sim.program.Simulated;
+        class Idle {
+          static class Server {
+            void main() throws Exception { Thread.sleep(100_000); }
+          }
+          void main() throws Exception {
+            Simulated.machine("idle").start(Server.class);
+            Thread.sleep(60_000);
+          }
+        }
+        """;
+    String file = Files.writeString(directory.resolve("Idle.java"), source).toString();
+    String shard = sim("run", file, "--runs=20", "--json", "--shard=0/1").succeeded().out();
+    Path saved = Files.writeString(directory.resolve("shard.json"), shard);
+    for (String out : List.of(shard, sim("merge", saved.toString(), "--json").succeeded().out())) {
+      JsonObject result = JsonObject.parse(out);
+      String gaps = String.valueOf(result.get("unexplored"));
+      assertTrue(gaps.contains("slow-network"), gaps);
+      assertFalse(gaps.contains("disk") || gaps.contains("duplication"), gaps);
+      assertEquals(0, result.object("faults").number("disk-full"));
+    }
+  }
+
+  @Test
   void placesAndTransactionsOfShardsAddUp() throws IOException {
     Evidence merged = new Evidence();
     for (String struck : List.of("lost reply", "crash")) {

@@ -99,6 +99,11 @@ public final class RandomFaultFilter implements FaultSchedule.Filter {
     hidden.clear();
   }
 
+  /// Whether this kind of fault can affect any machine of the program.
+  public boolean canAffect(FaultKind kind) {
+    return simulation.processes().stream().anyMatch(each -> canAffect(kind, each.name()));
+  }
+
   /// Judges by what the program has done so far.
   private boolean canAffect(FaultKind kind, String victim) {
     return hasNodes()

@@ -1,5 +1,6 @@
 package dev.dcore.sim.evidence;
 
+import dev.dcore.sim.chaos.FaultKind;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,6 +16,7 @@ public final class Evidence {
   private final Map<Count, Long> counts = new TreeMap<>();
   private final Map<String, Boolean> reached = new LinkedHashMap<>();
   private final Map<String, Boolean> calls = new TreeMap<>();
+  private final Map<FaultKind, Boolean> relevantFaults = new TreeMap<>();
   private final NavigableMap<String, Map<String, Boolean>> places = new TreeMap<>();
 
   public void count(Count what, long times) {
@@ -31,6 +33,11 @@ public final class Evidence {
     calls.merge(kind, succeeded, Boolean::logicalOr);
   }
 
+  /// Records whether a run used what this kind of fault strikes, such as a disk.
+  public void fault(FaultKind kind, boolean isRelevant) {
+    relevantFaults.merge(kind, isRelevant, Boolean::logicalOr);
+  }
+
   /// Records that a fault can strike at a place in the program, and whether it has.
   public void place(String place, String fault, boolean struck) {
     places.computeIfAbsent(place, _ -> new TreeMap<>()).merge(fault, struck, Boolean::logicalOr);
@@ -43,6 +50,7 @@ public final class Evidence {
     other.counts.forEach(this::count);
     other.reached.forEach(this::sometimes);
     other.calls.forEach(this::call);
+    other.relevantFaults.forEach(this::fault);
     other.places.forEach(
         (place, faults) -> faults.forEach((fault, struck) -> place(place, fault, struck)));
   }
@@ -59,6 +67,11 @@ public final class Evidence {
   /// For each kind of call, whether one has succeeded.
   public Map<String, Boolean> calls() {
     return Collections.unmodifiableMap(calls);
+  }
+
+  /// For each kind of fault, whether it could have affected any run.
+  public Map<FaultKind, Boolean> relevantFaults() {
+    return Collections.unmodifiableMap(relevantFaults);
   }
 
   /// Whether all HTTP requests failed or, without any, all connections were refused.

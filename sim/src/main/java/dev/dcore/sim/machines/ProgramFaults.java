@@ -411,6 +411,12 @@ public final class ProgramFaults implements Observer {
     return effects.subtractIneffective(fired());
   }
 
+  /// Records which kinds of faults could have affected the program. Call it after the run has
+  /// ended.
+  public void recordRelevance(Evidence evidence) {
+    fired().keySet().forEach(kind -> evidence.fault(kind, filter.canAffect(kind)));
+  }
+
   /// Counts all injected faults, with or without effect. Unlike [#counts], it has no side effects.
   public Map<FaultKind, Integer> fired() {
     return Counts.sum(schedules.stream().map(FaultSchedule::fired));

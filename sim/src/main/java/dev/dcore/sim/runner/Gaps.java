@@ -46,7 +46,7 @@ public final class Gaps {
     if (totals.runs() == totals.skipped()
         || findings.failed() > 0
         || !expectsFaults()
-        || findings.faults().values().stream().anyMatch(times -> times > 0)) {
+        || anyFaultHadAnEffect()) {
       return Optional.empty();
     }
     if (findings.faults().isEmpty()) {
@@ -67,6 +67,10 @@ public final class Gaps {
             new Findings.Warning(
                 text,
                 findings.subject().faultsNamed() && totals.runs() >= MIN_RUNS_TO_REQUIRE_FAULT));
+  }
+
+  private boolean anyFaultHadAnEffect() {
+    return findings.faults().values().stream().anyMatch(times -> times > 0);
   }
 
   /// A test without machines is about threads. The command has `--faults none` to say so.
@@ -92,9 +96,10 @@ public final class Gaps {
     List<String> absent =
         findings.faults().entrySet().stream()
             .filter(each -> each.getValue() == 0)
+            .filter(each -> findings.evidence().relevantFaults().getOrDefault(each.getKey(), true))
             .map(each -> TargetPlan.faultName(each.getKey()))
             .toList();
-    if (absent.size() == findings.faults().size()) {
+    if (!anyFaultHadAnEffect()) {
       gaps.add("faults");
     } else if (findings.subject().faultsNamed() || absent.size() > FAULTS_LISTED) {
       gaps.add("other kinds of faults");

@@ -1,8 +1,10 @@
 package dev.dcore.cli.sim.reports;
 
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.evidence.Count;
 import dev.dcore.sim.evidence.Evidence;
+import dev.dcore.sim.runner.TargetPlan;
 import java.io.IOException;
 import java.util.function.BiConsumer;
 
@@ -15,7 +17,11 @@ public final class EvidenceJson {
     for (Count count : Count.values()) {
       json.put(count.field(), evidence.total(count));
     }
-    return json.with("calls", evidence.calls()).with("places", evidence.places());
+    JsonObject faults = new JsonObject();
+    evidence.relevantFaults().forEach((kind, is) -> faults.put(TargetPlan.faultName(kind), is));
+    return json.with("relevantFaults", faults)
+        .with("calls", evidence.calls())
+        .with("places", evidence.places());
   }
 
   /// A result of release 0.5 has only the situations that were reached.
@@ -28,6 +34,12 @@ public final class EvidenceJson {
         evidence.count(count, json.number(count.field()));
       }
       readFlags(json.object("calls"), evidence::call);
+      JsonObject faults = json.object("relevantFaults");
+      for (FaultKind kind : FaultKind.values()) {
+        if (faults.containsKey(TargetPlan.faultName(kind))) {
+          evidence.fault(kind, faults.flag(TargetPlan.faultName(kind)));
+        }
+      }
       JsonObject places = json.object("places");
       for (String place : places.keySet()) {
         readFlags(places.object(place), (fault, struck) -> evidence.place(place, fault, struck));
