@@ -20,8 +20,7 @@ import java.util.stream.Stream;
 /// mistake: what is wrong
 /// report:  the URL of the public report
 /// symptom: a regular expression to find in the failure or its stack traces
-/// seeds:   only if it misses the goal of 20, which the manual must say: how many a campaign needs
-/// found:   instead, if that number is unknown: how many of ten campaigns find it within 20
+/// found:   only if it misses the goal, which the manual must say: how many of ten campaigns fail
 ///
 ///  a line of context
 /// -a line to remove
@@ -33,7 +32,7 @@ import java.util.stream.Stream;
 /// @param fix the text of `NAME.fix`
 record Incident(String name, String fix) {
   /// What a team can afford for each commit.
-  private static final int SEEDS_GOAL = 20;
+  static final int SEEDS_PER_CAMPAIGN = 20;
 
   private static final int FOUND_OF_TEN_GOAL = 9;
 
@@ -51,10 +50,6 @@ record Incident(String name, String fix) {
 
   Path source() {
     return DIRECTORY.resolve(name + ".java");
-  }
-
-  int seedsPerCampaign() {
-    return fix.contains("\nseeds:") ? Integer.parseInt(field("seeds")) : SEEDS_GOAL;
   }
 
   int foundOfTen() {

@@ -96,7 +96,7 @@ class IncidentsTest {
 
   private static OptionalInt seedsToFailure(Incident incident, TargetPlan plan, long first) {
     Pattern symptom = Pattern.compile(incident.field("symptom"), Pattern.DOTALL);
-    for (int i = 0; i < incident.seedsPerCampaign(); i++) {
+    for (int i = 0; i < Incident.SEEDS_PER_CAMPAIGN; i++) {
       RunResult run = run(plan, first + i);
       if (!run.passed()) {
         String failure = describe(incident, run);

@@ -15,24 +15,24 @@ enum AimedFault {
   STALLED_REPLY(Family.STALL, 1),
   CRASH_BEFORE(Family.CRASH, 0.4),
   CRASH_AFTER(Family.CRASH, 1),
-  SERVER_CRASH_HALFWAY(Family.CRASH, 1),
+  SERVER_CRASH_HALFWAY(Family.CRASH, 2),
   SERVER_CRASH_AFTER(Family.CRASH, 0.5),
   /// Many programs halt after it. The others lose data only if the power fails too.
   FAILED_SYNC(Family.CRASH, 1),
   PAUSE_BEFORE(Family.ABSENCE, 1),
   PAUSE_AFTER(Family.ABSENCE, 1),
-  PARTITION(Family.ABSENCE, 0.5);
+  PARTITION(Family.ABSENCE, 0.3);
 
   /// Faults that cost a run about the same, and so share a budget.
   enum Family {
     /// The caller gets an error at once.
-    ERROR(Duration.ofMillis(700), 0.8, 0.3),
+    ERROR(Duration.ofMillis(700), 1, 0.5),
     /// Other calls overtake this one.
-    DELAY(Duration.ofSeconds(2), 0.3, 0),
+    DELAY(Duration.ofSeconds(2), 0.3, 0.08),
     /// The caller waits until its timeout.
     STALL(Duration.ofSeconds(2), 0.4, 0),
     /// A process restarts, which takes real processor time.
-    CRASH(Duration.ofSeconds(5), 0.8, 0.25),
+    CRASH(Duration.ofSeconds(5), 0.45, 0.2),
     /// A machine is away until its leases expire.
     ABSENCE(Duration.ofSeconds(8), 0.15, 0);
 
@@ -75,6 +75,16 @@ enum AimedFault {
       case SERVER_CRASH_HALFWAY -> List.of(FaultKind.CRASH);
       case PAUSE_BEFORE, PAUSE_AFTER -> List.of(FaultKind.PAUSE);
       case PARTITION -> List.of(FaultKind.PARTITION);
+    };
+  }
+
+  /// The probability that the fault also strikes the retry. A lost request matters most if the
+  /// retry fails too, and a lost reply if the retry succeeds.
+  double retryProbability() {
+    return switch (this) {
+      case LOST_REQUEST -> 0.7;
+      case LOST_REPLY -> 0.2;
+      default -> 0;
     };
   }
 

@@ -16,6 +16,7 @@ import static dev.dcore.sim.aim.AimedFault.STALLED_REPLY;
 
 import dev.dcore.sim.aim.Selection.Strike;
 import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultSchedule;
 import dev.dcore.sim.evidence.Evidence;
 import dev.dcore.sim.files.DiskUser;
@@ -117,11 +118,13 @@ public final class AimedFaults implements Exchange.Listener {
   /// Whether random outages should wait, because a machine that is down reaches no place. They do
   /// not if the user has asked for heavy faults. If the user has chosen the kinds, they wait only
   /// in eager seeds.
-  boolean haveHeadStart() {
+  boolean haveHeadStartOver(FaultKind kind) {
+    // A lookup announces a request, and comes before the first target is known.
+    boolean isLookup = kind == FaultKind.DNS_FAILURE || kind == FaultKind.SLOW_DNS;
     return injector != null
         && (faults.kinds().isEmpty() || isEager())
         && faults.strength() != FaultChoice.Strength.HEAVY
-        && selection.hasTargets()
+        && (selection.hasTargets() || (isLookup && faults.kinds().isEmpty()))
         && injector.hasHeadStart();
   }
 
@@ -267,7 +270,7 @@ public final class AimedFaults implements Exchange.Listener {
       boolean isRead = Places.isRead(detail);
       return switch (fault) {
         // What a caller has read goes stale while it waits, but a late read is still correct.
-        case LATE_REPLY, PAUSE_AFTER -> isRead ? 3 : 0.7;
+        case LATE_REPLY, PAUSE_AFTER -> isRead ? 5 : 0.7;
         case PAUSE_BEFORE -> isRead ? MINOR_IMPORTANCE : 1;
         // A late request matters most if another can overtake it.
         case LATE_REQUEST -> isRead ? MINOR_IMPORTANCE : place.isConcurrent ? 2 : 0.4;

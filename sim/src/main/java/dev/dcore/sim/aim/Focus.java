@@ -30,7 +30,7 @@ record Focus(boolean isEager, List<Family> families) {
           patient(ABSENCE, DELAY),
           patient(DELAY, ABSENCE),
           eager(CRASH, DELAY),
-          patient(ERROR, STALL),
+          eager(ERROR, STALL),
           patient(ABSENCE, ERROR),
           patient(DELAY, ABSENCE),
           patient(CRASH, STALL),

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// Injects the aimed faults of one period of faults, and heals them at its end.
@@ -25,7 +24,9 @@ final class Injector {
   /// A supervisor's quick restart. Random crashes provide the long outages.
   private static final Range DOWNTIME = new Range(300, 1_500);
 
-  private static final Range DELAY = new Range(700, 8_000);
+  /// TCP retransmits after 1.4, 3 or 6.2 seconds. After a longer delay, most callers have given up,
+  /// as they do when a reply stalls.
+  private static final Range DELAY = new Range(1_100, 4_000);
 
   /// In eager seeds, an absence outlasts common timeouts.
   private static final Range SHORT_ABSENCE = new Range(3_000, 12_000);
@@ -86,9 +87,10 @@ final class Injector {
         / Math.clamp((lastNanos - beginNanos) * 2.0 / 3, 1, (double) HEAD_START_NANOS_MAX);
   }
 
-  /// The head start does not end once a reply has stalled, because a restart would hide a hang.
+  /// The head start also covers each aimed fault. It does not end once a reply has stalled, because
+  /// a restart would hide a hang.
   boolean hasHeadStart() {
-    return hasStalled || headStartElapsed() < 1;
+    return hasStalled || isBusy() || headStartElapsed() < 1;
   }
 
   /// Whether an aimed fault is in progress. While one machine is away, the others must be free to
@@ -136,7 +138,8 @@ final class Injector {
   /// power, and always after a failed sync, whose damage the page cache would hide.
   void crash(Strike strike, SimProcess victim, boolean hasFiles) {
     List<FaultKind> kinds = enabledKinds(strike.fault());
-    boolean losesPower = hasFiles && kinds.size() > 1 && (hasFailedSync || draw(strike, "power").chance(0.6));
+    boolean losesPower =
+        hasFiles && kinds.size() > 1 && (hasFailedSync || draw(strike, "power").chance(0.6));
     delegate(strike, kinds.get(losesPower ? 1 : 0), victim, nanos(strike, DOWNTIME));
   }
 
@@ -179,19 +182,19 @@ final class Injector {
 
   /// Adds the place to a fault that the schedule reports, if that fault was aimed.
   Fault withPlace(Fault fault) {
-    return delegated == null ? fault : withPlace(delegated, fault);
+    return delegated == null
+        ? fault
+        : new Fault(
+            fault.victim(), fault.kind(), withPlace(delegated, fault.words()), fault.nanos());
   }
 
-  private static Fault withPlace(Strike strike, Fault fault) {
-    String words = strike.fault().moment() + " " + strike.place().name + ", " + fault.words();
-    return new Fault(fault.victim(), fault.kind(), words, fault.nanos());
+  private static String withPlace(Strike strike, String words) {
+    return strike.fault().moment() + " " + strike.place().name + ", " + words;
   }
 
   private void report(Strike strike, String victim, String words, long nanos) {
-    FaultKind kind = strike.fault().kinds().getFirst();
-    schedule.fired().merge(kind, 1, Integer::sum);
-    String label = kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');
-    simulation.observer().struck(withPlace(strike, new Fault(victim, label, words, nanos)));
+    schedule.recordFault(
+        victim, strike.fault().kinds().getFirst(), withPlace(strike, words), nanos);
   }
 
   private void repairAfter(long nanos, Runnable repair) {

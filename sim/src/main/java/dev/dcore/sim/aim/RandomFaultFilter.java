@@ -56,16 +56,18 @@ public final class RandomFaultFilter implements FaultSchedule.Filter {
   ///
   /// @param draws the draws of that fault
   public boolean skips(FaultKind kind, Choices draws) {
-    boolean givesWay =
+    double probability =
         switch (kind) {
-          case CRASH, POWER_LOSS, POWER_LOSS_OF_ALL, PAUSE, SUSPEND -> true;
-          case PARTITION, ONE_WAY_CUT, DEAF_OR_MUTE -> true;
-          // These can also hold the program up, so patient seeds do without them.
-          case LEAVE, DISK_STALLS, DISK_FAILURES, DISK_FULL -> !aimed.isEager();
-          case LOSS, DNS_FAILURE, SLOW_DNS, CONNECTION_RESET -> !aimed.isEager();
-          default -> false;
+          case CRASH, POWER_LOSS, POWER_LOSS_OF_ALL, PAUSE, SUSPEND -> 1;
+          case PARTITION, ONE_WAY_CUT, DEAF_OR_MUTE -> 1;
+          case CONNECTION_RESET, DNS_FAILURE, SLOW_DNS -> 1;
+          // These also stop the program, but no aimed fault takes their place.
+          case LEAVE, LOSS, DISK_STALLS, DISK_FAILURES, DISK_FULL -> aimed.isEager() ? 0.5 : 1;
+          default -> 0;
         };
-    return aimed.haveHeadStart() && !hasNodes() && draws.choice("skipped").chance(givesWay ? 1 : 0);
+    return aimed.haveHeadStartOver(kind)
+        && !hasNodes()
+        && draws.choice("skipped").chance(probability);
   }
 
   @Override

@@ -1,10 +1,7 @@
 package dev.dcore.sim.aim;
 
 import static dev.dcore.sim.aim.AimedFault.Family.ABSENCE;
-import static dev.dcore.sim.aim.AimedFault.Family.CRASH;
-import static dev.dcore.sim.aim.AimedFault.Family.DELAY;
 import static dev.dcore.sim.aim.AimedFault.Family.ERROR;
-import static dev.dcore.sim.aim.AimedFault.Family.STALL;
 
 import dev.dcore.kernel.base.Mix;
 import dev.dcore.sim.aim.AimedFault.Family;
@@ -34,17 +31,15 @@ final class Selection {
   /// When the first families of the focus begin, as fractions of the head start.
   private static final List<Double> STARTS = List.of(0.0, 0.55, 1.0);
 
-  /// For this fraction of the head start, a run is still learning the program's places.
-  private static final double QUIET_FRACTION = 0.25;
+  /// For this fraction of the head start, a run is still learning the program's places. Only eager
+  /// seeds serve their queues meanwhile, and in a hurry, because the workload may end soon.
+  private static final double EARLY_FRACTION = 0.25;
 
   /// A fraction of 2^64. Its multiples spread evenly, also if only every fifth is used.
   private static final long STEP = 0xB93E_4B8B_8CA8_7F37L;
 
   /// How many faults a family may be ahead of its rate. Half of them are reserved for first visits.
   private static final double BURST = 4;
-
-  /// The probability that an error also strikes the retry.
-  private static final double RETRY_PROBABILITY = 0.3;
 
   /// The probability that the foremost target is struck at a visit, unless it is very light. If it
   /// were 1, the same visit of a burst would be struck in every seed.
@@ -95,7 +90,7 @@ final class Selection {
       queue.targets.add(target);
       evidence.place(place.name, fault.toString(), false);
     }
-    boolean isDue = simulation.log().isRestricted() || isDue(target, fault.family, queue, period);
+    boolean isDue = simulation.log().isRestricted() || isDue(target, fault, queue, period);
     if (!target.strikes.chance(isDue ? 1 : 0)) {
       return null;
     }
@@ -106,21 +101,23 @@ final class Selection {
     return new Strike(place, fault, target.label + "-" + target.visits);
   }
 
-  private boolean isDue(Target target, Family family, Queue queue, Injector period) {
+  private boolean isDue(Target target, AimedFault fault, Queue queue, Injector period) {
+    Family family = fault.family;
     if (!hasBegun(family, period) || period.isBusy()) {
       return false;
     }
-    if (family == ERROR && target.isFirstRetry()) {
-      return target.random.chance(RETRY_PROBABILITY);
+    if (target.isFirstRetry()) {
+      return target.random.chance(fault.retryProbability());
     }
     double debt = (queue.refilledNanos - now()) / (family.interval.toNanos() * intensity());
     if (target.visits == 1) {
       return debt < BURST && quantile(target) < firstVisitChance(family, period) * target.weight;
     }
+    boolean isEarly = period.headStartElapsed() < EARLY_FRACTION;
     return debt < BURST / 2
-        && (focus.isEager() || period.headStartElapsed() >= QUIET_FRACTION)
+        && (focus.isEager() || !isEarly)
         && target.hasRecovered()
-        && queue.targets.stream().noneMatch(other -> target.yieldsTo(other, focus.isEager()))
+        && queue.targets.stream().noneMatch(other -> target.yieldsTo(other, isEarly))
         && target.random.chance(Math.min(VISIT_PROBABILITY, 2 * target.weight));
   }
 
@@ -152,15 +149,16 @@ final class Selection {
     return rank < STARTS.size() && period.headStartElapsed() >= STARTS.get(rank);
   }
 
-  /// Whether the family keeps its position in the focus: it has targets, or it is too early to tell.
-  /// The absence of a lone process comes last, because no other process can take over.
+  /// Whether the family keeps its position in the focus: it has targets, or it is too early to
+  /// tell. The absence of a lone process comes last, because no other process can take over.
   private boolean isPromising(Family family, Injector period) {
     if (simulation.processes().size() == 1) {
       return family != ABSENCE && queues.containsKey(family);
     }
     return queues.containsKey(family)
-        || (period.headStartElapsed() < QUIET_FRACTION
-            && Stream.of(AimedFault.values()).anyMatch(it -> it.family == family && period.allows(it)));
+        || (period.headStartElapsed() < EARLY_FRACTION
+            && Stream.of(AimedFault.values())
+                .anyMatch(it -> it.family == family && period.allows(it)));
   }
 
   private double intensity() {

@@ -13,6 +13,9 @@ final class Target {
 
   private static final long PATIENCE_NANOS_MAX = 12 * SECOND_NANOS;
 
+  /// After this many visits, a target in a hurry waits only for those that are visited as often.
+  private static final int HURRIED_VISITS = 5;
+
   final String label;
 
   /// Has one draw for each visit, which is a surprise if the fault strikes.
@@ -70,12 +73,11 @@ final class Target {
 
   /// Whether the current visit must be spared for a target that is ahead in the queue, and that the
   /// program will probably reach again.
-  ///
-  /// @param isEager whether to wait only for targets that are visited as often as this one
-  boolean yieldsTo(Target other, boolean isEager) {
+  boolean yieldsTo(Target other, boolean isHurried) {
+    boolean isPatient = !isHurried || visits <= HURRIED_VISITS;
     return other.position() < position()
         && (other.lastVisitNanos >= previousVisitNanos
-            || (!isEager && lastVisitNanos - other.lastVisitNanos < other.patienceNanos));
+            || (isPatient && lastVisitNanos - other.lastVisitNanos < other.patienceNanos));
   }
 
   /// As in stride scheduling, a strike moves a target back, and a light one farther.

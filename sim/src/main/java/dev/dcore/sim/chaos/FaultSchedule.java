@@ -482,7 +482,7 @@ public final class FaultSchedule {
   /// Counts a fault, and reports it to the observers.
   ///
   /// @param description a description without the duration; see [Fault]
-  private void recordFault(String victim, FaultKind kind, String description, long duration) {
+  public void recordFault(String victim, FaultKind kind, String description, long duration) {
     fired.merge(kind, 1, Integer::sum);
     Fault fault = fault(victim, kind, description, duration);
     if (filter == null) {

@@ -65,8 +65,8 @@ final class ClockTicks {
     return TICK_NANOS - process.now().getLong(ChronoField.NANO_OF_SECOND) % TICK_NANOS;
   }
 
-  /// A plain `main` has no JVM of its own, and may rely on exact virtual durations. Seeds that
-  /// do not aim have no ticks either, because ticks can hide a collision of timestamps.
+  /// A plain `main` has no JVM of its own, and may rely on exact virtual durations. Seeds that do
+  /// not aim have no ticks either, because ticks can hide a collision of timestamps.
   private boolean areEnabled() {
     return process.jvm != null
         && !disabled

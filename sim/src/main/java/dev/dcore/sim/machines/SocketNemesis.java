@@ -142,14 +142,15 @@ final class SocketNemesis {
   private void onSlot() {
     if (mayBegin(CONNECTION_RESET)) {
       for (Connection each : victims(CONNECTION_RESET, network.connections())) {
-        recordFault(CONNECTION_RESET, Fault.NETWORK, each + " is reset", 0);
+        schedule.recordFault(Fault.NETWORK, CONNECTION_RESET, each + " is reset", 0);
         each.reset();
       }
     }
     if (mayBegin(IDLE_DROP)) {
       List<Connection> idle = network.connections().stream().filter(this::isDroppable).toList();
       for (Connection each : victims(IDLE_DROP, idle)) {
-        recordFault(IDLE_DROP, Fault.NETWORK, each + " is idle, and is dropped silently", 0);
+        schedule.recordFault(
+            Fault.NETWORK, IDLE_DROP, each + " is idle, and is dropped silently", 0);
         each.discard();
         dropped.add(each);
       }
@@ -189,14 +190,16 @@ final class SocketNemesis {
     if (!mayBegin(CONNECTION_RESET)) {
       return false;
     }
-    if (skipsLeft < 0 && decidesToInject("reply") && !filter.skips(CONNECTION_RESET, draws("reply"))) {
+    if (skipsLeft < 0
+        && decidesToInject("reply")
+        && !filter.skips(CONNECTION_RESET, draws("reply"))) {
       Choices draws = draws("reply");
       skipsLeft = draws.choice("spared").below(1 + draws.choice("length").below(SKIPS_MAX + 1));
     }
     if (skipsLeft < 0 || skipsLeft-- > 0) {
       return false;
     }
-    recordFault(CONNECTION_RESET, Fault.NETWORK, describeLostReply(connection), 0);
+    schedule.recordFault(Fault.NETWORK, CONNECTION_RESET, describeLostReply(connection), 0);
     return true;
   }
 
@@ -214,9 +217,9 @@ final class SocketNemesis {
     if (!draws.choice("happens").chance(COMMIT_PROBABILITY / nth)) {
       return false;
     }
-    recordFault(
-        CONNECTION_RESET,
+    schedule.recordFault(
         Fault.NETWORK,
+        CONNECTION_RESET,
         connection + " is reset between a commit and its reply",
         0);
     return true;
@@ -237,7 +240,7 @@ final class SocketNemesis {
         long seconds = fails ? 0 : draws.choice("delay-seconds").between(1, LOOKUP_SECONDS_MAX);
         String description =
             fails ? " cannot look up names" : " needs " + seconds + " s per name lookup";
-        recordFault(kind, name, name + description, nanos);
+        schedule.recordFault(name, kind, name + description, nanos);
         network.names().begin(machine, new Outage(fails, seconds * SECOND_NANOS, now() + nanos));
         return;
       }
@@ -269,13 +272,6 @@ final class SocketNemesis {
 
   private long now() {
     return simulation.queue().nowNanos();
-  }
-
-  private void recordFault(FaultKind kind, String victim, String description, long nanos) {
-    schedule.fired().merge(kind, 1, Integer::sum);
-    simulation
-        .observer()
-        .struck(new Fault(victim, nameOf(kind).replace('-', ' '), description, nanos));
   }
 
   private static String nameOf(FaultKind kind) {

@@ -5,6 +5,7 @@ import static dev.dcore.sim.chaos.FaultKind.CRASH;
 import static dev.dcore.sim.chaos.FaultKind.DISK_FULL;
 import static dev.dcore.sim.chaos.FaultKind.REPLY_STALL;
 import static dev.dcore.sim.processes.Trials.say;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -88,6 +89,46 @@ final class AimedFaultsTest {
       }
     }
   }
+
+  /// Polls often, and now and then does a job of four steps. An error ends the job.
+  static final class Worker {
+    void main() throws InterruptedException {
+      for (int round = 0; ; round++) {
+        try {
+          for (String step : round % 4 == 0 ? STEPS : STEPS.subList(0, 1)) {
+            send(step);
+          }
+        } catch (IOException e) {
+          IO.println(e);
+        }
+        Thread.sleep(400);
+      }
+    }
+
+    private static void send(String command) throws IOException {
+      try (Socket socket = new Socket("echo", 80)) {
+        socket.setSoTimeout(2_000);
+        socket.getOutputStream().write((command + "\n").getBytes(US_ASCII));
+        var _ = socket.getInputStream().read();
+      }
+    }
+  }
+
+  static final class Echo {
+    void main() throws IOException {
+      ServerSocket server = new ServerSocket(80);
+      while (true) {
+        try (Socket socket = server.accept()) {
+          socket.setSoTimeout(400);
+          socket.getOutputStream().write(socket.getInputStream().readNBytes(5));
+        } catch (IOException e) {
+          IO.println(e);
+        }
+      }
+    }
+  }
+
+  private static final List<String> STEPS = List.of("POLL", "LOCK", "LOAD", "SAVE", "FREE");
 
   /// @param said what the processes have said, with `FAULT` at each fault
   /// @param aimed the surprises that are aimed faults
@@ -183,6 +224,7 @@ final class AimedFaultsTest {
             .orElseThrow();
 
     assertEquals(1, alone.faults.size());
+    alone.said.remove("healed"); // A pause may last until then.
     assertTrue(String.join("; ", alone.said).contains(expected), alone.said::toString);
   }
 
@@ -237,6 +279,30 @@ final class AimedFaultsTest {
             .filter(run -> run.faults.getFirst().words().startsWith("after client"))
             .count();
     assertTrue(seeds >= 8, seeds + " of 40");
+  }
+
+  @Test
+  void lateAndColdPlacesGetTheirShareOfFaultsThatHoldTheProgramUp() {
+    Simulated.Program jobs =
+        () -> {
+          Simulated.machine("echo").start(Echo.class);
+          Thread.sleep(100);
+          Simulated.machine("worker").start(Worker.class);
+          Thread.sleep(15_000);
+        };
+    List<Run> campaign =
+        LongStream.rangeClosed(1, 160)
+            .mapToObj(seed -> run(seed, FaultChoice.DRAWN, RunChoices.plain(), jobs))
+            .toList();
+
+    for (String fault : List.of("is paused", "is killed", "is delayed", "stalls")) {
+      List<Long> seedsByStep =
+          STEPS.stream()
+              .map(step -> campaign.stream().filter(run -> run.has(step + ".*" + fault)).count())
+              .toList();
+      assertTrue(
+          4 * Collections.min(seedsByStep) > Collections.max(seedsByStep), fault + seedsByStep);
+    }
   }
 
   @Test
