@@ -2,14 +2,14 @@
 //
 // finding: jgroups-raft-3
 // options: --faults crash
-// seed:    6
+// seed:    2
 // fails:   a write is applied twice
 // real:    RealRaft.java doubled
 // prints:  the counter is 20
 //
 // finding: jgroups-raft-4
 // options: --faults crash
-// seed:    2
+// seed:    9
 // fails:   a replica stays behind
 // real:    RealRaft.java ignored
 // prints:  b sees 3 members, and has first

@@ -2,7 +2,7 @@
 //
 // finding: ratis-1
 // options: --faults pause,partition
-// seed:    17
+// seed:    3
 // fails:   a read of n. lacks the write
 // real:    RealRatis.java stale
 // prints:  is acknowledged, but a later read returns

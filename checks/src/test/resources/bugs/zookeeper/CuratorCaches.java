@@ -2,7 +2,7 @@
 //
 // finding: curator-1
 // options: --faults partition
-// seed:    3
+// seed:    4
 // fails:   the cache differs from the server
 // real:    RealCurator.java cache
 // prints:  DELETED /s/parent/old and 0 more\s+cached: \[/s, /s/parent, /s/value]

@@ -79,8 +79,8 @@ final class Zoo {
     Simulated.heal();
   }
 
-  /// Fails the run unless the condition holds within a minute.
+  /// Fails the run unless the condition holds soon. After long partitions, TCP backs off for up to two minutes.
   static void await(String failure, Callable<Boolean> condition) throws Exception {
-    Simulated.await(failure, Duration.ofMinutes(1), condition);
+    Simulated.await(failure, Duration.ofMinutes(3), condition);
   }
 }
