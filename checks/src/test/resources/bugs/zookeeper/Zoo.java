@@ -79,7 +79,7 @@ final class Zoo {
     Simulated.heal();
   }
 
-  /// Fails the run unless the condition holds soon. After long partitions, TCP backs off for up to two minutes.
+  /// Fails the run unless the condition holds in time. TCP may back off for two minutes.
   static void await(String failure, Callable<Boolean> condition) throws Exception {
     Simulated.await(failure, Duration.ofMinutes(3), condition);
   }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - A seed begins with one [Family] of faults, and adds two later. Its [Focus] says which.
 /// - A family's [targets][Target] queue in a random order, and it waits for the foremost one. A hot
-///   or early place therefore gets no more faults than a cold or late one.
+///   or early place therefore cannot starve a cold or late one.
 /// - A first visit may jump the queue, because there may be no second.
 /// - Each family has a budget that refills with time, so that the program makes progress.
 ///

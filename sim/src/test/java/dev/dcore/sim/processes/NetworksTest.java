@@ -147,7 +147,7 @@ final class NetworksTest {
             tell.accept(fault.words());
           }
         };
-    for (long seed : List.of(2, 3, 4, 6, 7)) {
+    for (long seed : List.of(3, 6, 8, 11, 14)) {
       Trials.assertPassed(
           Simulated.attempt(
               new Trial(
