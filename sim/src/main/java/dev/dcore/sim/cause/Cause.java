@@ -128,9 +128,19 @@ public final class Cause {
           relevance.of(each) >= Relevance.SUSPECT && !each.repeats.getFirst().equals(each);
       if (rows.size() < ROWS_ENOUGH && (standsOut || Collections.disjoint(shown, each.repeats))) {
         shown.add(each);
-        rows.add(each, standsOut ? 1 : each.repeats.size() - each.repeats.indexOf(each));
+        shown.stream().filter(each.repeats::contains).forEach(it -> rows.add(it, timesOf(it)));
       }
     }
+  }
+
+  /// A poll stands for itself and its repeats, up to the next one that is shown.
+  private int timesOf(Activity poll) {
+    return 1
+        + (int)
+            poll.repeats.stream()
+                .skip(poll.repeats.indexOf(poll) + 1L)
+                .takeWhile(each -> !shown.contains(each))
+                .count();
   }
 
   private void showFaults() {

@@ -12,6 +12,7 @@ import dev.dcore.sim.spans.Span;
 import dev.dcore.sim.spans.Span.Kind;
 import dev.dcore.sim.spans.Spans;
 import dev.dcore.sim.spans.Words;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -138,6 +139,20 @@ final class CauseTest {
     spans.start(Kind.DEATH, Caller.on("main"), "the failure itself").finish();
 
     assertEquals(List.of(50), cause("never ready").rows().stream().map(Row::times).toList());
+  }
+
+  @Test
+  void aPollWithItsOwnRowIsCountedOnce() {
+    List<Span> polls = new ArrayList<>();
+    for (int i = 0; i < 50; i++) {
+      Request poll = new Request("GET /ready");
+      poll.replies();
+      polls.add(poll.client);
+    }
+
+    Cause cause = cause("never ready", polls.getFirst(), polls.get(20));
+
+    assertEquals(List.of(20, 30), cause.rows().stream().map(Row::times).toList());
   }
 
   @Test
