@@ -45,6 +45,9 @@ final class Selection {
   /// were 1, the same visit of a burst would be struck in every seed.
   private static final double VISIT_PROBABILITY = 0.8;
 
+  /// A lost reply shows a bug only if the retry succeeds, so other faults wait this long.
+  private static final long RETRY_NANOS = 200_000_000;
+
   /// A fault that strikes now.
   ///
   /// @param label names the draws for its details
@@ -64,6 +67,8 @@ final class Selection {
 
   /// Has the families that have had an opportunity to strike.
   private final Map<Family, Queue> queues = new EnumMap<>(Family.class);
+
+  private long retryEndNanos;
 
   Selection(Simulation simulation, Strength strength, Evidence evidence) {
     this.simulation = simulation;
@@ -94,6 +99,9 @@ final class Selection {
     if (!target.strikes.chance(isDue ? 1 : 0)) {
       return null;
     }
+    if (fault == AimedFault.LOST_REPLY) {
+      retryEndNanos = now() + RETRY_NANOS;
+    }
     target.onStrike();
     queue.targets.forEach(each -> each.quietVisits = 0);
     queue.refilledNanos = Math.max(now(), queue.refilledNanos) + fault.family.interval.toNanos();
@@ -108,6 +116,9 @@ final class Selection {
     }
     if (target.isFirstRetry()) {
       return target.random.chance(fault.retryProbability());
+    }
+    if (now() < retryEndNanos) {
+      return false;
     }
     double debt = (queue.refilledNanos - now()) / (family.interval.toNanos() * intensity());
     if (target.visits == 1) {

@@ -90,6 +90,18 @@ final class AimedFaultsTest {
     }
   }
 
+  /// Sends each request again at once, as after an error.
+  static final class RetryingClient {
+    void main() throws InterruptedException {
+      while (true) {
+        for (int attempt = 0; attempt < 2; attempt++) {
+          Client.call();
+        }
+        Thread.sleep(1_000);
+      }
+    }
+  }
+
   /// Polls often, and now and then does a job of four steps. An error ends the job.
   static final class Worker {
     void main() throws InterruptedException {
@@ -279,6 +291,29 @@ final class AimedFaultsTest {
             .filter(run -> run.faults.getFirst().words().startsWith("after client"))
             .count();
     assertTrue(seeds >= 8, seeds + " of 40");
+  }
+
+  @Test
+  void theRetryAfterALostReplyUsuallySucceeds() {
+    Simulated.Program retries =
+        () -> {
+          Simulated.machine("client").start(RetryingClient.class);
+          Thread.sleep(900);
+        };
+    String lostReply = "calling; applied; FAULT; Connection reset; calling";
+
+    List<String> stories =
+        LongStream.rangeClosed(1, 200)
+            .mapToObj(seed -> run(seed, FaultChoice.DRAWN, RunChoices.plain(), retries))
+            .map(run -> String.join("; ", run.said))
+            .filter(story -> story.startsWith(lostReply))
+            .toList();
+
+    long succeeded =
+        stories.stream()
+            .filter(story -> story.startsWith(lostReply + "; applied; head 1; body 2"))
+            .count();
+    assertTrue(3 * succeeded > 2L * stories.size(), succeeded + " of " + stories.size());
   }
 
   @Test
