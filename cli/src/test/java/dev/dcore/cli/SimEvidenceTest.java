@@ -124,9 +124,50 @@ final class SimEvidenceTest {
     for (String out : List.of(shard, sim("merge", saved.toString(), "--json").succeeded().out())) {
       JsonObject result = JsonObject.parse(out);
       String gaps = String.valueOf(result.get("unexplored"));
-      assertTrue(gaps.contains("slow-network"), gaps);
-      assertFalse(gaps.contains("disk") || gaps.contains("duplication"), gaps);
+      assertTrue(gaps.contains("weak memory"), gaps);
+      assertFalse(gaps.matches(".*(disk|duplication|network|dns|other kinds).*"), gaps);
       assertEquals(0, result.object("faults").number("disk-full"));
+    }
+  }
+
+  @Test
+  void faultsOfConnectionsAndLookupsThatNeverStruckAreRelevant() throws IOException {
+    String source =
+        """
+        import dev.dcore.sim.program.Simulated;
+        import java.net.*;
+        class Early {
+          static class Server {
+            void main() throws Exception {
+              try (ServerSocket server = new ServerSocket(80); Socket socket = server.accept()) {
+                socket.getOutputStream().write(socket.getInputStream().read());
+              }
+            }
+          }
+          static class Client {
+            void main() throws Exception {
+              try (Socket socket = new Socket("server", 80)) {
+                socket.getOutputStream().write(1);
+                socket.getInputStream().read();
+              }
+            }
+          }
+          void main() throws Exception {
+            Simulated.heal();
+            Simulated.machine("server").start(Server.class);
+            Thread.sleep(10_000);
+            Simulated.machine("client").start(Client.class);
+            Thread.sleep(10_000);
+          }
+        }
+        """;
+    String file = Files.writeString(directory.resolve("Early.java"), source).toString();
+
+    JsonObject result = JsonObject.parse(sim("run", file, "--runs=2", "--json").succeeded().out());
+
+    JsonObject relevant = result.object("evidence").object("relevantFaults");
+    for (String kind : List.of("connection-reset", "idle-drop", "reply-stall", "dns-failure")) {
+      assertTrue(relevant.flag(kind), kind);
     }
   }
 

@@ -103,6 +103,9 @@ public final class RandomFaultFilter implements FaultSchedule.Filter {
 
   /// Whether this kind of fault can affect any machine of the program.
   public boolean canAffect(FaultKind kind) {
+    if (kind == FaultKind.LOSS || kind == FaultKind.SLOW_NETWORK) {
+      return hasNodes() || network.carriesPackets();
+    }
     return simulation.processes().stream().anyMatch(each -> canAffect(kind, each.name()));
   }
 

@@ -70,6 +70,7 @@ public final class ProgramFaults implements Observer {
   /// The faults that the program requests explicitly, as opposed to random ones.
   private final ChosenFaults chosen;
 
+  private final Evidence evidence;
   private final AimedFaults aimed;
   private final RandomFaultFilter filter;
   private final List<FaultSchedule> schedules = new ArrayList<>();
@@ -102,6 +103,7 @@ public final class ProgramFaults implements Observer {
     this.faults = faults;
     this.machines = machines;
     this.network = network;
+    this.evidence = evidence;
     this.chosen = new ChosenFaults(simulation, network);
     this.aimed = new AimedFaults(simulation, faults, network, evidence);
     this.filter = new RandomFaultFilter(simulation, network, aimed, this::struck);
@@ -295,6 +297,12 @@ public final class ProgramFaults implements Observer {
   }
 
   private boolean losesReply(Connection connection) {
+    evidence.fault(FaultKind.CONNECTION_RESET, true);
+    if (network.isProcessMachine(connection.clientMachine())
+        && network.isProcessMachine(connection.serverMachine())) {
+      evidence.fault(FaultKind.IDLE_DROP, true);
+      evidence.fault(FaultKind.REPLY_STALL, true);
+    }
     return chosen.losesReply(connection)
         || (socketNemesis != null && socketNemesis.losesReply(connection));
   }
@@ -309,6 +317,8 @@ public final class ProgramFaults implements Observer {
   }
 
   private void beforeLookup(int machine) {
+    evidence.fault(FaultKind.DNS_FAILURE, true);
+    evidence.fault(FaultKind.SLOW_DNS, true);
     if (socketNemesis != null) {
       socketNemesis.beforeLookup(machine);
     }
@@ -413,7 +423,7 @@ public final class ProgramFaults implements Observer {
 
   /// Records which kinds of faults could have affected the program. Call it after the run has
   /// ended.
-  public void recordRelevance(Evidence evidence) {
+  public void recordRelevance() {
     fired().keySet().forEach(kind -> evidence.fault(kind, filter.canAffect(kind)));
   }
 

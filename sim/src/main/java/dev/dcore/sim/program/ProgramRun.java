@@ -97,7 +97,7 @@ final class ProgramRun {
     world.leftovers().report(Delegating.originOf(main));
     warn(world);
     warnings = world.warnings();
-    world.programFaults().recordRelevance(world.evidence());
+    world.programFaults().recordRelevance();
     simulation.observer().noted(new RunEnded(world.now(), world.evidence()));
     String message = simulation.named(failureMessage());
     String details = explain(world, message, collectFailureDetails(world));

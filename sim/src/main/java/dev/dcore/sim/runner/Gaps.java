@@ -1,6 +1,7 @@
 package dev.dcore.sim.runner;
 
 import dev.dcore.sim.campaign.Plural;
+import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.evidence.EvidenceText;
 import dev.dcore.sim.threads.races.Race;
 import dev.dcore.sim.threads.races.RaceOptions;
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
 /// What the runs of a campaign did not test.
 public final class Gaps {
   private static final int FAULTS_LISTED = 6;
+  private static final String OTHER_FAULTS = "other kinds of faults";
 
   /// A campaign with at least this many runs fails if the user passed `--faults` but no fault had
   /// an effect. With fewer runs, that could happen by chance.
@@ -86,6 +88,27 @@ public final class Gaps {
         .toList();
   }
 
+  private List<String> untriedFaults() {
+    if (!anyFaultHadAnEffect()) {
+      return List.of("faults");
+    }
+    if (findings.subject().faultsNamed()) {
+      return List.of(OTHER_FAULTS);
+    }
+    // A result of release 0.5 does not say which faults are relevant.
+    Map<FaultKind, Boolean> relevant = findings.evidence().relevantFaults();
+    List<String> names =
+        Stream.of(FaultKind.values())
+            .filter(kind -> relevant.getOrDefault(kind, findings.faults().containsKey(kind)))
+            .filter(kind -> findings.faults().getOrDefault(kind, 0) == 0)
+            .map(TargetPlan::faultName)
+            .toList();
+    if (names.size() > FAULTS_LISTED) {
+      return List.of(String.join(", ", names.subList(0, FAULTS_LISTED)), OTHER_FAULTS);
+    }
+    return names.isEmpty() ? List.of() : List.of(String.join(", ", names));
+  }
+
   /// Lists what the runs did not test, since a passing program may still have bugs there. The list
   /// is empty for a protocol.
   public List<String> unexplored() {
@@ -93,19 +116,7 @@ public final class Gaps {
     if (!findings.subject().isProgram()) {
       return gaps;
     }
-    List<String> absent =
-        findings.faults().entrySet().stream()
-            .filter(each -> each.getValue() == 0)
-            .filter(each -> findings.evidence().relevantFaults().getOrDefault(each.getKey(), true))
-            .map(each -> TargetPlan.faultName(each.getKey()))
-            .toList();
-    if (!anyFaultHadAnEffect()) {
-      gaps.add("faults");
-    } else if (findings.subject().faultsNamed() || absent.size() > FAULTS_LISTED) {
-      gaps.add("other kinds of faults");
-    } else if (!absent.isEmpty()) {
-      gaps.add(String.join(", ", absent));
-    }
+    gaps.addAll(untriedFaults());
     Dialect dialect = findings.subject().dialect();
     String dataRaces = RaceOptions.ofJvm().isOn() ? "data races in libraries" : "data races";
     switch (findings.subject().preemption()) {

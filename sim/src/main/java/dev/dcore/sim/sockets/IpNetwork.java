@@ -78,6 +78,7 @@ public final class IpNetwork {
   private Tap tap = (_, _, _, _, _, _) -> {};
   private Predicate<Connection> replyLoss = _ -> false;
   private Exchange.Listener requests = (_, _) -> Exchange.IGNORED;
+  private boolean carriesPackets;
   private boolean carriesDatagrams;
   private CallObserver calls = new CallObserver() {};
   private int nextEphemeralOffset;
@@ -155,6 +156,11 @@ public final class IpNetwork {
 
   Exchange.Listener requests() {
     return requests;
+  }
+
+  /// Whether any packet has been exposed to loss and delay.
+  public boolean carriesPackets() {
+    return carriesPackets;
   }
 
   /// Whether any datagram has been exposed to duplication and reordering.
@@ -295,6 +301,7 @@ public final class IpNetwork {
   }
 
   boolean loses(int from, int to) {
+    carriesPackets |= !isLocal(from, to);
     double probability = Math.max(links.profile().loss(), links.linkLoss(from, to));
     return !isLocal(from, to) && countIf(Fate.LOST, loss.chance(probability));
   }

@@ -121,7 +121,7 @@ public final class MergeCommand implements Callable<Integer> {
           } else {
             problems.add(
                 file
-                    + " is from another campaign: its source, class path, options or seeds differ");
+                    + " is from another campaign: its release, source, class path, options or seeds differ");
           }
         });
     List<ShardReport> shards = List.copyOf(selected.values());
