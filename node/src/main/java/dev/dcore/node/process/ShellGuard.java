@@ -24,10 +24,10 @@ final class ShellGuard {
       read -r living
       read -r instruction
       [[ $instruction != detach ]] || exit
-      # A background job sends USR1 when the grace period is over: either the third line arrives,
-      # or the input ends and the timeout elapses.
-      trap 'grace_over=1' USR1
-      { read -r || sleep "$2"; kill -USR1 $$; } <&0 &
+      # A background job exits when the grace period is over: either the third line arrives, or the
+      # input ends and the timeout elapses. The job is polled, because bash 5.2 loses a trap whose
+      # signal arrives while it parses a command substitution.
+      { read -r || sleep "$2"; } <&0 &
       timer=$!
 
       # Lists PID:PARENT:GROUP:STATE.
@@ -70,7 +70,8 @@ final class ShellGuard {
       while ((kills < 100)) && find_living; do
         waiting=''
         for pid in $signalled; do [[ $living != *" $pid "* ]] || waiting=1; done
-        if [[ $grace_over ]]; then
+        if [[ $grace_over ]] || ! kill -0 $timer; then
+          grace_over=1
           kill -KILL $living
           kills=$((kills + 1))
         elif [[ ! $waiting ]]; then
@@ -79,7 +80,7 @@ final class ShellGuard {
         fi
         sleep 0.05
       done
-      kill -KILL $timer
+      [[ $grace_over ]] || kill -KILL $timer
       """;
 
   private ShellGuard() {}

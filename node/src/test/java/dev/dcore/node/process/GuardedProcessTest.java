@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.Awaited;
 import java.io.IOException;
+import java.io.Writer;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,6 +74,22 @@ class GuardedProcessTest {
     assertEquals(128 + 9, command.stop(Duration.ZERO));
   }
 
+  /// Bash 5.2 loses a trap now and then, and no shell can trap a signal that it inherits as ignored.
+  @Test
+  void theGracePeriodEndsAlthoughNoSignalReachesTheGuard() throws Exception {
+    Process command = new ProcessBuilder("sh", "-c", "trap '' TERM; echo; exec sleep 20").start();
+    assertEquals('\n', command.getInputStream().read());
+    ProcessBuilder guard =
+        ShellGuard.builder(directory.toString(), Duration.ZERO, Processes.hasProc());
+    guard.command().addAll(0, List.of("sh", "-c", "trap '' USR1 USR2 ALRM; exec \"$@\"", "sh"));
+
+    try (Writer lines = guard.redirectError(Redirect.DISCARD).start().outputWriter()) {
+      lines.write(command.pid() + "\nstop\nkill\n");
+    }
+
+    assertEquals(128 + 9, command.waitFor());
+  }
+
   @Test
   void aDaemonOutlivesACommandThatIsDetached() throws Exception {
     String daemon = "echo started >$0; until [ -e $0.go ]; do sleep 0.05; done; echo lives >>$0";
@@ -95,7 +113,7 @@ class GuardedProcessTest {
     List<String> command = List.of("sh", "-c", script, said.toString(), argument);
     GuardedProcess started =
         GuardedProcess.start(
-            GuardedProcess.builder(command).redirectError(ProcessBuilder.Redirect.DISCARD),
+            GuardedProcess.builder(command).redirectError(Redirect.DISCARD),
             Duration.ZERO,
             system);
     assertTrue(Awaited.value(() -> !said().isEmpty(), begun -> begun));
