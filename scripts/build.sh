@@ -10,7 +10,9 @@ run_maven() {
   local jvm='-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+UseSerialGC --sun-misc-unsafe-memory-access=allow'
   # Huge pages save a tenth of the processor time. Where the system has none, the flag causes a warning.
   if grep -qs '\[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then
-    jvm+=' -XX:+UseTransparentHugePages -Ddcore.test.hugePages=-XX:+UseTransparentHugePages'
+    jvm+=' -XX:+UseTransparentHugePages'
+    # In MAVEN_OPTS, a property would not override that of pom.xml.
+    set -- -Ddcore.test.hugePages=-XX:+UseTransparentHugePages "$@"
   fi
   MAVEN_OPTS="$jvm ${MAVEN_OPTS:-}" mvn -B -ntp -Dstyle.color=never -f "$root/pom.xml" "$@" </dev/null 2>&1
 }

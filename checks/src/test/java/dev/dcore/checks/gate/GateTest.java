@@ -110,6 +110,17 @@ class GateTest {
   }
 
   @Test
+  void testsGetHugePagesWhereTheSystemGivesThemOnRequest() throws Exception {
+    Path mode = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
+
+    inLauncher("ensure_built cli");
+
+    assertEquals(
+        Files.exists(mode) && Files.readAllLines(mode).getFirst().contains("[madvise]"),
+        read("calls").contains("-Ddcore.test.hugePages=-XX:+UseTransparentHugePages"));
+  }
+
+  @Test
   void theModulesThatAKilledBuildWroteToAreBuiltAgain() throws Exception {
     inLauncher(
         """
