@@ -46,10 +46,6 @@ public abstract class FaultsContract {
   private static final int PROGRAMS = 3;
   private static final int DROPS = Soak.size("dcore.faults.drops", 1, 3);
 
-  /// Servers take seconds to detect an unresponsive leader, so a short run either freezes the
-  /// leader (0) or partitions it (1). A soak run does both.
-  private static final long SHARE = Soak.FRESH_SEED % 2;
-
   /// Shorter than an outage, so that sessions expire during outages.
   private static final Duration LEASE = Duration.ofSeconds(3);
 
@@ -185,20 +181,17 @@ public abstract class FaultsContract {
     awaitWork();
     links.heal();
 
-    if (Soak.ON || SHARE == 0) {
-      int frozen = leader(-1);
-      servers.get(frozen).freeze();
-      int _ = leader(frozen);
-      servers.get(frozen).resume();
-      awaitWork();
-    }
-    if (Soak.ON || SHARE == 1) {
-      int alone = leader(-1);
-      links.cutOff(alone);
-      int _ = leader(alone);
-      awaitWork();
-      links.heal();
-    }
+    int frozen = leader(-1);
+    servers.get(frozen).freeze();
+    int _ = leader(frozen);
+    servers.get(frozen).resume();
+    awaitWork();
+
+    int alone = leader(-1);
+    links.cutOff(alone);
+    int _ = leader(alone);
+    awaitWork();
+    links.heal();
 
     assertEquals(Guarantees.Durability.MAJORITY, own.guarantees().durability());
     for (ServerProcess each : servers) {
