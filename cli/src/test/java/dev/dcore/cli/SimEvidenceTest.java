@@ -169,6 +169,14 @@ final class SimEvidenceTest {
     for (String kind : List.of("connection-reset", "idle-drop", "reply-stall", "dns-failure")) {
       assertTrue(relevant.flag(kind), kind);
     }
+
+    // A run without any fault names no kinds, so this shard claims a crash.
+    String shard = sim("run", file, "--runs=2", "--json", "--shard=0/1").succeeded().out();
+    String crashed = shard.replaceFirst("\"faults\"[ :]*\\{[^}]*}", "\"faults\":{\"crash\":1}");
+    Path saved = Files.writeString(directory.resolve("shard.json"), crashed);
+    String out = sim("merge", saved.toString()).succeeded().out();
+    String gaps = "not explored: connection-reset, idle-drop, dns-failure, slow-dns, reply-stall;";
+    assertTrue(out.contains(gaps), out);
   }
 
   @Test

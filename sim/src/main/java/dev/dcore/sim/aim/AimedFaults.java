@@ -287,8 +287,7 @@ public final class AimedFaults implements Exchange.Listener {
       int server = connection.serverMachine();
       return switch (fault) {
         case LOST_REQUEST, LOST_REPLY -> true;
-        case LATE_REQUEST, LATE_REPLY, STALLED_REPLY, PARTITION ->
-            network.isProcessMachine(client) && network.isProcessMachine(server);
+        case LATE_REQUEST, LATE_REPLY, STALLED_REPLY, PARTITION -> connection.isBetweenProcesses();
         case CRASH_BEFORE, CRASH_AFTER, PAUSE_BEFORE, PAUSE_AFTER ->
             connection.isClientAlive() && canStrike(client, fault);
         case SERVER_CRASH_HALFWAY, SERVER_CRASH_AFTER -> canStrike(server, fault);

@@ -3,12 +3,16 @@ package dev.dcore.sim.aim;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultSchedule;
+import dev.dcore.sim.evidence.Evidence;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.sockets.Connection;
 import dev.dcore.sim.sockets.IpNetwork;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +29,9 @@ public final class RandomFaultFilter implements FaultSchedule.Filter {
   private final AimedFaults aimed;
   private final Consumer<Fault> onHidden;
   private final List<Hidden> hidden = new ArrayList<>();
+
+  /// The faults of connections and lookups that have had a chance to strike.
+  private final Set<FaultKind> socketFaults = EnumSet.noneOf(FaultKind.class);
 
   /// @param onHidden receives the faults that the simulation's observers do not
   public RandomFaultFilter(
@@ -101,8 +108,29 @@ public final class RandomFaultFilter implements FaultSchedule.Filter {
     hidden.clear();
   }
 
+  public void onReply(Connection connection) {
+    socketFaults.add(FaultKind.CONNECTION_RESET);
+    if (connection.isBetweenProcesses()) {
+      socketFaults.add(FaultKind.IDLE_DROP);
+      socketFaults.add(FaultKind.REPLY_STALL);
+    }
+  }
+
+  public void onLookup() {
+    socketFaults.add(FaultKind.DNS_FAILURE);
+    socketFaults.add(FaultKind.SLOW_DNS);
+  }
+
+  /// Records which kinds of faults could have affected the program.
+  ///
+  /// @param scheduled the kinds that the run's schedules know
+  public void recordRelevance(Set<FaultKind> scheduled, Evidence evidence) {
+    scheduled.forEach(kind -> evidence.fault(kind, canAffect(kind)));
+    socketFaults.forEach(kind -> evidence.fault(kind, true));
+  }
+
   /// Whether this kind of fault can affect any machine of the program.
-  public boolean canAffect(FaultKind kind) {
+  private boolean canAffect(FaultKind kind) {
     if (kind == FaultKind.LOSS || kind == FaultKind.SLOW_NETWORK) {
       return hasNodes() || network.carriesPackets();
     }

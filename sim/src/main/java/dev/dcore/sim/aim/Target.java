@@ -9,9 +9,9 @@ final class Target {
 
   /// How long other targets wait for this one, for each second in which it was visited. A step of
   /// the startup is soon forgotten, but regular work is awaited while the program is stuck.
-  private static final long PATIENCE_NANOS = 3 * SECOND_NANOS;
+  private static final long AWAITED_NANOS = 3 * SECOND_NANOS;
 
-  private static final long PATIENCE_NANOS_MAX = 12 * SECOND_NANOS;
+  private static final long AWAITED_NANOS_MAX = 12 * SECOND_NANOS;
 
   /// After this many visits, a target in a hurry waits only for those that are visited as often.
   private static final int HURRIED_VISITS = 5;
@@ -36,7 +36,7 @@ final class Target {
   private long lastStruckVisit;
   private long lastVisitNanos;
   private long previousVisitNanos;
-  private long patienceNanos;
+  private long awaitedNanos;
 
   Target(Simulation simulation, Place place, AimedFault fault) {
     label = place.id + "/" + fault.toString().replace(' ', '-');
@@ -47,7 +47,7 @@ final class Target {
 
   void onVisit(long nowNanos, double newWeight) {
     if (visits == 0 || nowNanos / SECOND_NANOS > lastVisitNanos / SECOND_NANOS) {
-      patienceNanos = Math.min(patienceNanos + PATIENCE_NANOS, PATIENCE_NANOS_MAX);
+      awaitedNanos = Math.min(awaitedNanos + AWAITED_NANOS, AWAITED_NANOS_MAX);
     }
     previousVisitNanos = lastVisitNanos;
     lastVisitNanos = nowNanos;
@@ -74,10 +74,10 @@ final class Target {
   /// Whether the current visit must be spared for a target that is ahead in the queue, and that the
   /// program will probably reach again.
   boolean yieldsTo(Target other, boolean isHurried) {
-    boolean isPatient = !isHurried || visits <= HURRIED_VISITS;
+    boolean mayWait = !isHurried || visits <= HURRIED_VISITS;
     return other.position() < position()
         && (other.lastVisitNanos >= previousVisitNanos
-            || (isPatient && lastVisitNanos - other.lastVisitNanos < other.patienceNanos));
+            || (mayWait && lastVisitNanos - other.lastVisitNanos < other.awaitedNanos));
   }
 
   /// As in stride scheduling, a strike moves a target back, and a light one farther.

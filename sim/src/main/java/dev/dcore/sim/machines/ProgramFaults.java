@@ -297,12 +297,7 @@ public final class ProgramFaults implements Observer {
   }
 
   private boolean losesReply(Connection connection) {
-    evidence.fault(FaultKind.CONNECTION_RESET, true);
-    if (network.isProcessMachine(connection.clientMachine())
-        && network.isProcessMachine(connection.serverMachine())) {
-      evidence.fault(FaultKind.IDLE_DROP, true);
-      evidence.fault(FaultKind.REPLY_STALL, true);
-    }
+    filter.onReply(connection);
     return chosen.losesReply(connection)
         || (socketNemesis != null && socketNemesis.losesReply(connection));
   }
@@ -317,8 +312,7 @@ public final class ProgramFaults implements Observer {
   }
 
   private void beforeLookup(int machine) {
-    evidence.fault(FaultKind.DNS_FAILURE, true);
-    evidence.fault(FaultKind.SLOW_DNS, true);
+    filter.onLookup();
     if (socketNemesis != null) {
       socketNemesis.beforeLookup(machine);
     }
@@ -424,7 +418,7 @@ public final class ProgramFaults implements Observer {
   /// Records which kinds of faults could have affected the program. Call it after the run has
   /// ended.
   public void recordRelevance() {
-    fired().keySet().forEach(kind -> evidence.fault(kind, filter.canAffect(kind)));
+    filter.recordRelevance(fired().keySet(), evidence);
   }
 
   /// Counts all injected faults, with or without effect. Unlike [#counts], it has no side effects.

@@ -56,6 +56,12 @@ public final class Connection {
     return server.owner.machine();
   }
 
+  /// Whether both ends are on [process machines][IpNetwork#isProcessMachine].
+  public boolean isBetweenProcesses() {
+    IpNetwork network = client.owner.network();
+    return network.isProcessMachine(clientMachine()) && network.isProcessMachine(serverMachine());
+  }
+
   public String serverHost() {
     return server.owner.host().name;
   }
