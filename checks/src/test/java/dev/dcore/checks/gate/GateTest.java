@@ -113,7 +113,7 @@ class GateTest {
   void testsGetHugePagesWhereTheSystemGivesThemOnRequest() throws Exception {
     Path mode = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
 
-    inLauncher("ensure_built cli");
+    inLauncher("ensure_built cli\n");
 
     assertEquals(
         Files.exists(mode) && Files.readAllLines(mode).getFirst().contains("[madvise]"),
