@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.QuotaMachine;
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
@@ -62,7 +63,7 @@ class AlertsIT {
   /// cluster or a fault that it lacks. `AlertChecksTest` fires them with synthetic samples.
   private static final Pattern BY_SAMPLES =
       Pattern.compile(
-          "Dcore(MixedVersions|TwoStores|BackupOverdue|(Certificate|Authority|Crdt)\\w+)");
+          "Dcore(MixedVersions|TwoStores|BackupOverdue|(Certificate|Credential|Authority|Crdt)\\w+)");
 
   /// In total, the writers exceed the 10,000 entries by which a replica may lag.
   private static final int WRITERS = 32;
@@ -112,10 +113,11 @@ class AlertsIT {
     // The disk of this machine may really be filling up.
     String firing = "ALERTS{alertstate='firing',alertname!='" + Alert.DISK_FILLS.title() + "'}";
     assertEquals(Set.of(), prometheus.labels("alertname", firing));
-    expect(LONE, Alert.NOT_JOINED, Alert.NOT_READY);
+    expect(LONE, Alert.NOT_JOINED, Alert.NOT_READY, Alert.GOSSIP_CUT_OFF);
     if (mounted) {
       fillSmallDisk();
     }
+    fillQuotas();
     cutOffAndLeaveBehind(followers.get(0));
     try (ScheduledExecutorService load = Executors.newScheduledThreadPool(2)) {
       slowDisks(load, followers.get(1), followers.get(2));
@@ -158,7 +160,14 @@ class AlertsIT {
     started.push(seed);
     Path home = smallDisk.resolve(LONE);
     String join = "--join=127.0.0.1:" + seed.getLocalPort();
-    Dcore.Running agent = dcore.start("agent", "--name", LONE, "--data-dir", "" + home, join);
+    Dcore.Running agent =
+        dcore.start(
+            "agent",
+            "--name=" + LONE,
+            "--data-dir=" + home,
+            "--coordinator=gossip",
+            "--crdt-replicas=3",
+            join);
     started.push(() -> agent.process().destroyForcibly().waitFor());
     Dcore.await("it listens", PATIENCE, () -> Files.exists(home.resolve(AgentFacts.FILE)));
     return AdminClient.of(AgentFacts.read(home).orElseThrow(), home);
@@ -168,6 +177,15 @@ class AlertsIT {
     long free = Files.getFileStore(smallDisk).getUsableSpace();
     Files.write(smallDisk.resolve("filler"), new byte[(int) free - (4 << 20)]);
     expect(LONE, Alert.DISK_FILLS);
+  }
+
+  /// Fills one quota, and four fifths of the table of quotas.
+  private void fillQuotas() throws IOException {
+    put("team/0/key", 1_000);
+    for (int i = 0; i < QuotaMachine.QUOTAS_MAX * 4 / 5; i++) {
+      leader.send("PUT", "/v1/quota", new byte[0], "prefix", "team/" + i + "/", "bytes", "1000");
+    }
+    expect(leader.name(), Alert.QUOTA_FULL, Alert.TABLE_FILLS);
   }
 
   private void cutOffAndLeaveBehind(String follower) throws Exception {
