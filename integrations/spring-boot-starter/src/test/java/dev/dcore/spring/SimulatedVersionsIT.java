@@ -27,7 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// `DeploymentsTest` and `WorkersTest` are the short forms.
 @Tag("slow")
 @Tag("soak")
-@Tag("soak-only")
 class SimulatedVersionsIT {
   private static final Path CHECKOUT = OutsideProject.checkout();
   private static final String STARTER = "integrations/spring-boot-starter/src/";
@@ -54,8 +53,8 @@ class SimulatedVersionsIT {
   enum Mutant {
     REPLICATED_VALUE_DROPS_UNKNOWN_FIELDS(
         "node/src/main/java/dev/dcore/node/crdt/TypedValues.java",
-        "UnknownFields.carry(read, written, reencoding())",
-        "UnknownFields.carry(List.of(), written, reencoding())",
+        "UnknownFields.carry(oldValues, encoded, reencoding())",
+        "UnknownFields.carry(List.of(), encoded, reencoding())",
         "an account has lost its coupon"),
     SETTING_DROPS_UNKNOWN_FIELDS(
         "node/src/main/java/dev/dcore/node/configuration/SettingValues.java",
@@ -69,8 +68,9 @@ class SimulatedVersionsIT {
         "two instances lead"),
     NEW_LEADER_SKIPS_THE_TICK_THAT_WAS_DUE(
         STARTER + "main/java/dev/dcore/spring/ScheduledJob.java",
-        "resumed = open;",
-        "resumed = open; if (schedule instanceof Schedule.Cron) { pending = false; return; }",
+        "historyReadInTerm = open;",
+        "historyReadInTerm = open;"
+            + " if (schedule instanceof Schedule.Cron) { pending = false; return; }",
         "no instance runs the tick");
 
     final String source;
@@ -90,6 +90,7 @@ class SimulatedVersionsIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"MIXED", "HEAVY"})
+  @Tag("soak-only")
   void noFieldJobSettingOrTickIsLost(String faults) throws Exception {
     long seed = Soak.FRESH_SEED;
 
@@ -98,13 +99,19 @@ class SimulatedVersionsIT {
         .isEqualTo("seed " + seed + " passes");
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void aMutantMatchesTheSources(Mutant mutant) throws Exception {
+    assertThat(Files.readString(CHECKOUT.resolve(mutant.source))).containsOnlyOnce(mutant.code);
+  }
+
   /// The rollout exposes these bugs even without faults, so no particular seed is needed.
   @ParameterizedTest
   @EnumSource
+  @Tag("soak-only")
   void aMutantIsFound(Mutant mutant) throws Exception {
     Path original = CHECKOUT.resolve(mutant.source);
     String source = Files.readString(original);
-    assertThat(source).as("the mutant's code").containsOnlyOnce(mutant.code);
     Path mutated = classes.resolve(original.getFileName());
     compile(Files.writeString(mutated, source.replace(mutant.code, mutant.replacement)));
 
