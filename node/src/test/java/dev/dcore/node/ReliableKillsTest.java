@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 class ReliableKillsTest {
   /// The number of kills before the last round, which kills both processes.
-  private static final int KILLS = Soak.size("dcore.kills", 0, 100);
+  private static final int KILLS = Soak.size("dcore.kills", 2, 100);
 
   @TempDir private Path directory;
 

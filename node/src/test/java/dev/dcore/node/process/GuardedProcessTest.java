@@ -74,7 +74,8 @@ class GuardedProcessTest {
     assertEquals(128 + 9, command.stop(Duration.ZERO));
   }
 
-  /// Bash 5.2 loses a trap now and then, and no shell can trap a signal that it inherits as ignored.
+  /// Bash 5.2 loses a trap now and then, and no shell can trap a signal that it inherits as
+  /// ignored.
   @Test
   void theGracePeriodEndsAlthoughNoSignalReachesTheGuard() throws Exception {
     Process command = new ProcessBuilder("sh", "-c", "trap '' TERM; echo; exec sleep 20").start();
@@ -113,9 +114,7 @@ class GuardedProcessTest {
     List<String> command = List.of("sh", "-c", script, said.toString(), argument);
     GuardedProcess started =
         GuardedProcess.start(
-            GuardedProcess.builder(command).redirectError(Redirect.DISCARD),
-            Duration.ZERO,
-            system);
+            GuardedProcess.builder(command).redirectError(Redirect.DISCARD), Duration.ZERO, system);
     assertTrue(Awaited.value(() -> !said().isEmpty(), begun -> begun));
     return started;
   }

@@ -1,11 +1,13 @@
 package dev.dcore.sim.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.consensus.RaftConfig;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
@@ -49,6 +51,8 @@ final class CommandOrderTest {
 
   /// The revisions of the acknowledged writes, keyed by call number.
   private final SortedMap<Integer, Long> revisions = new TreeMap<>();
+
+  private final SortedMap<Integer, Outcome> outcomes = new TreeMap<>();
 
   private int calls;
 
@@ -162,6 +166,10 @@ final class CommandOrderTest {
 
     assertInOrder(3);
     assertEquals(List.of(0, 1, 3), List.copyOf(revisions.keySet()));
+    KvAnswer mismatch = answerOf(assertInstanceOf(Outcome.Ok.class, outcomes.get(1)));
+    assertFalse(assertInstanceOf(KvAnswer.Decided.class, mismatch).succeeded());
+    assertEquals(
+        ErrorCode.STORE_FULL, assertInstanceOf(Outcome.Rejected.class, outcomes.get(2)).code());
   }
 
   @Test
@@ -268,11 +276,16 @@ final class CommandOrderTest {
     at.ask(
         ticket -> new Command.Submit(ticket, command, TIMEOUT_NANOS),
         delivery -> {
-          if (((Delivery.Completed) delivery).outcome() instanceof Outcome.Ok(byte[] body)) {
-            var answer = KvMessages.ANSWERS.decodeOrThrow(body, "it", IllegalStateException::new);
-            revisions.put(call, answer.revision());
+          Outcome outcome = ((Delivery.Completed) delivery).outcome();
+          outcomes.put(call, outcome);
+          if (outcome instanceof Outcome.Ok ok) {
+            revisions.put(call, answerOf(ok).revision());
           }
         });
+  }
+
+  private static KvAnswer answerOf(Outcome.Ok outcome) {
+    return KvMessages.ANSWERS.decodeOrThrow(outcome.body(), "it", IllegalStateException::new);
   }
 
   private void assertInOrder(int acknowledged) {
