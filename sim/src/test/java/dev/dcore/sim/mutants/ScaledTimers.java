@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.dcore.kernel.testing.ProjectRoot;
+import dev.dcore.sim.product.Year;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -54,7 +55,7 @@ final class ScaledTimers {
           new Constant("kernel/memory/MemoryBudget", "4 * MIB, 48 * MIB", "MIB / 8, 48 * MIB"),
           // These evict by count instead of age. They must fill in the first month, or they would
           // look like leaks. A table that refuses entries when it is full does not belong here.
-          cap("kernel/store/ReplicatedState", " RETAINED_POSITIONS =", 50),
+          cap("kernel/store/ReplicatedState", " RETAINED_POSITIONS =", Year.RETAINED_POSITIONS),
           cap("kernel/persistence/state/JournalSummary", " MARKS_MAX =", 32),
           cap("kernel/persistence/state/JournalSummary", " GROUP_MARKS =", 8),
           cap("kernel/leaderless/Enrolment", " SURPLUS_MAX =", 8),

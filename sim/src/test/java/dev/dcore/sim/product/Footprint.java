@@ -52,6 +52,7 @@ final class Footprint {
         "idle bytes/s", "all", (network.counters().bytes() - sentBytes) / IDLE.toSeconds());
     footprint.add("member list", "longest", fleet.longestList());
     footprint.addStore(agent.node());
+    replaceHistory(agent.node());
     footprint.addMachine("agent", agent);
     footprint.addMachine("veteran", veteran);
     return footprint;
@@ -67,6 +68,14 @@ final class Footprint {
                 .replaceAll("(?s)(?<=.)[^a-zA-Z/].*", "");
         add("store", kind, each.key().length + each.value().length);
       }
+    }
+  }
+
+  /// A checkpoint includes the latest changes, whatever their age. Those of the workloads differ
+  /// tenfold in size, so every measurement replaces them with the same ones.
+  private static void replaceHistory(Node node) throws Exception {
+    for (int i = 0; i < Year.RETAINED_POSITIONS; i++) {
+      node.keyValues().put("measured", "history");
     }
   }
 

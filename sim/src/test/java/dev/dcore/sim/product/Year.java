@@ -35,6 +35,9 @@ public final class Year {
   /// How long the store keeps its history.
   static final Duration HISTORY = Duration.ofSeconds(5);
 
+  /// How many of the latest changes the store keeps even after that time.
+  public static final int RETAINED_POSITIONS = 50;
+
   private static final int AGENTS = 3;
   private static final int INSTANCES = 2;
 
