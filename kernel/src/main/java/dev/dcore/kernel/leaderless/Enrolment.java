@@ -431,6 +431,26 @@ final class Enrolment {
     }
   }
 
+  /// Warns if a peer's side has retired writers without knowing of this member, for example because
+  /// it had forgotten the member that enrolled this one. Updates that this member holds may then be
+  /// lost, although their writers have counted them as sent.
+  ///
+  /// Call it before adopting the peer's cutoff, which a retirement's participants already have.
+  void warnIfOverlooked(VersionVector theirs) {
+    long cutoff = Math.max(replica.epochMin(), FIRST_EPOCH);
+    if (theirs.floors().stream().allMatch(floor -> floor.epoch() <= cutoff)) {
+      return;
+    }
+    List<Sibling> entry = replica.get(Roster.key(self.name())).siblings();
+    if (!entry.isEmpty()
+        && entry.stream().noneMatch(each -> theirs.covers(each.dot()))
+        && replica.seen().dots().stream()
+            .map(Dot::writer)
+            .anyMatch(writer -> writer.epoch() >= cutoff && theirs.retired(writer))) {
+      host.trace(new LeaderlessTrace.ForgottenWhileAway());
+    }
+  }
+
   private static boolean wasRemoved(byte[] value, List<Sibling> oldSiblings, Row row) {
     List<Dot> remainingDots = row.entry().dots();
     return oldSiblings.stream()

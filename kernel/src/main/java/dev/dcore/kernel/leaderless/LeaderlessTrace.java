@@ -30,8 +30,8 @@ public sealed interface LeaderlessTrace extends TraceRecord {
   /// The member was removed from the roster.
   record ReplicaForgotten(String member) implements LeaderlessTrace, Notable {}
 
-  /// This member has learned that it was removed from the roster while it was unreachable. Its
-  /// writers may have been retired since then. If so, any of its updates that had not reached the
+  /// This member has learned that it was missing from the others' roster while it was unreachable.
+  /// Writers may have been retired since then. If so, any of their updates that had not reached the
   /// remaining replicas may be lost.
   record ForgottenWhileAway() implements LeaderlessTrace, Warning {}
 

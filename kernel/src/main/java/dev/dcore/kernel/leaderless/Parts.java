@@ -212,6 +212,7 @@ final class Parts {
   }
 
   private void onPeerMessage(NodeId from, Envelope envelope) {
+    enrolment.warnIfOverlooked(envelope.seen());
     replica.closeWritersBefore(envelope.epochMin());
     localWriter.onEnvelope(envelope);
     enrolment.onPeerMessage(from, envelope.seen());

@@ -53,6 +53,11 @@ class CrdtScenarioTest {
   }
 
   @Test
+  void aDiscardAmongMembersThatTheOtherSideNeverKnewIsReported() {
+    assertEquals(List.of(), run(467_001_802, 2, true).violations());
+  }
+
+  @Test
   void concurrentFoldsOfACounterMayStay() {
     assertEquals(List.of(), run(200_480, 3, true).violations());
   }

@@ -247,6 +247,32 @@ class RetirementTest {
   }
 
   @Test
+  void aMemberThatOnlyAForgottenOneKnewIsWarnedOfTheRetirement() {
+    Trio trio = Trio.enrolled(HASTY);
+    trio.isolate(trio.n3);
+    trio.put(trio.n3, "shared", "1");
+    trio.n3.kill();
+    trio.await("n3 is forgotten", () -> trio.ask(trio.n1, new Questions.Forget("n3")).ok());
+    trio.retireAllWriters();
+
+    trio.n1.pause();
+    trio.n2.pause();
+    trio.start(trio.n3);
+    SimProcess n4 = trio.cluster.simulation().add("simulated", "n4", List.of("n3", "n1"));
+    n4.services(List.of(host -> new Leaderless(host, HASTY)));
+    trio.start(n4);
+    trio.await("n4 enrols", () -> CrdtCluster.roster(trio.status(n4)).contains("n4"));
+    trio.await("n4 has the update", () -> !trio.values(n4, "shared").isEmpty());
+    trio.n3.kill();
+    trio.n1.resume();
+    trio.n2.resume();
+
+    trio.await(
+        "n4 is warned", () -> trio.cluster.lately().toString().contains("n4 forgotten-while-away"));
+    trio.await("the update is lost", () -> trio.values(n4, "shared").isEmpty());
+  }
+
+  @Test
   void aDirectoryThatStartsUnderAnotherNameReplacesItsEntry() {
     Trio trio = Trio.enrolled(HASTY);
     trio.n3.kill();
