@@ -68,8 +68,8 @@ class SimulatedVersionsIT {
         "two instances lead"),
     NEW_LEADER_SKIPS_THE_TICK_THAT_WAS_DUE(
         STARTER + "main/java/dev/dcore/spring/ScheduledJob.java",
-        "historyReadInTerm = open;",
-        "historyReadInTerm = open;"
+        "historyReadInTerm = currentTerm;",
+        "historyReadInTerm = currentTerm;"
             + " if (schedule instanceof Schedule.Cron) { pending = false; return; }",
         "no instance runs the tick");
 
