@@ -159,16 +159,18 @@ final class Succession {
   ///
   /// The voters are omitted on a new learner, which has no state yet. Its era's position is still
   /// 0, so any restored store would look later. If that store also shared a voter with the
-  /// learner's group, the learner would wrongly conclude that it had been superseded.
+  /// learner's group, the learner would wrongly conclude that it had been superseded. A log that
+  /// begins at index 1 proves that position right, even if none of it has been applied.
   private StoreEra ownEra() {
     StateView view = state.replicated().latest();
     long group = identity.group();
     boolean hasState = state.position() > 0;
+    boolean knowsEra = hasState || (driver.raft().boundary() == 0 && driver.raft().lastIndex() > 0);
     return new StoreEra(
         group,
         Lineage.of(view, group),
         state.replicated().reader().era(),
-        hasState ? driver.raft().configuration().voters() : List.of(),
+        knowsEra ? driver.raft().configuration().voters() : List.of(),
         Lineage.formerVoters(view),
         GroupOrigin.UNKNOWN,
         hasState);

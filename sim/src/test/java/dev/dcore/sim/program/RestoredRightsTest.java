@@ -134,6 +134,23 @@ final class RestoredRightsTest {
   }
 
   @Test
+  void aLearnerThatHasOnlyItsLogFollowsARestoreFromAnotherInstallation() throws Exception {
+    start("a");
+    addUsersAndBackUp();
+    stop();
+    start("b", "learner");
+    nodes.remove("learner").close();
+    stop();
+    // This file is never synced. Without it, the learner applies nothing when it starts.
+    Files.delete(root.resolve("learner/committed"));
+
+    restore("b");
+    start("b", "learner");
+
+    assertEquals("false [leaver:1[], root:1[root]]", accounts("learner"));
+  }
+
+  @Test
   void aNewInstallationGetsTheBackupsOtherUsersUnlessItMayHaveDeletedThem() throws Exception {
     start("a");
     change("a", addRole("app"), addUser("app", utf8("1")), grantRole("app", "app"));
