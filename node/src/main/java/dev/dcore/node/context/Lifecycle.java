@@ -8,7 +8,6 @@ import dev.dcore.node.Subscription;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -63,7 +62,7 @@ public final class Lifecycle {
 
   private void awaitBooted() throws NodeFailed, InterruptedException {
     try {
-      context.router.booted().get(BOOT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      LocalWait.get(context.router.booted(), BOOT_TIMEOUT);
     } catch (ExecutionException e) {
       throw NodeFailed.of(e);
     } catch (TimeoutException _) {

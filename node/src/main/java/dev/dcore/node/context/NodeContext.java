@@ -172,8 +172,7 @@ public final class NodeContext {
   public List<Member> members() {
     if (!orderlyStop().isHalted()) {
       try {
-        Delivery answer =
-            command(Command.ListMembers::new).get(ANSWER_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+        Delivery answer = LocalWait.get(command(Command.ListMembers::new), ANSWER_TIMEOUT);
         lastMembers = ((Delivery.Members) answer).members();
       } catch (ExecutionException e) {
         if (!loop.isStopped()) {
