@@ -7,6 +7,9 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -52,6 +55,7 @@ public final class LoopThread implements Loop {
   private final boolean epoll = Epoll.isAvailable() && !ON_NIO.isBound();
   private volatile Consumer<Throwable> failureListener = _ -> {};
   private volatile boolean stopping;
+  private volatile boolean accepting;
 
   private LoopThread(String name) {
     ThreadFactory threads = new DefaultThreadFactory("dcore-loop-" + name, true);
@@ -167,7 +171,9 @@ public final class LoopThread implements Loop {
   @Override
   public void stop() {
     stopping = true;
-    var _ = loop.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS);
+    if (!accepting) {
+      var _ = loop.shutdownGracefully(0, STOP_SECONDS_MAX, TimeUnit.SECONDS);
+    }
   }
 
   /// Like [#stop], but waits until the sockets are closed. Must not be called on the loop.
@@ -211,7 +217,30 @@ public final class LoopThread implements Loop {
         .option(ChannelOption.SO_REUSEADDR, true)
         .option(ChannelOption.AUTO_READ, false)
         .childOption(ChannelOption.ALLOCATOR, allocator)
+        .handler(new AcceptGate())
         .childHandler(preparing(accepted));
+  }
+
+  /// Keeps new connections from a loop that is shutting down, for which Netty would log a stack
+  /// trace. A [#stop] during a registration takes effect after it.
+  @ChannelHandler.Sharable
+  private final class AcceptGate extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object connection) {
+      accepting = true;
+      try {
+        if (stopping) {
+          ((Channel) connection).unsafe().closeForcibly();
+        } else {
+          context.fireChannelRead(connection);
+        }
+      } finally {
+        accepting = false;
+        if (stopping) {
+          stop();
+        }
+      }
+    }
   }
 
   /// Closes a listening socket, and runs a task once the OS refuses new connections. With NIO the

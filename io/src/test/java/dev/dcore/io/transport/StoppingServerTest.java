@@ -1,0 +1,50 @@
+package dev.dcore.io.transport;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.Test;
+
+final class StoppingServerTest {
+  private final LoopThread thread = LoopThread.start("stopping");
+
+  private final class StopOnAccept extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object connection) {
+      thread.stop();
+      context.fireChannelRead(connection);
+    }
+  }
+
+  @Test
+  void aConnectionThatArrivesDuringTheStopIsClosedWithoutAWarning() throws Exception {
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    // Netty uses the JDK's logging, because these tests have no provider for SLF4J.
+    Logger log = Logger.getLogger(ServerBootstrap.class.getName());
+    log.setFilter(record -> !thread.inLoop() || warnings.add(record.getMessage()));
+    try (Socket client = new Socket()) {
+      ServerBootstrap bootstrap = thread.server(Sockets.ALLOCATOR, _ -> {});
+      Channel server = LoopThread.bound(bootstrap.bind(InetAddress.getLoopbackAddress(), 0));
+      server.pipeline().addFirst(new StopOnAccept());
+      client.connect(server.localAddress());
+
+      server.config().setAutoRead(true);
+
+      assertEquals(-1, client.getInputStream().read());
+      assertTrue(thread.awaitStopped());
+      assertEquals(List.of(), warnings);
+    } finally {
+      log.setFilter(null);
+      thread.stopAndWait();
+    }
+  }
+}
