@@ -58,6 +58,11 @@ final class Incarnation {
     return Deployment.EMBEDDED.contains(name);
   }
 
+  /// Whether the operator leaves this node running during every restore.
+  boolean outlivesRestores() {
+    return isEmbedded() || name.startsWith(Deployment.THIN_PREFIX);
+  }
+
   Node node() {
     return Objects.requireNonNull(node, "the node has not started");
   }

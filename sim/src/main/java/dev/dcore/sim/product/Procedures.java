@@ -35,10 +35,6 @@ import org.jspecify.annotations.Nullable;
 /// *Agents* are the servers that the operator manages and restores from backups. *Embedded members*
 /// are application processes that hold a replica of their own. They keep running during a restore.
 final class Procedures {
-  /// The heap size that simulated nodes see. The store's quota is an eighth of the heap, so a small
-  /// heap makes the store quick to fill.
-  static final long HEAP_BYTES = 4 << 20;
-
   private static final Operator.Pace PACE =
       new Operator.Pace(Duration.ofSeconds(2), 0.6, "slot-", "kind");
 
@@ -310,7 +306,7 @@ final class Procedures {
   private List<String> nodesToStop(boolean newDisks) {
     return newDisks
         ? deployment.incarnations().stream()
-            .filter(it -> !it.isEmbedded() && !it.name.startsWith(Deployment.THIN_PREFIX))
+            .filter(it -> !it.outlivesRestores())
             .map(it -> it.name)
             .toList()
         : deployment.replicas();

@@ -37,6 +37,16 @@ final class ProductRun {
   /// No call to a node should block this long.
   private static final Duration WAIT_LIMIT = Duration.ofMinutes(5);
 
+  /// The heap that nodes see in a short run of a small cluster. The store's quota is an eighth of
+  /// it, so the operator can fill the store quickly.
+  private static final long HEAP_BYTES = 4 << 20;
+
+  /// How long the nodes together can work without filling a store of that size.
+  private static final long WORK_SECONDS_PER_HEAP = 200;
+
+  /// The operator could not fill the store of a larger heap.
+  private static final int HEAP_FACTOR_MAX = 100;
+
   private enum Feature {
     LOCKS(Locks::new),
     PERMITS(Permits::new),
@@ -150,7 +160,7 @@ final class ProductRun {
   }
 
   void run() throws IOException, InterruptedException {
-    World.current().memory(Procedures.HEAP_BYTES);
+    World.current().memory(heapBytes());
     World.current().waitLimit(WAIT_LIMIT);
     boolean managesVoters = random.chance(0.3);
     List<Procedure> chosen = selectProcedures();
@@ -190,6 +200,14 @@ final class ProductRun {
                   return List.of();
                 })
             .run(period, () -> block(() -> operate(operator)));
+  }
+
+  /// The workloads keep their receipts and messages, so more work needs a larger store.
+  private long heapBytes() {
+    Duration time = Duration.ofNanos(Math.max(settings.faultNanos(), settings.runNanos()));
+    long workSeconds = time.toSeconds() * Math.max(members, settings.nodes());
+    return HEAP_BYTES
+        * Math.clamp(Math.ceilDiv(workSeconds, WORK_SECONDS_PER_HEAP), 1, HEAP_FACTOR_MAX);
   }
 
   private void beginRandomFaults() {

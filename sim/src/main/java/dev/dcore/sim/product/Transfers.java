@@ -144,10 +144,9 @@ final class Transfers implements FeatureWorkload {
   }
 
   /// Counts a rollback of a watcher, and returns whether it is allowed. Each restore from a backup
-  /// may cause one rollback, but only on a replica that is embedded in an application. All other
-  /// replicas are stopped during a restore.
+  /// may cause one rollback, but only on a node that keeps running through it.
   private boolean tryExcuseRollback(Incarnation incarnation) {
-    return incarnation.isEmbedded()
+    return incarnation.outlivesRestores()
         && rollbacks.merge(incarnation.name, 1, Integer::sum) <= runState.restores();
   }
 

@@ -19,7 +19,15 @@ final class SuccessionMutantsTest extends ScenarioMutantsTest {
               REPLICA + "Lineage.java",
               "store.annotate(ReplicatedState.systemKey(RECORD), Bytes.ofLong(lineage));",
               "",
-              2));
+              2),
+          new Mutant(
+              "rolls-a-watcher-back-without-a-restore",
+              "node/src/main/java/dev/dcore/node/store/TextWatch.java",
+              "ready.add(new KeyChange.Snapshot(listing.keys()));",
+              "ready.add(new KeyChange.Snapshot(listing.keys()));"
+                  + " ready.add(new KeyChange.Snapshot(new TreeMap<>()));"
+                  + " ready.add(new KeyChange.Snapshot(listing.keys()));",
+              1));
 
   SuccessionMutantsTest() {
     super(MUTANTS, ProductRestoresRun.class);
