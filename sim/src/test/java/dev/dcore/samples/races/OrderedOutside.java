@@ -106,8 +106,8 @@ public final class OrderedOutside extends Sample {
   }
 
   public void store() throws Exception {
-    Simulated.heal();
     LocalCluster cluster = LocalCluster.start(1);
+    cluster.heal();
     var keys = cluster.nodes().getFirst().keyValues();
     handOver(() -> keys.put("signal", ""), until(() -> keys.get("signal").isPresent()));
   }

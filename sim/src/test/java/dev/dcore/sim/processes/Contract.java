@@ -49,7 +49,9 @@ abstract class Contract {
     int line =
         StackWalker.getInstance()
             .walk(
-                all -> all.filter(it -> it.getClassName().equals(getClass().getName())).findFirst())
+                all ->
+                    all.filter(it -> it.getClassName().startsWith(getClass().getName()))
+                        .findFirst())
             .orElseThrow()
             .getLineNumber();
     seen.add("line " + line + ": " + result);

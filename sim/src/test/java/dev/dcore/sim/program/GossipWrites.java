@@ -186,7 +186,7 @@ final class GossipWrites {
       SortedMap<String, String> listed = node.keyValues().list("key/");
       Catalogue catalogue = node.services();
       for (var each : keys.entrySet()) {
-        boolean visible = cluster.sharedKeys || each.getKey().startsWith("key/" + member);
+        boolean visible = cluster.sharedKeys || each.getKey().startsWith("key/" + member + "-");
         if (visible && listed.containsKey(each.getKey()) != each.getValue()) {
           return node.name() + (each.getValue() ? " lacks " : " still has ") + each.getKey();
         }
