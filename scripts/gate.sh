@@ -171,8 +171,8 @@ soak_parts() {
     stage "part $part"
     classes=()
     [[ $part == chosen ]] || classes=("-Dtest=$(classes_of "$part" Test)" "-Dit.test=$(classes_of "$part" IT)")
-    # A thousand nodes in one JVM hold a million member records and certificates.
-    [[ $part != thousand ]] || classes+=(-Ddcore.test.heap=6g)
+    # These parts simulate a thousand nodes, or several large clusters at once, in one JVM.
+    [[ $part != thousand && $part != scale ]] || classes+=(-Ddcore.test.heap=6g)
     test_step "$part" '(soak | dcore-seeds) & !real-time' ${classes[@]+"${classes[@]}"} || status=1
     test_step "$part-real-time" '(soak | dcore-seeds) & real-time' -Ddcore.test.classes=same_thread ${classes[@]+"${classes[@]}"} \
       || status=1
