@@ -64,7 +64,7 @@ public final class TypedSpan {
     long previousUnit = Long.MAX_VALUE;
     Matcher part = PART.matcher(text);
     int end = 0;
-    while (part.find() && part.start() == end) {
+    while (part.region(end, text.length()).lookingAt()) {
       long unit = unitMillis(part.group(2));
       if (unit >= previousUnit) {
         return Optional.empty();
