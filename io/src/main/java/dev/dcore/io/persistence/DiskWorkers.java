@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -141,8 +142,8 @@ final class DiskWorkers {
   }
 
   /// Waits for all threads to exit, and returns false if the wait times out.
-  boolean awaitClosed(Duration timeout) throws InterruptedException {
-    long nanos = timeout.toNanos();
+  boolean awaitClosed(long timeout, TimeUnit unit) throws InterruptedException {
+    long nanos = unit.toNanos(timeout);
     lock.lock();
     try {
       while (workers > 0) {

@@ -1,6 +1,7 @@
 package dev.dcore.io.persistence;
 
 import dev.dcore.io.persistence.DiskWorkers.Kind;
+import dev.dcore.io.retry.LocalWait;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.Disk;
@@ -242,7 +243,7 @@ public final class FileDisk implements Disk {
   ///
   /// @return false if the wait timed out, as it does when the disk has stalled
   public boolean awaitClosed(Duration timeout) throws InterruptedException {
-    return workers.awaitClosed(timeout);
+    return LocalWait.await(workers::awaitClosed, timeout);
   }
 
   /// Syncs a directory, so that its entries survive a power loss. This does nothing on Windows,

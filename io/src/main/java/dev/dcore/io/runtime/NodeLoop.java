@@ -6,6 +6,7 @@ import dev.dcore.io.persistence.DirectoryLock;
 import dev.dcore.io.platform.ClientMemory;
 import dev.dcore.io.platform.NodeDisk;
 import dev.dcore.io.platform.Platform;
+import dev.dcore.io.retry.LocalWait;
 import dev.dcore.io.retry.Uninterruptibly;
 import dev.dcore.io.transport.Loop;
 import dev.dcore.io.transport.Mismatch;
@@ -52,7 +53,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -665,7 +665,7 @@ public final class NodeLoop implements AutoCloseable {
         Uninterruptibly.await(
             () ->
                 thread.awaitStopped()
-                    && closed.await(CLOSE_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                    && LocalWait.await(closed::await, CLOSE_WAIT)
                     && disk.awaitClosed(CLOSE_WAIT));
     if (!released) {
       LOG.warn(

@@ -1,6 +1,7 @@
 package dev.dcore.io.runtime;
 
 import dev.dcore.io.persistence.FileDisk;
+import dev.dcore.io.retry.LocalWait;
 import dev.dcore.io.retry.Uninterruptibly;
 import dev.dcore.kernel.persistence.DiskEvent;
 import java.io.IOException;
@@ -26,7 +27,7 @@ final class OfflineDisk {
 
   /// Waits for the next completion.
   DiskEvent next() throws IOException, InterruptedException {
-    DiskEvent event = events.poll(STALL_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    DiskEvent event = LocalWait.poll(events::poll, STALL_TIMEOUT);
     if (event == null) {
       throw new IOException("the disk does not respond");
     }

@@ -1,5 +1,6 @@
 package dev.dcore.io.transport;
 
+import dev.dcore.io.retry.LocalWait;
 import dev.dcore.io.retry.Uninterruptibly;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -31,6 +32,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
@@ -184,7 +186,7 @@ public final class LoopThread implements Loop {
 
   @Override
   public boolean awaitStopped() throws InterruptedException {
-    return loop.awaitTermination(STOP_SECONDS_MAX + 1, TimeUnit.SECONDS);
+    return LocalWait.await(loop::awaitTermination, Duration.ofSeconds(STOP_SECONDS_MAX + 1));
   }
 
   /// Returns a bootstrap for a UDP socket on this loop. It reads nothing until auto-read is

@@ -1,5 +1,6 @@
 package dev.dcore.node.chaos;
 
+import dev.dcore.io.retry.LocalWait;
 import dev.dcore.io.runtime.Faults;
 import dev.dcore.kernel.chaos.Fault;
 import dev.dcore.kernel.chaos.Majority;
@@ -28,7 +29,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -166,12 +166,7 @@ public final class ChaosFeature implements Feature, Served {
 
   private static List<NodeId> voters(Group group) throws InterruptedException {
     try {
-      return group
-          .status()
-          .get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-          .raft()
-          .configuration()
-          .all();
+      return LocalWait.get(group.status(), RESPONSE_TIMEOUT).raft().configuration().all();
     } catch (ExecutionException | TimeoutException e) {
       throw new IllegalStateException("this node cannot currently determine the voters", e);
     }

@@ -1,5 +1,6 @@
 package dev.dcore.node.context;
 
+import dev.dcore.io.retry.LocalWait;
 import dev.dcore.io.retry.Uninterruptibly;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.voters.AnnounceStop;

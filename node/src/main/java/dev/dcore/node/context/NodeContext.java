@@ -1,5 +1,6 @@
 package dev.dcore.node.context;
 
+import dev.dcore.io.retry.LocalWait;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.stable.StableView;

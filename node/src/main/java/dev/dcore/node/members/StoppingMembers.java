@@ -1,5 +1,6 @@
 package dev.dcore.node.members;
 
+import dev.dcore.io.retry.LocalWait;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.Group;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /// Delays a Raft voter's shutdown while other members are still shutting down gracefully. When all
@@ -81,7 +81,7 @@ public final class StoppingMembers implements Feature {
 
   private boolean isVoter(Group group)
       throws InterruptedException, ExecutionException, TimeoutException {
-    var raft = group.status().get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).raft();
+    var raft = LocalWait.get(group.status(), TIMEOUT).raft();
     // The first member in the list is this node.
     return context.members().stream()
         .limit(1)
