@@ -45,7 +45,7 @@ final class ProductRun {
   private static final long WORK_SECONDS_PER_HEAP = 200;
 
   /// The operator could not fill the store of a larger heap.
-  private static final int HEAP_FACTOR_MAX = 100;
+  private static final int HEAP_FACTOR_MAX = 40;
 
   private enum Feature {
     LOCKS(Locks::new),

@@ -27,7 +27,7 @@ final class SuccessionMutantsTest extends ScenarioMutantsTest {
               "ready.add(new KeyChange.Snapshot(listing.keys()));"
                   + " ready.add(new KeyChange.Snapshot(new TreeMap<>()));"
                   + " ready.add(new KeyChange.Snapshot(listing.keys()));",
-              1));
+              3));
 
   SuccessionMutantsTest() {
     super(MUTANTS, ProductRestoresRun.class);
