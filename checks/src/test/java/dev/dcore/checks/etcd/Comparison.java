@@ -9,8 +9,10 @@ import com.google.protobuf.TextFormat;
 import dev.dcore.checks.etcd.GrpcClient.Answer;
 import io.etcd.jetcd.api.AuthenticateResponse;
 import io.etcd.jetcd.api.CompactionRequest;
+import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
+import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.WatchCreateRequest;
@@ -33,6 +35,8 @@ final class Comparison {
 
   /// The tolerance for a lease's remaining TTL, which etcd rounds down and the test partly uses up.
   private static final long LEASE_USED_SECONDS_MAX = 1_800;
+
+  private static final int WRITE_RESPONSE_BYTES_MAX = 1_792 << 10;
 
   private static final Comparator<Event> BY_REVISION_AND_KEY =
       Comparator.<Event>comparingLong(event -> event.getKv().getModRevision())
@@ -98,6 +102,13 @@ final class Comparison {
   boolean compare(@Nullable String user, Message request) {
     Answer expected = etcd.call(user, request);
     Answer actual = ours.call(user, revisions.toOurs(request));
+    boolean beyondLimit = isBeyondWriteLimit(request, expected, actual);
+    if (beyondLimit) {
+      // Catch up with etcd. If the refused write had an effect, the stores differ from now on.
+      outcomes.merge("write refused for its response", 1, Integer::sum);
+      actual =
+          ours.call(user, revisions.toOurs(Messages.rewritten(request, Comparison::omitValues)));
+    }
     assertEquals(expected.status(), actual.status(), () -> "user " + user + ": " + shown(request));
     outcomes.merge(expected.status(), 1, Integer::sum);
     if (expected.response() == null) {
@@ -109,8 +120,37 @@ final class Comparison {
     if (request instanceof CompactionRequest compaction) {
       compacted = compaction.getRevision();
     }
-    assertSame(request, expected.response(), actual.response());
+    if (!beyondLimit) {
+      assertSame(request, expected.response(), actual.response());
+    }
     return true;
+  }
+
+  /// Whether we refused a write whose response exceeds the limit in `docs/reference/etcd-api.md`.
+  private static boolean isBeyondWriteLimit(Message request, Answer expected, Answer actual) {
+    return actual.status().contains("the response would be too large")
+        && DrawnRequests.mayWrite(request)
+        && expected.response() != null
+        && expected.response().getSerializedSize() > WRITE_RESPONSE_BYTES_MAX;
+  }
+
+  private static void omitValues(Message.Builder part) {
+    switch (part) {
+      case RangeRequest.Builder range -> range.setCountOnly(true);
+      case PutRequest.Builder put -> put.clearPrevKv();
+      case DeleteRangeRequest.Builder delete -> delete.clearPrevKv();
+      default -> {}
+    }
+  }
+
+  /// Deletes one value of the largest size, which a write must return, and then two.
+  void deleteLargestValues() {
+    for (int count = 1; count <= 2; count++) {
+      DrawnRequests.KEYS
+          .subList(0, count)
+          .forEach(key -> compare(DrawnRequests.largestPut(key, 0)));
+      compare(DrawnRequests.deleteAll().toBuilder().setPrevKv(true).build());
+    }
   }
 
   /// Compares only whether a user may create a watch.

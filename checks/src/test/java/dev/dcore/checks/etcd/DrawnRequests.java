@@ -196,6 +196,13 @@ final class DrawnRequests {
     return false;
   }
 
+  static boolean mayWrite(Message request) {
+    return request instanceof TxnRequest txn
+        ? !leaves(RequestOp.newBuilder().setRequestTxn(txn).build())
+            .allMatch(RequestOp::hasRequestRange)
+        : request instanceof PutRequest || request instanceof DeleteRangeRequest;
+  }
+
   private static Stream<RequestOp> leaves(RequestOp step) {
     TxnRequest txn = step.getRequestTxn();
     return step.hasRequestTxn()
@@ -264,15 +271,19 @@ final class DrawnRequests {
     if (oneIn(2)) {
       RequestOp read =
           RequestOp.newBuilder()
-              .setRequestRange(RangeRequest.newBuilder().setKey(of(KEYS)))
+              .setRequestRange(RangeRequest.newBuilder().setKey(of(KEYS)).setKeysOnly(true))
               .build();
       return TxnRequest.newBuilder()
           .addAllSuccess(Collections.nCopies(STEPS_MAX + beyond, read))
           .build();
     }
+    return largestPut(of(KEYS), 64 * beyond);
+  }
+
+  static PutRequest largestPut(ByteString key, int excessBytes) {
     // The limit also covers the key and etcd's own header.
-    ByteString value = ByteString.copyFrom(new byte[REQUEST_BYTES_MAX - 64 + 64 * beyond]);
-    return PutRequest.newBuilder().setKey(of(KEYS)).setValue(value).build();
+    ByteString value = ByteString.copyFrom(new byte[REQUEST_BYTES_MAX - 64 + excessBytes]);
+    return PutRequest.newBuilder().setKey(key).setValue(value).build();
   }
 
   private ByteString key() {

@@ -45,7 +45,8 @@ class SameAnswersTest {
           "UNAUTHENTICATED: etcdserver: invalid auth token",
           "watch compacted",
           "watch refused",
-          "watch served");
+          "watch served",
+          "write refused for its response");
 
   @Test
   void randomCallsGetTheAnswersOfARealEtcd(@TempDir Path directory) throws Exception {
@@ -59,6 +60,7 @@ class SameAnswersTest {
         for (int calls = 0; calls < CALLS; calls += Comparison.ROUND_CALLS) {
           comparison.round();
         }
+        comparison.deleteLargestValues();
         for (int round = 0; round < USER_ROUNDS; round++) {
           users.round();
         }
