@@ -60,6 +60,10 @@ module dev.dcore.kernel {
   exports dev.dcore.kernel.aggregation to
       dev.dcore.node,
       dev.dcore.sim;
+  exports dev.dcore.kernel.cluster.marks to
+      dev.dcore.cli,
+      dev.dcore.node,
+      dev.dcore.sim;
   exports dev.dcore.kernel.cluster.tree to
       dev.dcore.node,
       dev.dcore.sim;

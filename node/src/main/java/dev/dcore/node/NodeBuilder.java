@@ -89,6 +89,14 @@ public abstract class NodeBuilder {
   /// Sets the tags that the node publishes to all members.
   public abstract NodeBuilder tags(Map<String, String> values);
 
+  /// Marks the node as lasting: its data directory outlasts any stop, and it will be started again
+  /// unless it has been replaced. Once as many members are lasting as [#expect] says, only they
+  /// vote and count in quorums, and they replace each other in any order. [#start] throws
+  /// `IllegalArgumentException` if the node is also temporary, or has no replica.
+  public NodeBuilder lasting() {
+    throw new UnsupportedOperationException("this builder cannot start lasting members");
+  }
+
   /// Marks the node as temporary, like an instance that the next deployment replaces. It never
   /// votes, and the cluster writes it off an hour after it has died or left.
   public NodeBuilder temporary() {

@@ -211,6 +211,13 @@ public final class AgentCommand implements Callable<Integer> {
   private @Nullable Integer expected;
 
   @Option(
+      names = "--lasting",
+      description =
+          "Marks an agent whose data directory outlasts any stop. Lasting agents hold the votes, "
+              + "and replace each other in any order.")
+  private boolean lasting;
+
+  @Option(
       names = "--temporary",
       paramLabel = "TIME",
       arity = "0..1",
@@ -515,6 +522,9 @@ public final class AgentCommand implements Callable<Integer> {
     Integer voterCount = expected;
     if (voterCount != null) {
       builder.expect(voterCount);
+    }
+    if (lasting) {
+      builder.lasting();
     }
     if (noReplica) {
       builder.withoutReplica();

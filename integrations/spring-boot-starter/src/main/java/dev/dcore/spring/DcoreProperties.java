@@ -78,7 +78,7 @@ public record DcoreProperties(
     @DefaultValue Leader leader) {
   /// The properties that are bound separately from this record. Adding them as record components
   /// would change a constructor that has already been released.
-  static final List<String> SEPARATE = List.of("no-replica", "shared-keys", "temporary");
+  static final List<String> SEPARATE = List.of("lasting", "no-replica", "shared-keys", "temporary");
 
   /// Treats empty values as unset. A Spring profile cannot remove a property, so overriding it with
   /// an empty value is the only way to unset it.

@@ -206,6 +206,13 @@ class StartTest {
   }
 
   @Test
+  void aPropertyMakesTheMemberLasting() {
+    var context = apps.start("dcore.lasting=true", "dcore.start-timeout=0");
+
+    assertThat(context.getBean(Node.class).tags()).containsEntry("dcore.lasting", "true");
+  }
+
+  @Test
   void aPropertyMakesTheMemberTemporary() {
     var context = apps.start("dcore.temporary=10m", "dcore.start-timeout=0");
 

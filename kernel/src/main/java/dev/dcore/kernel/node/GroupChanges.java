@@ -1,6 +1,7 @@
 package dev.dcore.kernel.node;
 
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.marks.WithoutReplica;
 import dev.dcore.kernel.consensus.QuorumPolicy;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.consensus.Role;
@@ -15,7 +16,6 @@ import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.store.ClientReply;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
-import dev.dcore.kernel.upstream.WithoutReplica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,6 +3,7 @@ package dev.dcore.kernel.upstream;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Mix;
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.marks.WithoutReplica;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;

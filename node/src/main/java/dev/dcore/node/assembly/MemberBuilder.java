@@ -12,6 +12,8 @@ import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.kernel.applications.Supervisor;
 import dev.dcore.kernel.cluster.MemberName;
 import dev.dcore.kernel.cluster.Temporary;
+import dev.dcore.kernel.cluster.marks.Lasting;
+import dev.dcore.kernel.cluster.marks.WithoutReplica;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.identity.Metadata;
@@ -23,7 +25,6 @@ import dev.dcore.kernel.store.HistoryLimits;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.UserMachine;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.kernel.upstream.WithoutReplica;
 import dev.dcore.kernel.voters.MemberKind;
 import dev.dcore.node.Application;
 import dev.dcore.node.Codec;
@@ -82,6 +83,7 @@ public final class MemberBuilder extends NodeBuilder {
   private StoreTiming timing = StoreTiming.DEFAULT;
   private Map<String, String> tags = new TreeMap<>();
   private @Nullable Duration temporaryGrace;
+  private boolean lasting;
   private boolean agent;
   private boolean withoutReplica;
   private SwimConfig swim = SwimConfig.DEFAULT;
@@ -199,6 +201,12 @@ public final class MemberBuilder extends NodeBuilder {
   }
 
   @Override
+  public NodeBuilder lasting() {
+    lasting = true;
+    return this;
+  }
+
+  @Override
   public NodeBuilder temporary(Duration grace) {
     temporaryGrace = grace;
     return this;
@@ -217,6 +225,15 @@ public final class MemberBuilder extends NodeBuilder {
   }
 
   private Metadata metadata() {
+    if (lasting && (temporaryGrace != null || withoutReplica)) {
+      throw new IllegalArgumentException(
+          "a lasting member keeps a copy of the store, so it cannot be "
+              + (withoutReplica ? "without a replica" : "temporary")
+              + " too: remove one of the two options");
+    }
+    if (lasting) {
+      return Lasting.mark(Metadata.of(tags));
+    }
     Metadata given = withoutReplica ? WithoutReplica.mark(Metadata.of(tags)) : Metadata.of(tags);
     return temporaryGrace == null ? given : Temporary.mark(given, temporaryGrace);
   }
@@ -483,6 +500,7 @@ public final class MemberBuilder extends NodeBuilder {
 
   private MemberNode startNode(String checkedName, Path directory)
       throws NodeFailed, InterruptedException {
+    Metadata metadata = metadata();
     Platform platform = Platform.current();
     Supervisor supervisor = new Supervisor(specs);
     InetSocketAddress socket = socket();
@@ -509,7 +527,7 @@ public final class MemberBuilder extends NodeBuilder {
         new NodeLoop.Options(
             MemberName.require("a cluster's label", cluster),
             checkedName,
-            metadata(),
+            metadata,
             seedSources(socket),
             swim,
             transport,

@@ -5,6 +5,8 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.ProtocolRange;
 import dev.dcore.kernel.cluster.Temporary;
+import dev.dcore.kernel.cluster.marks.Lasting;
+import dev.dcore.kernel.cluster.marks.WithoutReplica;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.former.WriteOff;
@@ -13,7 +15,6 @@ import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.kernel.upstream.WithoutReplica;
 import dev.dcore.node.EventRefused;
 import dev.dcore.node.Explanation;
 import dev.dcore.node.Messages;
@@ -32,6 +33,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /// A node's membership operations: changing its own tags and phase, joining, sending events, and
 /// querying other members. The public methods with the same names in `Node` and `Cluster` document
@@ -102,18 +105,27 @@ public final class MembersFeature implements Feature, Served {
   /// The tags that say what kind of member this is last for its whole run.
   private Metadata keepingKind(Map<String, String> tags) {
     Metadata given = Metadata.of(tags);
-    boolean withoutReplica = WithoutReplica.marks(configuredTags);
-    if (WithoutReplica.marks(given) && !withoutReplica) {
-      throw new IllegalArgumentException(
-          "the tag " + WithoutReplica.TAG + " changes only with its option, at a restart");
-    }
-    Metadata wanted = withoutReplica ? WithoutReplica.mark(given) : given;
+    given = keeping(given, Lasting.TAG, Lasting::marks, Lasting::mark);
+    Metadata wanted =
+        keeping(given, WithoutReplica.TAG, WithoutReplica::marks, WithoutReplica::mark);
     var grace = Temporary.grace(configuredTags);
     if (Temporary.grace(wanted).isPresent() && !Temporary.grace(wanted).equals(grace)) {
       throw new IllegalArgumentException(
           "the tag " + Temporary.TAG + " changes only with the option temporary, at a restart");
     }
     return grace.map(time -> Temporary.mark(wanted, time)).orElse(wanted);
+  }
+
+  private Metadata keeping(
+      Metadata given, String tag, Predicate<Metadata> isMarked, UnaryOperator<Metadata> mark) {
+    if (isMarked.test(configuredTags)) {
+      return mark.apply(given);
+    }
+    if (isMarked.test(given)) {
+      throw new IllegalArgumentException(
+          "the tag " + tag + " changes only with its option, at a restart");
+    }
+    return given;
   }
 
   public Map<String, String> changeTags(Map<String, String> set, Collection<String> delete) {

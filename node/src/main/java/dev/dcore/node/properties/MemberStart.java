@@ -206,6 +206,9 @@ public final class MemberStart {
         usesRaft() ? null : properties.keyword("coordinator"),
         it -> node.coordinator(Coordinators.named(it, endpoints)));
     set("shared-keys", properties.flag("shared-keys"), node::sharedKeys);
+    if (properties.flag("lasting")) {
+      node.lasting();
+    }
     if (properties.flag("no-replica")) {
       node.withoutReplica();
     }

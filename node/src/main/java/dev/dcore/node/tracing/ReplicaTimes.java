@@ -1,9 +1,9 @@
 package dev.dcore.node.tracing;
 
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.marks.WithoutReplica;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.upstream.Upstream;
-import dev.dcore.kernel.upstream.WithoutReplica;
 import dev.dcore.node.Group;
 import dev.dcore.node.Messages;
 import dev.dcore.node.WriteTrace.Part;

@@ -1,4 +1,4 @@
-package dev.dcore.kernel.upstream;
+package dev.dcore.kernel.cluster.marks;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.identity.Metadata;
