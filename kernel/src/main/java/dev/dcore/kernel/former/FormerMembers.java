@@ -4,6 +4,7 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.kernel.cluster.swim.LifecycleConfig;
 import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -15,6 +16,7 @@ import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /// Keeps a [Departure] for each member that has died or left, and decides when it is written off.
 /// The records are saved with the member list and passed on by the [Relay], so an age outlives the
@@ -69,6 +72,7 @@ public final class FormerMembers {
   /// The written-off members that the followers know of.
   private final Set<NodeId> announced = new TreeSet<>();
 
+  private Function<Collection<Mark>, Mark> weakestCounted = marks -> Mark.weakestCounted(marks, 1);
   private long reviewAtNanos = Long.MAX_VALUE;
 
   public FormerMembers(Host host, Swim swim, LifecycleConfig lifecycle, Followers followers) {
@@ -104,6 +108,11 @@ public final class FormerMembers {
   public void start() {
     swim.members().forEach(this::observe);
     departures.all().forEach(this::scheduleReview);
+  }
+
+  /// Sets the rule for who counts, which depends on the size that the cluster is expected to have.
+  public void countBy(Function<Collection<Mark>, Mark> rule) {
+    weakestCounted = rule;
   }
 
   public boolean isWrittenOff(NodeId id) {
@@ -279,13 +288,21 @@ public final class FormerMembers {
     announced.remove(id);
   }
 
-  /// Returns whether this node reaches a majority of the lasting members, or of all members if none
-  /// is lasting. Otherwise both sides of a partition would write each other off.
+  /// Returns whether this node reaches a majority of the members that count. Otherwise both sides
+  /// of a partition would write each other off. A lasting member that has left is expected back, so
+  /// the unmarked members do not count in its place.
   private boolean canJudge(List<Member> members) {
-    List<Member> expected =
-        members.stream().filter(each -> each.state() != MemberState.LEFT).toList();
-    List<Member> lasting = expected.stream().filter(each -> !each.temporary()).toList();
-    List<Member> counted = lasting.isEmpty() ? expected : lasting;
+    Mark weakest =
+        weakestCounted.apply(
+            members.stream()
+                .filter(each -> !isWrittenOff(each.id()))
+                .filter(each -> each.state() != MemberState.LEFT || Mark.of(each) == Mark.LASTING)
+                .map(Mark::of)
+                .toList());
+    List<Member> counted =
+        members.stream()
+            .filter(each -> each.state() != MemberState.LEFT && Mark.of(each).isAtLeast(weakest))
+            .toList();
     return swim.phase() != Phase.JOINING
         && 2 * counted.stream().filter(each -> each.state().participates()).count()
             > counted.size();

@@ -41,7 +41,6 @@ final class CatchUp {
   private final Quorums quorums;
   private final HandOver handOver;
   private final Counters counters;
-  private final int replicasMin;
   private final Timers<Boolean> polls;
 
   /// The members from which a copy is in progress.
@@ -61,8 +60,7 @@ final class CatchUp {
       Enrolment enrolment,
       Quorums quorums,
       HandOver handOver,
-      Counters counters,
-      int replicasMin) {
+      Counters counters) {
     this.host = host;
     this.self = self;
     this.roster = roster;
@@ -73,13 +71,13 @@ final class CatchUp {
     this.quorums = quorums;
     this.handOver = handOver;
     this.counters = counters;
-    this.replicasMin = replicasMin;
     this.polls = host.timers(_ -> poll());
   }
 
   /// Returns whether this member has copied from enough others. The copies must include every write
   /// that a majority has acknowledged. Also, two members that return at the same time must have a
-  /// source in common. Any of the following sets of sources meets both requirements:
+  /// source in common. Only members that count ([Census]) are considered. Any of the following sets
+  /// of sources meets both requirements:
   ///
   /// - A majority of the voters.
   /// - A majority of all members that includes exactly half of the voters. Half is enough to
@@ -132,19 +130,22 @@ final class CatchUp {
   }
 
   private boolean hasEnoughCopies() {
-    Set<String> all = new LinkedHashSet<>(quorums.counted());
-    all.add(self.name());
+    Census census = quorums.census();
+    Set<String> others = new LinkedHashSet<>(census.names());
+    others.removeIf(name -> name.equals(self.name()) || !census.counts(name));
     List<String> voters =
-        all.stream()
-            .filter(name -> !name.equals(self.name()) && !copied.getOrDefault(name, false))
-            .toList();
-    all.addAll(roster.departed());
+        others.stream().filter(name -> !copied.getOrDefault(name, false)).toList();
+    roster.departed().stream()
+        .filter(name -> !name.equals(self.name()) && census.counts(name))
+        .filter(name -> !roster.isWrittenOff(name) || peers.isLive(roster.idOf(name).orElseThrow()))
+        .forEach(others::add);
+    int own = census.counts(self.name()) ? 1 : 0;
     return suffices(
         countCopied(voters),
         voters.size(),
-        1 + countCopied(List.copyOf(all)),
-        all.size(),
-        replicasMin);
+        own + countCopied(List.copyOf(others)),
+        own + others.size(),
+        census.countingMin());
   }
 
   private int countCopied(List<String> names) {

@@ -3,6 +3,7 @@ package dev.dcore.kernel.leaderless;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.kernel.crdt.Dot;
 import dev.dcore.kernel.crdt.VersionVector;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -20,13 +21,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Adds members to the [Roster], the replicated list of replicas, and removes them.
 ///
 /// - A member *enrols* when it is added to the roster.
-/// - It *departs* when it transfers its data to the others and stops ([HandOver]).
-/// - It is *forgotten* when its roster entry is removed, as it is after a write-off.
+/// - It *departs* when it transfers its data to the others and stops ([HandOver]). A temporary
+///   member also departs when it is written off, because it may only be cut off.
+/// - It is *forgotten* when its roster entry is removed, as it is after any other write-off.
 ///
 /// Enrolling also gives the member a *lineage*, which it needs before it can write. Every run of a
 /// node is a new *writer*, with its own entry in the version vector, and a lineage is a group of
@@ -87,7 +91,7 @@ final class Enrolment {
   private final LocalWriter localWriter;
   private final Peers peers;
   private final Fence fence;
-  private final long absenceMillisMax;
+  private final LeaderlessConfig config;
 
   /// A single timer, whose key is always `true`.
   private final Timers<Boolean> lineageTimeout;
@@ -95,6 +99,9 @@ final class Enrolment {
   private final Timers<Boolean> retry;
   private final FirstLineage firstLineage;
   private final List<Runnable> waiting = new ArrayList<>();
+
+  /// The members of the roster that were written off in the last period.
+  private final Set<NodeId> writtenOff = new TreeSet<>();
 
   private boolean requestInFlight;
   private long waitEndNanos;
@@ -115,7 +122,7 @@ final class Enrolment {
       LocalWriter localWriter,
       Peers peers,
       Fence fence,
-      Duration absenceMax) {
+      LeaderlessConfig config) {
     this.host = host;
     this.self = self;
     this.replica = replica;
@@ -123,7 +130,7 @@ final class Enrolment {
     this.localWriter = localWriter;
     this.peers = peers;
     this.fence = fence;
-    this.absenceMillisMax = absenceMax.toMillis();
+    this.config = config;
     this.lineageTimeout = host.timers(_ -> inheritOrCreateLineage());
     this.retry = host.timers(_ -> onPeersChanged());
     this.firstLineage = new FirstLineage(host, self.id(), peers);
@@ -320,10 +327,42 @@ final class Enrolment {
   private void enrol(String name, NodeId id) {
     if (!roster.has(name, id)) {
       roster.namesOf(id).stream().filter(other -> !other.equals(name)).forEach(this::remove);
-      Key key = Roster.key(name);
-      var _ = localWriter.apply(key, new Change.Put(key.userKey(), Roster.value(id)));
+      writeEntry(name, id, Roster.value(id));
       host.trace(new LeaderlessTrace.ReplicaEnrolled(name));
     }
+  }
+
+  private void writeEntry(String name, NodeId id, byte[] value) {
+    Key key = Roster.key(name);
+    List<Dot> replaced = Roster.dots(replica.get(key), false);
+    var _ = localWriter.apply(key, new Change.Replace(key.userKey(), replaced, value));
+    recordMark(name, id);
+  }
+
+  /// Copies a member's mark to the roster, which outlasts the member list.
+  private void recordMark(String name, NodeId id) {
+    Member member = host.member(id);
+    if (member != null && Mark.of(member) != roster.markOf(name)) {
+      Key key = Roster.key(name);
+      List<Dot> replaced = Roster.dots(replica.get(key), true);
+      Change change =
+          Mark.of(member) == Mark.NONE
+              ? new Change.Discard(key.userKey(), replaced)
+              : new Change.Replace(key.userKey(), replaced, Roster.marking(id, Mark.of(member)));
+      var _ = localWriter.apply(key, change);
+    }
+  }
+
+  /// Returns the mark of a member of the roster. Releases up to 0.6 record none, so the member list
+  /// fills in.
+  Mark markOf(String name, NodeId id) {
+    Mark recorded = roster.markOf(name);
+    Member listed = recorded == Mark.NONE ? host.member(id) : null;
+    return listed == null ? recorded : Mark.of(listed);
+  }
+
+  private boolean canWrite() {
+    return replica.lineage() != 0 && localWriter.refusal().isEmpty();
   }
 
   // -------------------------------------------------------------------------------------- leaving
@@ -337,8 +376,7 @@ final class Enrolment {
       String reason = name + " is still running and would enrol again; stop it first";
       return Answer.refused(new Refusal(ErrorCode.FAILED_PRECONDITION, reason));
     }
-    boolean listed =
-        id != null || roster.departed().contains(name) || deadUnenrolled().containsKey(name);
+    boolean listed = roster.idOf(name).isPresent() || deadUnenrolled().containsKey(name);
     if (listed) {
       remove(name);
       if (isKnown(name)) {
@@ -399,8 +437,7 @@ final class Enrolment {
       return false;
     }
     fence.setAway(true);
-    Key key = Roster.key(self.name());
-    var _ = localWriter.apply(key, new Change.Put(key.userKey(), Roster.departure(self.id())));
+    writeEntry(self.name(), self.id(), Roster.departure(self.id()));
     host.trace(new LeaderlessTrace.ReplicaDeparted(self.name()));
     return true;
   }
@@ -415,17 +452,22 @@ final class Enrolment {
     var _ = localWriter.apply(key, new Change.Delete(key.userKey()));
   }
 
-  /// Warns if another member has removed this member from the roster. This member only ever changes
-  /// its own entry from enrolled to departed or back. So if the entry disappears in any other way,
-  /// another member must have removed it.
+  /// Warns if another member has removed this member from the roster, that is, if its entry
+  /// disappears other than by a change from enrolled to departed or back.
   private void onChanged(List<Sibling> oldSiblings, Row row) {
     if (row.key().inRoster() && !resigned && row.key().equals(Roster.key(self.name()))) {
       byte[] departure = Roster.departure(self.id());
+      byte[] writeOff = Roster.writeOff(self.id());
       boolean departed =
-          row.siblings().stream().anyMatch(now -> Arrays.equals(now.value(), departure));
+          row.siblings().stream()
+              .map(Sibling::value)
+              .anyMatch(now -> Arrays.equals(now, departure) || Arrays.equals(now, writeOff));
       boolean enrolled = roster.members().containsKey(self.name());
-      if ((!departed && wasRemoved(Roster.value(self.id()), oldSiblings, row))
-          || (!departed && !enrolled && wasRemoved(departure, oldSiblings, row))) {
+      boolean departureRemoved =
+          wasRemoved(departure, oldSiblings, row) || wasRemoved(writeOff, oldSiblings, row);
+      if (!departed
+          && (wasRemoved(Roster.value(self.id()), oldSiblings, row)
+              || (!enrolled && departureRemoved))) {
         host.trace(new LeaderlessTrace.ForgottenWhileAway());
       }
     }
@@ -477,19 +519,74 @@ final class Enrolment {
     } else if (needsEnrolment()) {
       peers.random().ifPresent(this::requestEnrolment);
     }
-    roster.ids().stream()
-        .filter(host::isWrittenOff)
-        .forEach(id -> roster.namesOf(id).forEach(this::remove));
+    if (roster.has(self.name(), self.id()) && canWrite()) {
+      recordMark(self.name(), self.id());
+    }
+    followWriteOffs();
     int writers = replica.seen().dots().size();
     if (roster.departed().size() + writers - roster.size() > SURPLUS_MAX) {
       List<String> overdue = new ArrayList<>(roster.departed());
       if (writers <= writersHighWatermark(roster.size())) {
-        overdue.removeAll(roster.departedAfter(host.wallMillis() - absenceMillisMax));
+        overdue.removeAll(roster.departedAfter(host.wallMillis() - config.absenceMax().toMillis()));
       }
-      overdue.forEach(this::remove);
+      overdue.forEach(this::forgetDeparted);
     }
     if (roster.forgotten().size() > TOMBSTONES_MAX) {
-      roster.forgotten().stream().filter(name -> !isKnown(name)).toList().forEach(this::erase);
+      roster.forgotten().stream()
+          .filter(name -> !isKnown(name) && !isMarkNeeded(name))
+          .toList()
+          .forEach(this::erase);
     }
+  }
+
+  private void followWriteOffs() {
+    Map<String, NodeId> everyone = roster.everyone();
+    Set<NodeId> before = new TreeSet<>(writtenOff);
+    writtenOff.clear();
+    everyone.forEach(
+        (name, id) -> {
+          if (host.isWrittenOff(id)) {
+            onWrittenOff(name, id);
+            writtenOff.add(id);
+          } else if (before.contains(id) && host.member(id) == null && roster.isWrittenOff(name)) {
+            remove(name); // The record of the write-off has expired.
+          }
+        });
+  }
+
+  /// Time alone writes off a temporary member. Unless it has handed over, it may be writing behind
+  /// a partition, so it only departs and [Retirement] keeps waiting for it, until the write-off
+  /// expires.
+  private void onWrittenOff(String name, NodeId id) {
+    if (!roster.has(name, id) || markOf(name, id) != Mark.TEMPORARY) {
+      if (!roster.isWrittenOff(name)) {
+        remove(name);
+      }
+    } else if (canWrite()) {
+      writeEntry(name, id, Roster.writeOff(id));
+    } else if (replica.lineage() != 0) {
+      remove(name); // The version vector is full, and only a retirement makes room.
+    }
+  }
+
+  private void forgetDeparted(String name) {
+    Key key = Roster.key(name);
+    List<Dot> entry = Roster.dots(replica.get(key), false);
+    var _ =
+        localWriter.apply(
+            key,
+            isMarkNeeded(name)
+                ? new Change.Discard(key.userKey(), entry)
+                : new Change.Delete(key.userKey()));
+    host.trace(new LeaderlessTrace.ReplicaForgotten(name));
+  }
+
+  /// Returns whether a former member's mark keeps the unmarked members from counting.
+  private boolean isMarkNeeded(String name) {
+    return roster.markOf(name) == Mark.LASTING
+        && roster.members().keySet().stream()
+                .filter(it -> roster.markOf(it) == Mark.LASTING)
+                .count()
+            < config.expected();
   }
 }

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 ///    departure in the [Roster], the replicated list of replicas.
 /// 4. It repeats step 2, so that a majority has that record too.
 ///
-/// Every write that the member has acknowledged is then on a majority of the remaining members. If
-/// there is no such majority, or another member runs release 0.3, the data is still transferred,
-/// but quorums keep counting the member.
+/// Only members that count ([Census]) make up these majorities. Every write that the member has
+/// acknowledged is then on a majority of the remaining ones. If there is no such majority, or
+/// another member runs release 0.3, the data is still transferred, but the member stays in quorums.
 ///
 /// Members that stop at the same time depart one by one, in descending order of name. Those that
 /// are still waiting accept the departing member's data, and then repeat step 2 to pass it on.
@@ -188,12 +188,13 @@ final class HandOver {
     }
     List<Receiver> live = peers.live().stream().map(this::receiver).toList();
     boolean recentProgress = host.nowNanos() - lastProgressNanos < STALL_TIMEOUT_NANOS;
-    int majority = quorums.majorityOfOthers();
+    Census census = quorums.census();
+    int majority = census.majorityWithout(self);
     boolean mayDepart =
-        live.size() >= majority
+        census.countAmong(peers.live().stream().map(Member::name).toList()) >= majority
             && enrolment.mayDepart()
             && live.stream().noneMatch(each -> each.release == Release.OLD);
-    if (mayDepart && accepted.size() >= majority) {
+    if (mayDepart && census.countAmong(accepted) >= majority) {
       if (enrolment.hasDeparted()) {
         return true;
       }

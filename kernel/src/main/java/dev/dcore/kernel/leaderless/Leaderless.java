@@ -124,6 +124,7 @@ public final class Leaderless implements Service {
     host.answer(Questions.Collect.class, this::onCollect);
     host.answer(Questions.Snapshot.class, this::onSnapshot);
     host.answer(Questions.AwaitStop.class, this::onAwaitStop);
+    host.answer(Questions.AskWhoCounts.class, (_, answer) -> answer.accept(config::weakestCounted));
     host.answer(
         Questions.Unsubscribe.class,
         (question, answer) -> answer.accept(parts().catalog.unsubscribe(question.subscription())));

@@ -1,6 +1,10 @@
 package dev.dcore.kernel.leaderless;
 
+import dev.dcore.kernel.cluster.marks.Mark;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 
 /// The settings of one member's leaderless replica.
 ///
@@ -16,13 +20,15 @@ import java.time.Duration;
 /// @param absenceMax how long a member stays in the list of replicas ([Roster]) after it has
 ///   stopped gracefully, in wall-clock time. Each key's size limit is divided among the replicas
 ///   ([Allowance]), and the member keeps its portion for this long
+/// @param voters how many voters the cluster's store is known to have, or 0 if it may have none
 public record LeaderlessConfig(
     int replicasMin,
     long bytesMax,
     Duration repairPeriod,
     Duration skewMax,
     Duration writerAge,
-    Duration absenceMax) {
+    Duration absenceMax,
+    int voters) {
   public static final LeaderlessConfig DEFAULT =
       new LeaderlessConfig(
           1,
@@ -30,7 +36,8 @@ public record LeaderlessConfig(
           Duration.ofSeconds(1),
           Duration.ofMinutes(1),
           Duration.ofHours(1),
-          Duration.ofDays(1));
+          Duration.ofDays(1),
+          0);
 
   public LeaderlessConfig {
     if (replicasMin < 1 || bytesMax < 1 || !repairPeriod.isPositive()) {
@@ -41,15 +48,38 @@ public record LeaderlessConfig(
     }
   }
 
+  /// Returns how many members must be marked as lasting before only they count.
+  int expected() {
+    return voters > 0 ? voters : replicasMin;
+  }
+
+  /// Applies [Mark#weakestCounted]. If the cluster has voters, then some members may vote, even if
+  /// this member has not heard of them yet.
+  Mark weakestCounted(Collection<Mark> known) {
+    List<Mark> marks = new ArrayList<>(known);
+    if (voters > 0) {
+      marks.add(Mark.NONE);
+    }
+    return Mark.weakestCounted(marks, expected());
+  }
+
+  public LeaderlessConfig withVoters(int count) {
+    return new LeaderlessConfig(
+        replicasMin, bytesMax, repairPeriod, skewMax, writerAge, absenceMax, count);
+  }
+
   public LeaderlessConfig withReplicasMin(int replicas) {
-    return new LeaderlessConfig(replicas, bytesMax, repairPeriod, skewMax, writerAge, absenceMax);
+    return new LeaderlessConfig(
+        replicas, bytesMax, repairPeriod, skewMax, writerAge, absenceMax, voters);
   }
 
   public LeaderlessConfig withRepairPeriod(Duration period) {
-    return new LeaderlessConfig(replicasMin, bytesMax, period, skewMax, writerAge, absenceMax);
+    return new LeaderlessConfig(
+        replicasMin, bytesMax, period, skewMax, writerAge, absenceMax, voters);
   }
 
   public LeaderlessConfig withBytesMax(long bytes) {
-    return new LeaderlessConfig(replicasMin, bytes, repairPeriod, skewMax, writerAge, absenceMax);
+    return new LeaderlessConfig(
+        replicasMin, bytes, repairPeriod, skewMax, writerAge, absenceMax, voters);
   }
 }

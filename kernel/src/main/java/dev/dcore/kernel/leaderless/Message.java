@@ -86,10 +86,17 @@ sealed interface Message {
     boolean isFromOldRelease() {
       return counted.isEmpty();
     }
+
+    /// Returns whether the sender runs release 0.6 or earlier, whose majorities ignore marks.
+    boolean ignoresMarks() {
+      return counted.isEmpty() || counted.getFirst().mark() == 0;
+    }
   }
 
   /// A member that the receiver must include when it computes the size of a quorum.
-  record CountedMember(String name) {}
+  ///
+  /// @param mark the [code][Roster#code] of the member's mark, or 0 from release 0.6 and earlier
+  record CountedMember(String name, int mark) {}
 
   /// Asks the receiver to compare some ranges of its data with the sender's digests; answered by
   /// [Differences].

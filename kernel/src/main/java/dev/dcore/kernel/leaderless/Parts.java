@@ -2,6 +2,7 @@ package dev.dcore.kernel.leaderless;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.crdt.HybridClock;
 import dev.dcore.kernel.crdt.VersionVector;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -83,25 +84,14 @@ final class Parts {
     repair = new Repair(host, replica, peers, deltas, folding, counters);
     digests = new Digests(host, storage, replica, peers, repair);
     fence = new Fence(self, storage, roster);
-    enrolment =
-        new Enrolment(host, self, replica, roster, localWriter, peers, fence, config.absenceMax());
-    retirement = new Retirement(host, self.id(), replica, roster, peers, repair, config);
+    enrolment = new Enrolment(host, self, replica, roster, localWriter, peers, fence, config);
     quorums = new Quorums(host, self, replica, roster, peers, fence, enrolment, config);
+    retirement = new Retirement(host, self.id(), replica, roster, peers, repair, quorums, config);
     transfer = new Transfer(replica, peers, repair, fence);
     handOver =
         new HandOver(
             host, self.name(), roster, transfer, enrolment, quorums, counters, localWriter.runId());
-    catchUp =
-        new CatchUp(
-            host,
-            self,
-            roster,
-            transfer,
-            enrolment,
-            quorums,
-            handOver,
-            counters,
-            config.replicasMin());
+    catchUp = new CatchUp(host, self, roster, transfer, enrolment, quorums, handOver, counters);
     operations =
         new Operations(
             host,
@@ -302,8 +292,9 @@ final class Parts {
         replica.seen().dots().size(),
         replica.seen().floors().size(),
         replica.residuals().rows(),
-        quorums.replicas(),
+        quorums.census().replicas(),
         replicasMin,
+        quorums.shortageOfRunning(Consistency.MAJORITY) == null,
         members,
         counters.snapshot());
   }

@@ -1,13 +1,16 @@
 package dev.dcore.kernel.leaderless;
 
+import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.store.StateReader;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -120,6 +123,10 @@ public final class Questions {
   public record SetUnreachableNodes(
       Supplier<List<String>> seeds, Supplier<List<String>> formerMembers)
       implements Question<Void> {}
+
+  /// Asks for the rule that picks the weakest counting mark among some members' marks. Write-offs
+  /// use it too.
+  public record AskWhoCounts() implements Question<Function<Collection<Mark>, Mark>> {}
 
   /// Waits until the replica stops, and answers with the reason. Subscribers receive no changes
   /// after that.

@@ -1,9 +1,12 @@
 package dev.dcore.kernel.leaderless;
 
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.crdt.VersionVector;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.leaderless.Census.Shortage;
 import dev.dcore.kernel.leaderless.Message.CountedMember;
 import dev.dcore.kernel.leaderless.Message.Exchange;
 import dev.dcore.kernel.leaderless.Message.Rows;
@@ -13,7 +16,6 @@ import dev.dcore.kernel.transport.MalformedFrame;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -28,12 +30,12 @@ import org.jspecify.annotations.Nullable;
 /// a row holds the values of one key. The *spread* phase writes the rows to a quorum. A write
 /// changes the rows between the phases. A read skips the second phase if the quorum already agrees.
 ///
-/// The quorum size is computed from the number of *counted* members. These are mainly the members
-/// that have *enrolled* in the [Roster], the list of replicas. A member is no longer counted once
-/// it has *departed*, that is, transferred its data to the others and stopped ([HandOver]).
+/// Quorum sizes follow from a [Census] of the configured replicas. These are mainly the members
+/// that have *enrolled* in the [Roster], the list of replicas. A member is no longer among them
+/// once it has *departed*, that is, transferred its data to the others and stopped ([HandOver]).
 ///
-/// The roster can change during a phase, so each phase has its own set of counted members. It adds
-/// every member that this replica or a respondent counts. It never removes a member that departs,
+/// The roster can change during a phase, so each phase has its own census. It adds every member
+/// that this replica or a respondent has configured. It never removes a member that departs,
 /// because the answers it already has may predate the transfer of that member's data. If a smaller
 /// quorum would suffice after the departure, the phase is *outdated* and starts over.
 ///
@@ -68,7 +70,7 @@ final class Quorums {
 
   private @Nullable List<Member> cachedLiveMembers;
   private long cachedRosterChanges;
-  private Set<String> counted = new LinkedHashSet<>();
+  private @Nullable Census census;
 
   Quorums(
       Host host,
@@ -95,26 +97,54 @@ final class Quorums {
 
   // ------------------------------------------------------------------------------------- counting
 
-  /// Returns the names of the counted members, whether or not they are running. These are the
-  /// members in the roster, plus known members that have not enrolled yet. The returned set is
-  /// never modified; a change creates a new set.
+  /// Returns the configured replicas, whether or not they are running. These are the members in the
+  /// roster, plus known members that have not enrolled yet.
   @SuppressWarnings("ReferenceEquality") // Peers replaces the list whenever a member changes.
-  Set<String> counted() {
-    if (cachedLiveMembers != peers.live() || cachedRosterChanges != roster.changes()) {
+  Census census() {
+    if (census == null
+        || cachedLiveMembers != peers.live()
+        || cachedRosterChanges != roster.changes()) {
       cachedLiveMembers = peers.live();
       cachedRosterChanges = roster.changes();
-      counted = new LinkedHashSet<>(roster.members().keySet());
-      counted.addAll(enrolment.deadUnenrolled().keySet());
-      cachedLiveMembers.forEach(this::countUnlessDeparted);
-      countUnlessDeparted(self);
+      census = takeCensus();
     }
-    return counted;
+    return census;
   }
 
-  private void countUnlessDeparted(Member member) {
-    if (!roster.hasDeparted(member.name(), member.id())) {
-      counted.add(member.name());
+  private Census takeCensus() {
+    Map<String, NodeId> dead = enrolment.deadUnenrolled();
+    Set<String> names = new LinkedHashSet<>(roster.members().keySet());
+    names.addAll(dead.keySet());
+    // Later sources of marks override earlier ones. A member that left before the first update is
+    // only in the member list.
+    Map<String, Mark> marks = new LinkedHashMap<>();
+    for (Member member : host.members()) {
+      if (member.state() == MemberState.LEFT
+          && !host.isWrittenOff(member.id())
+          && !roster.forgotten().contains(member.name())) {
+        marks.put(member.name(), Mark.of(member));
+      }
     }
+    dead.forEach((name, id) -> marks.put(name, enrolment.markOf(name, id)));
+    roster.everyone().forEach((name, id) -> marks.put(name, enrolment.markOf(name, id)));
+    for (Member member : running()) {
+      marks.put(member.name(), Mark.of(member));
+      if (!roster.hasDeparted(member.name(), member.id())) {
+        names.add(member.name());
+      }
+    }
+    return new Census(config, names, marks);
+  }
+
+  private List<Member> running() {
+    List<Member> running = new ArrayList<>(peers.live());
+    running.add(self);
+    return running;
+  }
+
+  /// Returns why the running members cannot form a quorum, or null if they can.
+  @Nullable Shortage shortageOfRunning(Consistency level) {
+    return census().shortage(level, running().stream().map(Member::name).toList(), 0, false);
   }
 
   /// Returns the members that a peer must count if it uses this replica's answer. They are this
@@ -124,23 +154,18 @@ final class Quorums {
     Set<String> names = new LinkedHashSet<>(roster.members().keySet());
     names.add(self.name());
     names.addAll(roster.departuresUnknownTo(theirs));
-    return names.stream().map(CountedMember::new).toList();
+    return names.stream().map(this::counted).toList();
   }
 
-  /// Returns whether all the given members, other than the local one, are counted.
+  private CountedMember counted(String name) {
+    return new CountedMember(name, Roster.code(census().markOf(name)));
+  }
+
+  /// Returns whether all the given members, other than the local one, are configured.
   boolean countsAll(List<CountedMember> members) {
     return members.stream()
         .map(CountedMember::name)
-        .allMatch(name -> name.equals(self.name()) || counted().contains(name));
-  }
-
-  int replicas() {
-    return Math.max(config.replicasMin(), counted().size());
-  }
-
-  /// Returns the size of a majority once this member has departed.
-  int majorityOfOthers() {
-    return Consistency.MAJORITY.required(Math.max(config.replicasMin(), others()));
+        .allMatch(name -> name.equals(self.name()) || census().names().contains(name));
   }
 
   boolean knowsOthers() {
@@ -148,15 +173,18 @@ final class Quorums {
   }
 
   private int others() {
-    return counted().size() - (counted().contains(self.name()) ? 1 : 0);
+    Set<String> names = census().names();
+    return names.size() - (names.contains(self.name()) ? 1 : 0);
   }
 
   /// Returns the number of members among which a row's size limit is divided (see [Allowance]).
-  /// Recently departed members are included, because they may restart and write before they have
-  /// caught up.
+  /// Members that have recently handed over are included, because they may restart and write before
+  /// they have caught up.
   int writers() {
     long sinceMillis = host.wallMillis() - config.absenceMax().toMillis();
-    return Math.max(replicas(), 1 + others() + roster.departedAfter(sinceMillis).size());
+    List<String> absent = new ArrayList<>(roster.departedAfter(sinceMillis));
+    absent.removeIf(roster::isWrittenOff);
+    return Math.max(census().replicas(), 1 + others() + absent.size());
   }
 
   // --------------------------------------------------------------------------------------- phases
@@ -174,13 +202,33 @@ final class Quorums {
       long deadlineNanos,
       Consumer<Phase> then,
       Consumer<String> failed) {
-    Phase phase = new Phase(keys, level, deadlineNanos, false, then, failed);
-    int running = 1 + peers.live().size();
-    if (running < phase.required()) {
-      failed.accept(phase.describeShortage(running, "can be reached"));
+    Shortage shortage = shortageOfRunning(level);
+    if (shortage == null) {
+      new Phase(keys, level, deadlineNanos, false, then, failed).begin();
     } else {
-      phase.begin();
+      failed.accept(describe(level, shortage, "can be reached"));
     }
+  }
+
+  private String describe(Consistency level, Shortage shortage, String outcome) {
+    return "consistency %s needs %s of %s replicas%s, but only %s %s%s"
+        .formatted(
+            level,
+            shortage.required(),
+            shortage.configured(),
+            shortage.countingOnly() ? " on lasting members" : "",
+            shortage.found(),
+            outcome,
+            hint());
+  }
+
+  private String hint() {
+    if (fence.excludesFromQuorums()) {
+      return " (this member is stopping, or has yet to catch up with a majority)";
+    }
+    return 1 + peers.live().size() < census().names().size()
+        ? " (`dcore write-off` stops counting a member that is permanently lost)"
+        : "";
   }
 
   /// Times out all fetch phases now. Their operations have had no effect.
@@ -207,7 +255,7 @@ final class Quorums {
   /// method is called in the middle of a merge, so it must not complete a phase.
   private void onRosterChanged(String name) {
     for (Phase phase : phases) {
-      phase.count(List.of(name));
+      phase.census = phase.census.with(List.of(counted(name)));
       phase.restartIfOutdated();
     }
   }
@@ -240,9 +288,10 @@ final class Quorums {
     /// the names.
     private int largestRosterSize;
 
-    /// The members that this phase counts. The set is shared with other phases, so it is replaced
-    /// and never modified.
-    private Set<String> names = counted();
+    private Census census = census();
+
+    /// Whether a respondent that counts has completed its first copy of the data.
+    private boolean hasSource;
 
     private boolean outdated;
 
@@ -286,7 +335,7 @@ final class Quorums {
     private Phase writeBack(Runnable done, Consumer<String> onFailure) {
       Phase writeBack = new Phase(keys, level, deadlineNanos, true, _ -> done.run(), onFailure);
       writeBack.largestRosterSize = largestRosterSize;
-      writeBack.names = names;
+      writeBack.census = census;
       return writeBack;
     }
 
@@ -309,41 +358,49 @@ final class Quorums {
       return phases.contains(this);
     }
 
-    @SuppressWarnings("ReferenceEquality") // A fast path that skips containsAll.
-    private void count(Collection<String> more) {
-      if (more != names && !names.containsAll(more)) {
-        names = new LinkedHashSet<>(names);
-        names.addAll(more);
+    /// Returns who has answered so far. That includes this replica, unless it is fenced off from
+    /// quorums because it is stopping or has not caught up since it departed.
+    private List<String> respondents() {
+      List<String> names = new ArrayList<>(answered.keySet());
+      if (!fence.excludesFromQuorums()) {
+        names.add(self.name());
       }
+      return names;
     }
 
-    private int configured() {
-      return Math.max(config.replicasMin(), Math.max(names.size(), largestRosterSize));
+    /// Returns whether a majority of the counting replicas is not enough, for one of two reasons:
+    ///
+    /// - A member of release 0.6 or earlier runs. Its majorities may contain no counting replica.
+    /// - The counting respondents are all new and still empty, and others have yet to answer.
+    private boolean needsMajorityOfAll() {
+      if (census.allCount()) {
+        return false;
+      }
+      boolean isSource = census.counts(self.name()) && !replica.seen().floors().isEmpty();
+      return links.values().stream().anyMatch(link -> link.ignoresMarks)
+          || (!isSpread
+              && !isSource
+              && !hasSource
+              && !peers.live().stream().allMatch(each -> answered.containsKey(each.name())));
     }
 
-    // Returns the number of answers so far. This replica counts as one unless it is fenced off from
-    // quorums, because it is stopping or has not caught up since it departed.
-    private int votes() {
-      return answered.size() + (fence.excludesFromQuorums() ? 0 : 1);
+    private @Nullable Shortage shortage() {
+      return census.shortage(level, respondents(), largestRosterSize, needsMajorityOfAll());
     }
 
-    private int required() {
-      return level.required(configured());
-    }
-
-    private void onAnswered(Link link, @Nullable Copy copy, List<String> theirs) {
+    private void onAnswered(Link link, @Nullable Copy copy, List<CountedMember> theirs) {
       if (isPending()) {
-        count(theirs);
-        count(List.of(link.name));
+        census = census.join(census()).with(theirs).with(List.of(counted(link.name)));
         answered.put(link.name, copy);
+        hasSource |= copy != null && census.counts(link.name) && !copy.seen().floors().isEmpty();
         largestRosterSize = Math.max(largestRosterSize, peers.rosterSizeOf(link.member));
         check();
       }
     }
 
     private void check() {
-      count(counted());
-      if (votes() < required()) {
+      census = census.join(census());
+      if (shortage() != null) {
         restartIfOutdated();
       } else if (end()) {
         then.accept(this);
@@ -351,7 +408,9 @@ final class Quorums {
     }
 
     private void restartIfOutdated() {
-      if (!outdated && isPending() && votes() >= level.required(replicas())) {
+      if (!outdated
+          && isPending()
+          && census().shortage(level, respondents(), 0, needsMajorityOfAll()) == null) {
         outdated = true;
         restarts.set(this, RETRY_NANOS);
       }
@@ -365,7 +424,11 @@ final class Quorums {
 
     private void fail() {
       if (end()) {
-        failed.accept(describeShortage(votes(), "answered in time"));
+        Shortage shortage = shortage();
+        failed.accept(
+            shortage == null
+                ? "consistency " + level + " was not reached in time"
+                : describe(level, shortage, "answered in time"));
       }
     }
 
@@ -376,20 +439,6 @@ final class Quorums {
       }
       return phases.remove(this);
     }
-
-    private String describeShortage(int found, String outcome) {
-      return "consistency %s needs %s of %s replicas, but only %s %s%s"
-          .formatted(level, required(), configured(), found, outcome, hint());
-    }
-
-    private String hint() {
-      if (fence.excludesFromQuorums()) {
-        return " (this member is stopping, or has yet to catch up with a majority)";
-      }
-      return 1 + peers.live().size() < counted().size()
-          ? " (`dcore write-off` stops counting a member that is permanently lost)"
-          : "";
-    }
   }
 
   /// The queue of items for one member.
@@ -398,6 +447,7 @@ final class Quorums {
     private final String name;
     private final Deque<Item> queue = new ArrayDeque<>();
     private boolean busy;
+    private boolean ignoresMarks;
 
     Link(Member member) {
       this.member = member.id();
@@ -458,7 +508,7 @@ final class Quorums {
       }
       var _ = replica.merge(theirs, rows, true);
       List<Item> unanswered = new ArrayList<>();
-      List<String> names = reply.counted().stream().map(CountedMember::name).toList();
+      ignoresMarks = reply.ignoresMarks();
       int fetched = 0;
       for (Item item : items) {
         if (!item.phase().isSpread && fetched == rows.size()) {
@@ -466,7 +516,7 @@ final class Quorums {
         } else {
           Copy copy = item.phase().isSpread ? null : new Copy(theirs, rows.get(fetched++));
           if (item.last()) {
-            item.phase().onAnswered(this, copy, names);
+            item.phase().onAnswered(this, copy, reply.counted());
           }
         }
       }

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.leaderless;
 
+import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.crdt.Dot;
 import dev.dcore.kernel.crdt.VersionVector;
 import dev.dcore.kernel.identity.NodeId;
@@ -43,6 +44,7 @@ final class Retirement {
   private final Roster roster;
   private final Peers peers;
   private final Repair repair;
+  private final Quorums quorums;
   private final long ageMillis;
   private final int replicasMin;
   private boolean running;
@@ -55,6 +57,7 @@ final class Retirement {
       Roster roster,
       Peers peers,
       Repair repair,
+      Quorums quorums,
       LeaderlessConfig config) {
     this.host = host;
     this.self = self;
@@ -62,6 +65,7 @@ final class Retirement {
     this.roster = roster;
     this.peers = peers;
     this.repair = repair;
+    this.quorums = quorums;
     this.ageMillis = config.writerAge().toMillis();
     this.replicasMin = config.replicasMin();
   }
@@ -84,12 +88,14 @@ final class Retirement {
 
   /// Returns whether every member that may hold updates is in the roster and live. This is false if
   /// a running member has not joined the roster yet. It is also false if the roster has fewer than
-  /// `replicasMin` members, which can happen when the data directory was restored from an old copy.
+  /// `replicasMin` members, which can happen when the data directory was restored from an old copy,
+  /// or if it lacks a majority of the members that count ([Census]).
   private boolean allLive() {
     return roster.size() >= replicasMin
         && roster.departed().isEmpty()
         && roster.members().values().stream().allMatch(peers::isLive)
-        && peers.live().size() == roster.size() - 1;
+        && peers.live().size() == roster.size() - 1
+        && quorums.shortageOfRunning(Consistency.MAJORITY) == null;
   }
 
   /// Returns whether it is worth trying to retire the writers that began before this epoch. That is

@@ -1,6 +1,8 @@
 package dev.dcore.kernel.leaderless;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.cluster.marks.Mark;
+import dev.dcore.kernel.crdt.Dot;
 import dev.dcore.kernel.crdt.HybridClock;
 import dev.dcore.kernel.crdt.VersionVector;
 import dev.dcore.kernel.identity.NodeId;
@@ -23,23 +25,33 @@ import org.jspecify.annotations.Nullable;
 /// The members that are configured as leaderless replicas, whether they are running or not. Quorum
 /// sizes are based on this list. The roster is itself a replicated map from a member's name to its
 /// id. A member that returns with a wiped disk, and thus a new id, therefore replaces its old
-/// entry. A value has one of three forms:
+/// entry. A value has one of these forms:
 ///
 /// ```text
-///   id (16)         enrolled: a current replica
-///   id (16) | 0     departed: stopped gracefully, after copying its data to the others (HandOver)
-///   empty           forgotten: removed, although membership may still list it as dead
+///   id (16)             enrolled: a current replica
+///   id (16) | 0         departed: stopped gracefully, after copying its data ([HandOver])
+///   id (16) | 1         departed: a temporary member that was written off without a hand-over
+///   empty               forgotten: removed, although membership may still list it as dead
+///   id (16) | 0 | code  the member's mark, if it has one, as a second value beside the above
 /// ```
 ///
-/// A departed member does not count towards quorums. It may still be writing on the other side of a
-/// partition, though, so [Retirement] waits for it before pruning the version vector. Release 0.3
-/// treats an empty value as a missing entry.
+/// A departed member is no part of quorums. It may still be writing on the other side of a
+/// partition, though, so [Retirement] waits for it before pruning the version vector.
+///
+/// Releases up to 0.6 tell the forms apart by their length, and ignore a mark. Release 0.3 treats
+/// an empty value as a missing entry.
 final class Roster {
   private static final int ID_BYTES = 16;
+  private static final int MARK_BYTES = ID_BYTES + 2;
+
+  /// The marks in the order of their codes, which start at 1.
+  private static final List<Mark> MARKS =
+      List.of(Mark.NONE, Mark.LASTING, Mark.WITHOUT_REPLICA, Mark.TEMPORARY);
 
   private final TreeMap<String, NodeId> members = new TreeMap<>();
   private final TreeMap<String, NodeId> departed = new TreeMap<>();
   private final TreeMap<String, Sibling> departures = new TreeMap<>();
+  private final TreeMap<String, Sibling> marks = new TreeMap<>();
   private final Set<String> forgotten = new TreeSet<>();
   private final List<Consumer<String>> observers = new ArrayList<>();
   private long changes;
@@ -67,6 +79,31 @@ final class Roster {
     return Arrays.copyOf(value(id), ID_BYTES + 1);
   }
 
+  static byte[] writeOff(NodeId id) {
+    return Bytes.joined(value(id), new byte[] {1});
+  }
+
+  static byte[] marking(NodeId id, Mark mark) {
+    return Bytes.joined(value(id), new byte[] {0, (byte) code(mark)});
+  }
+
+  static int code(Mark mark) {
+    return MARKS.indexOf(mark) + 1;
+  }
+
+  /// Returns the mark with this code, or `NONE` for an unknown code.
+  static Mark mark(int code) {
+    return code >= 1 && code <= MARKS.size() ? MARKS.get(code - 1) : Mark.NONE;
+  }
+
+  /// Returns the dots of a row's marks, or those of its other values.
+  static List<Dot> dots(Row row, boolean ofMarks) {
+    return row.siblings().stream()
+        .filter(each -> (each.value().length == MARK_BYTES) == ofMarks)
+        .map(Sibling::dot)
+        .toList();
+  }
+
   static byte[] tombstone() {
     return new byte[0];
   }
@@ -77,6 +114,26 @@ final class Roster {
 
   boolean hasDeparted(String name, NodeId id) {
     return id.equals(departed.get(name));
+  }
+
+  /// Returns whether the member departed without a hand-over.
+  boolean isWrittenOff(String name) {
+    Sibling departure = departures.get(name);
+    return departure != null && departure.value()[ID_BYTES] != 0;
+  }
+
+  Mark markOf(String name) {
+    Sibling marking = marks.get(name);
+    return marking == null ? Mark.NONE : mark(marking.value()[ID_BYTES + 1]);
+  }
+
+  /// Returns all members that the roster has an id for: the enrolled, the departed, and forgotten
+  /// ones whose mark was kept.
+  Map<String, NodeId> everyone() {
+    Map<String, NodeId> all = new TreeMap<>(members);
+    all.putAll(departed);
+    marks.forEach((name, marking) -> all.putIfAbsent(name, id(marking)));
+    return all;
   }
 
   /// Returns the members that departed after this wall-clock time.
@@ -119,7 +176,8 @@ final class Roster {
   }
 
   Optional<NodeId> idOf(String name) {
-    return Optional.ofNullable(members.getOrDefault(name, departed.get(name)));
+    return Optional.ofNullable(members.getOrDefault(name, departed.get(name)))
+        .or(() -> Optional.ofNullable(marks.get(name)).map(Roster::id));
   }
 
   List<String> namesOf(NodeId id) {
@@ -143,6 +201,7 @@ final class Roster {
     departed.remove(name);
     departures.remove(name);
     forgotten.remove(name);
+    marks.remove(name);
     // An enrolment wins over a concurrent departure, and both win over a tombstone.
     Sibling enrolment = latest(row, ID_BYTES);
     Sibling departure = latest(row, ID_BYTES + 1);
@@ -154,12 +213,19 @@ final class Roster {
     } else if (!row.siblings().isEmpty()) {
       forgotten.add(name);
     }
+    // A mark of another id belongs to a former member with this name.
+    Optional<NodeId> owner = idOf(name);
+    row.siblings().stream()
+        .filter(each -> each.value().length == MARK_BYTES)
+        .filter(each -> owner.isEmpty() || owner.get().equals(id(each)))
+        .max(Entry.BY_TIME)
+        .ifPresent(marking -> marks.put(name, marking));
     changes++;
     observers.forEach(observer -> observer.accept(name));
   }
 
   /// Returns the newest of the row's concurrent values (siblings) that has this length, or null.
-  /// The length tells the three forms of a value apart.
+  /// The length tells the forms of a value apart.
   private static @Nullable Sibling latest(Row row, int bytes) {
     return row.siblings().stream()
         .filter(sibling -> sibling.value().length == bytes)

@@ -19,6 +19,7 @@ import java.util.List;
 ///   It drops to 0 soon after updates stop
 /// @param replicas the number of replicas on which quorums are based
 /// @param replicasMin see [LeaderlessConfig#replicasMin]
+/// @param hasMajority whether the running members are a majority of the replicas that count
 /// @param roster the members that have registered as replicas, and those that died before they
 ///   could register, sorted by name
 public record Status(
@@ -33,11 +34,12 @@ public record Status(
     long residualRows,
     int replicas,
     int replicasMin,
+    boolean hasMajority,
     List<Peer> roster,
     Counts counts) {
   static Status dormant(int replicas) {
     Counts none = new Counters().snapshot();
-    return new Status(false, 0, 0, 0, 0, 0, 0, 0, 0, replicas, replicas, List.of(), none);
+    return new Status(false, 0, 0, 0, 0, 0, 0, 0, 0, replicas, replicas, true, List.of(), none);
   }
 
   /// How far a member differs from this replica, according to the last whole version vector that it

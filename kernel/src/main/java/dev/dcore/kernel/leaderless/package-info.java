@@ -12,6 +12,7 @@
 /// | lineage | a group of writers that are retired together |
 /// | floor | one entry of the vector that replaces all retired writers of a lineage |
 /// | roster | the list of replicas, among which quorums are counted |
+/// | census | the configured replicas with their marks, which decide who counts in a majority |
 ///
 /// Invariant: this package never reveals a state, to the application or to another member, before
 /// that state is durable.

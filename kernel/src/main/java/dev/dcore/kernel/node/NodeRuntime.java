@@ -393,6 +393,7 @@ public final class NodeRuntime implements Loop {
       parts.forEach(part -> part.start(nodeIdentity));
       membership.start(savedIdentity, snapshot);
       former.start();
+      services.ask(new Questions.AskWhoCounts(), former::countBy);
       services.ask(new MemberKind.Ask(), resignations.kinds()::declare);
       seeds.remember(snapshot);
       services.ask(

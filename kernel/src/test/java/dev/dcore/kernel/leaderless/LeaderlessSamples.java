@@ -53,7 +53,7 @@ public final class LeaderlessSamples {
         new Message.Copy(List.of(Row.absent(Roster.key("n1"))), KEY.bytes()),
         new Message.Copied(List.of(Row.absent(KEY)), true, true),
         new Message.TakeOver(13),
-        new Message.TookOver(true, true, List.of(new Message.CountedMember("n1"))),
+        new Message.TookOver(true, true, List.of(new Message.CountedMember("n1", 0))),
         new Message.Relative(
             Keyframes.digest(SEEN),
             new Message.Delta(List.of(ROW), VersionVector.EMPTY.with(DOT), 6, 0)));

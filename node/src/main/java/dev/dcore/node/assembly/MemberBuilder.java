@@ -564,7 +564,7 @@ public final class MemberBuilder extends NodeBuilder {
     List<Service.Factory> all = new ArrayList<>(services);
     all.add(store.founding());
     all.addAll(messaging.services());
-    all.add(CrdtFeature.service(context, crdtReplicasMin()));
+    all.add(crdtService(context));
     all.add(Aggregation::new);
     all.add(host -> new VouchDatagrams(host, context));
     if (agent) {
@@ -583,9 +583,12 @@ public final class MemberBuilder extends NodeBuilder {
         usesRaft && replica && !withoutReplica ? history : null);
   }
 
-  private int crdtReplicasMin() {
+  private Service.Factory crdtService(NodeContext context) {
     int voterCount = Math.max(expectedVoters, voters == null ? 0 : voters.size());
-    return crdtReplicas > 0 ? crdtReplicas : Math.max(1, voterCount);
+    int replicasMin = crdtReplicas > 0 ? crdtReplicas : Math.max(1, voterCount);
+    // Under another coordinator, the cluster may run without the voters that it expects.
+    boolean usesRaft = coordinator == null || coordinator.name().equals("raft");
+    return CrdtFeature.service(context, replicasMin, usesRaft ? voterCount : 0);
   }
 
   private MemberNode begin(MemberNode node, @Nullable Faults faults)

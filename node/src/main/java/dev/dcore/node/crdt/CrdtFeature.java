@@ -36,9 +36,13 @@ public final class CrdtFeature implements Feature, Served {
   ///
   /// @param replicasMin the minimum number of replicas to assume when computing a quorum, even if
   ///   fewer have joined
-  public static Service.Factory service(NodeContext context, int replicasMin) {
+  /// @param voters how many voters the cluster's store has, or 0 if it may have none
+  public static Service.Factory service(NodeContext context, int replicasMin, int voters) {
     LeaderlessConfig config =
-        LeaderlessConfig.DEFAULT.withReplicasMin(replicasMin).withBytesMax(bytesMax());
+        LeaderlessConfig.DEFAULT
+            .withReplicasMin(replicasMin)
+            .withVoters(voters)
+            .withBytesMax(bytesMax());
     ClientMemory.StateGauge size = ClientMemory.current().stateGauge();
     var _ = context.whenDown().whenComplete((_, _) -> size.close());
     return host -> new Leaderless(host, config, size::set);

@@ -322,7 +322,7 @@ final class Readings {
     add(Metric.CRDT_LIMIT, CrdtFeature.bytesMax());
     add(Metric.CRDT_WRITERS, status.writers());
     table(new Occupancy("crdt_writers", status.writers(), Limits.WRITERS_MAX));
-    crdtReplicas(status.roster(), members);
+    crdtReplicas(status, members);
     Map<String, Double> lags = new TreeMap<>();
     status.roster().forEach(each -> lags.put(each.name(), (double) each.behind()));
     lags.remove(self);
@@ -335,12 +335,13 @@ final class Readings {
   }
 
   /// Dead temporary members count as unreachable only while quorums fail for lack of a majority.
-  private void crdtReplicas(List<Status.Peer> roster, List<Member> members) {
+  private void crdtReplicas(Status status, List<Member> members) {
+    List<Status.Peer> roster = status.roster();
     List<String> missing =
         roster.stream().filter(each -> !each.reachable()).map(Status.Peer::name).toList();
     int reachable = roster.size() - missing.size();
     long harmless =
-        reachable > missing.size()
+        status.hasMajority()
             ? members.stream()
                 .filter(each -> isDeadTemporary(each) && missing.contains(each.name()))
                 .count()

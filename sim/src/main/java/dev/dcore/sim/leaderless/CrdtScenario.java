@@ -78,7 +78,8 @@ public final class CrdtScenario {
         Duration.ofMillis(choices.choice("repairs-often").chance(0.3) ? 300 : 1_000),
         Duration.ofSeconds(1),
         Duration.ofMillis(choices.choice("writer-age").between(0, 4_000)),
-        choices.choice("forgets-soon").chance(0.5) ? Duration.ofSeconds(2) : Duration.ofDays(1));
+        choices.choice("forgets-soon").chance(0.5) ? Duration.ofSeconds(2) : Duration.ofDays(1),
+        0);
   }
 
   private FaultPlan plan() {

@@ -7,6 +7,7 @@ import dev.dcore.kernel.cluster.ProtocolRange;
 import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.leaderless.Change;
 import dev.dcore.kernel.leaderless.Entry;
 import dev.dcore.kernel.leaderless.Kind;
@@ -44,7 +45,8 @@ final class Trio {
           Duration.ofMillis(500),
           Duration.ofMinutes(1),
           Duration.ofSeconds(2),
-          Duration.ofMinutes(1));
+          Duration.ofMinutes(1),
+          0);
 
   final LeaderlessConfig config;
   final SimulatedCluster cluster;
@@ -71,11 +73,14 @@ final class Trio {
   }
 
   static Trio enrolled(LeaderlessConfig config, int members) {
-    Trio trio = new Trio(config, members);
-    trio.put(trio.n1, "first", "1");
-    trio.await("all enrol", () -> trio.status(trio.n1).roster().size() == members);
-    trio.settle();
-    return trio;
+    return new Trio(config, members).enrolAll();
+  }
+
+  Trio enrolAll() {
+    put(n1, "first", "1");
+    await("all enrol", () -> status(n1).roster().size() == cluster.nodes().size());
+    settle();
+    return this;
   }
 
   static Change put(String key, String value) {
@@ -153,15 +158,24 @@ final class Trio {
 
   /// Restarts a member so that it announces these protocol versions.
   void restartWith(SimProcess node, ProtocolRange protocol) {
+    restartWith(node, node.config().settings().metadata(), protocol);
+  }
+
+  void restartWith(SimProcess node, Metadata tags) {
+    restartWith(node, tags, node.config().settings().protocol());
+  }
+
+  private void restartWith(SimProcess node, Metadata tags, ProtocolRange protocol) {
     NodeConfig old = node.config();
     Swim.Settings it = old.settings();
-    node.losePower();
+    if (node.running()) {
+      node.losePower();
+    }
     node.configure(
         new NodeConfig(
             old.cluster(),
             old.swim(),
-            new Swim.Settings(
-                it.name(), it.address(), it.metadata(), it.seeds(), false, protocol)));
+            new Swim.Settings(it.name(), it.address(), tags, it.seeds(), false, protocol)));
     start(node);
     cluster.runFor(Duration.ofSeconds(2));
   }

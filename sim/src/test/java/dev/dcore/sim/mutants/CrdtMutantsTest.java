@@ -120,8 +120,10 @@ class CrdtMutantsTest {
           new Mutant(
               "counts-only-the-living-in-a-quorum",
               PACKAGE + "Quorums.java",
-              "return Math.max(config.replicasMin(), Math.max(names.size(), largestRosterSize));",
-              "return 1 + peers.live().size();",
+              "return census.shortage(level, respondents(), largestRosterSize, needsMajorityOfAll());\n"
+                  + "return census().shortage(level, running().stream().map(Member::name).toList(), 0, false);",
+              "return respondents().size() >= level.required(running().size()) ? null : new Shortage(0, 0, 0, false);\n"
+                  + "return null;",
               4),
           new Mutant(
               "reads-a-quorum-without-repairing-it",

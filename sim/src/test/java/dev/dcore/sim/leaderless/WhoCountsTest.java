@@ -1,0 +1,271 @@
+package dev.dcore.sim.leaderless;
+
+import static dev.dcore.kernel.crdt.Consistency.ALL;
+import static dev.dcore.kernel.crdt.Consistency.MAJORITY;
+import static dev.dcore.sim.leaderless.Trio.HASTY;
+import static dev.dcore.sim.leaderless.Trio.MAP;
+import static dev.dcore.sim.leaderless.Trio.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.kernel.cluster.Temporary;
+import dev.dcore.kernel.cluster.marks.Lasting;
+import dev.dcore.kernel.cluster.marks.WithoutReplica;
+import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.former.Fate;
+import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.leaderless.LeaderlessConfig;
+import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.sim.runtime.SimProcess;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Tests which members count. A layout has one letter for each member: `L` for lasting, `T` for
+/// temporary, `W` for without a replica, and `-` for no mark.
+class WhoCountsTest {
+  private static final LeaderlessConfig THREE_VOTERS = HASTY.withReplicasMin(3).withVoters(3);
+  private static final Duration GRACE = Duration.ofSeconds(5);
+
+  /// Long enough for a verdict, the grace period and the time in which a judgement settles.
+  private static final Duration WRITE_OFF = Duration.ofSeconds(45);
+
+  @ParameterizedTest
+  @ValueSource(strings = {"---TTTT", "LLL----", "---WWWW"})
+  void membersThatStopHandNothingToThoseThatDoNotCount(String layout) {
+    Trio trio = enrolled(THREE_VOTERS, layout);
+    trio.stop(trio.n1);
+    trio.stop(trio.n2);
+    trio.stop(trio.n3);
+
+    assertEquals(
+        "consistency majority needs 2 of 3 replicas on lasting members, but only 0 can be reached"
+            + " (`dcore write-off` stops counting a member that is permanently lost);"
+            + " nothing was written",
+        write(trio, 3, MAJORITY).sentence());
+    assertTrue(roster(trio, 3).containsAll(List.of("n2", "n3")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"---TTTT", "LLL----"})
+  void aMajorityNeedsOnlyMembersThatCountEvenIfTheMinimumIncludesTheOthers(String layout) {
+    Trio trio = enrolled(THREE_VOTERS.withReplicasMin(7), layout);
+    from(trio, 2).forEach(SimProcess::kill);
+
+    assertEquals(Refusal.NONE, write(trio, 0, MAJORITY));
+    assertEquals(ErrorCode.UNAVAILABLE, write(trio, 0, ALL).code());
+  }
+
+  @Test
+  void unmarkedMembersCountUntilTheLastServerIsMarked() {
+    Trio trio = enrolled(THREE_VOTERS, "LL-----");
+    cutOff(trio, 3);
+    assertEquals(Refusal.NONE, write(trio, 3, MAJORITY));
+    trio.heal();
+    trio.stop(trio.n3);
+    trio.restartWith(trio.n3, tags('L'));
+    trio.await("n3 is back", () -> roster(trio, 3).size() == 7);
+    trio.settle();
+
+    cutOff(trio, 3);
+    assertEquals(ErrorCode.UNAVAILABLE, write(trio, 3, MAJORITY).code());
+    assertEquals(Refusal.NONE, write(trio, 0, MAJORITY));
+  }
+
+  @Test
+  void theRosterRemembersMarksThatTheMemberListHasLost() {
+    Trio trio = enrolled(THREE_VOTERS, "LLL----");
+    restartWithoutMemberLists(trio, 3);
+
+    assertTrue(write(trio, 3, MAJORITY).sentence().contains("2 of 3 replicas on lasting members"));
+  }
+
+  @Test
+  void aLastingMemberThatIsForgottenAfterItsHandOverDoesNotMakeTheUnmarkedCount() {
+    Trio trio = enrolled(THREE_VOTERS, "LLL---");
+    trio.stop(trio.n3);
+    SimProcess busy = trio.cluster.nodes().getLast();
+    for (int i = 0; i < 140; i++) {
+      trio.restart(busy);
+      trio.put(busy, "padding", "" + i);
+    }
+    trio.await("n3 is forgotten", () -> trio.status(trio.n1).writers() < 20);
+    restartWithoutMemberLists(trio, 3);
+
+    assertTrue(write(trio, 3, MAJORITY).sentence().contains("2 of 3 replicas on lasting members"));
+  }
+
+  @Test
+  void temporaryMembersThatKnowNobodyElseAreAMajorityOnlyIfNoVotersAreExpected() {
+    assertEquals(ErrorCode.UNAVAILABLE, write(marked(THREE_VOTERS, "TTT"), 0, MAJORITY).code());
+    assertEquals(ErrorCode.UNAVAILABLE, write(marked(THREE_VOTERS, "TTT"), 0, ALL).code());
+    assertEquals(Refusal.NONE, write(marked(HASTY.withReplicasMin(3), "TTT"), 0, MAJORITY));
+  }
+
+  @Test
+  void membersThatStoppedBeforeTheFirstUpdateStillCount() {
+    Trio trio = marked(THREE_VOTERS, "LLL---");
+    trio.stop(trio.n1, trio.n2, trio.n3);
+
+    assertEquals(ErrorCode.UNAVAILABLE, write(trio, 3, MAJORITY).code());
+  }
+
+  @Test
+  void aNumberThatOverlapsAMajorityOfAllAlsoOverlapsThoseThatCount() {
+    Trio trio = enrolled(THREE_VOTERS, "---TTTT");
+    cutOff(trio, 3);
+
+    assertEquals(Refusal.NONE, write(trio, 3, Consistency.of(3)));
+    assertEquals(ErrorCode.UNAVAILABLE, write(trio, 3, Consistency.of(4)).code());
+  }
+
+  @Test
+  void lastingMembersThatAreStillEmptyDoNotAnswerForTheCluster() {
+    Trio trio = marked(THREE_VOTERS, "---LLL");
+    cutOff(trio, 3);
+    trio.put(trio.n1, "k", "v");
+    trio.cluster.simulation().queue().in(Duration.ofMillis(300).toNanos(), trio::heal);
+
+    assertEquals(
+        List.of("v"), Trio.values(trio.read(from(trio, 3).getFirst(), MAP, "k", MAJORITY).get()));
+  }
+
+  @Test
+  void allLastingMembersCanBeReplacedAtOnce() {
+    Trio trio = enrolled(THREE_VOTERS, "LLLLLL-T");
+    assertEquals(Refusal.NONE, write(trio, 7, MAJORITY));
+    trio.stop(trio.n1, trio.n2, trio.n3);
+    from(trio, 5).forEach(SimProcess::kill);
+
+    assertEquals(
+        List.of("v"), Trio.values(trio.read(from(trio, 3).getFirst(), MAP, "k", MAJORITY).get()));
+  }
+
+  @Test
+  void updatesOfTemporaryMembersSurviveAPartitionThatOutlastsTheirGrace() {
+    Trio trio = enrolled(THREE_VOTERS, "---TTTT");
+    cutOff(trio, 3);
+    assertEquals(ErrorCode.UNAVAILABLE, write(trio, 3, MAJORITY).code());
+    trio.put(from(trio, 3).getFirst(), "offline", "1");
+    trio.cluster.runFor(WRITE_OFF);
+    assertEquals(List.of("n1", "n2", "n3"), roster(trio, 0));
+    assertEquals(Refusal.NONE, write(trio, 0, ALL));
+    trio.addWriters();
+    trio.cluster.runFor(Duration.ofSeconds(15));
+
+    trio.heal();
+    trio.await("all are back", () -> roster(trio, 0).size() == 7);
+    trio.settle();
+    assertEquals(List.of("1"), trio.values(trio.n1, "offline"));
+    assertFalse(trio.cluster.lately().toString().contains("forgotten-while-away"));
+    trio.retireAllWriters();
+  }
+
+  @Test
+  void aClusterOfTemporaryMembersWritesOffItsMinorityAndTakesItBack() {
+    Trio trio = enrolled(HASTY, "TTTTT");
+    cutOff(trio, 3);
+    trio.cluster.runFor(WRITE_OFF);
+    assertEquals(Refusal.NONE, write(trio, 0, ALL));
+    assertEquals(ErrorCode.UNAVAILABLE, write(trio, 3, MAJORITY).code());
+
+    trio.heal();
+    trio.await("all are back", () -> roster(trio, 0).size() == 5 && write(trio, 3, ALL).isEmpty());
+  }
+
+  @Test
+  void aTemporaryMemberThatHasHandedOverIsForgottenAfterItsGrace() {
+    Trio trio = enrolled(THREE_VOTERS, "---T");
+    trio.stop(from(trio, 3).getFirst());
+    trio.cluster.runFor(WRITE_OFF);
+
+    assertTrue(trio.ask(trio.n1, new Questions.Identify("n4")).isEmpty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"---TWWW", "LLLT---"})
+  void crashedMembersThatDoNotCountBlockNoWriteOff(String layout) {
+    Trio trio = marked(THREE_VOTERS, layout);
+    from(trio, 3).forEach(SimProcess::kill);
+    trio.cluster.runFor(WRITE_OFF);
+
+    assertEquals(Fate.Kind.WRITTEN_OFF, fate(trio, trio.n1, "n4"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"---TTTT", "LLL---T"})
+  void membersThatDoNotCountWriteNobodyOff(String layout) {
+    Trio trio = marked(THREE_VOTERS, layout);
+    trio.stop(trio.n1, trio.n2, trio.n3);
+    trio.cluster.nodes().getLast().kill();
+    trio.cluster.runFor(WRITE_OFF);
+
+    assertEquals(Fate.Kind.ABSENT, fate(trio, from(trio, 3).getFirst(), "n7"));
+  }
+
+  /// Starts a cluster that has no data yet.
+  private static Trio marked(LeaderlessConfig config, String layout) {
+    Trio trio = new Trio(config, layout.length());
+    for (SimProcess node : trio.cluster.nodes()) {
+      trio.restartWith(node, tags(layout.charAt(node.index())));
+    }
+    return trio;
+  }
+
+  private static Trio enrolled(LeaderlessConfig config, String layout) {
+    return marked(config, layout).enrolAll();
+  }
+
+  private static Metadata tags(char letter) {
+    Metadata none = Metadata.of(Map.of());
+    return switch (letter) {
+      case 'L' -> Lasting.mark(none);
+      case 'T' -> Temporary.mark(none, GRACE);
+      case 'W' -> WithoutReplica.mark(none);
+      default -> none;
+    };
+  }
+
+  private static List<SimProcess> from(Trio trio, int index) {
+    return trio.cluster.nodes().subList(index, trio.cluster.nodes().size());
+  }
+
+  /// Cuts the first members off from the rest.
+  private static void cutOff(Trio trio, int members) {
+    BitSet side = new BitSet();
+    side.set(0, members);
+    trio.cluster.simulation().network().split(side);
+  }
+
+  /// Stops all members, and starts those from this index on as if they had reaped the others.
+  private static void restartWithoutMemberLists(Trio trio, int index) {
+    trio.cluster.nodes().stream().filter(SimProcess::running).forEach(SimProcess::kill);
+    for (SimProcess node : from(trio, index)) {
+      Map<String, byte[]> image = new TreeMap<>(node.disk().image());
+      assertTrue(image.keySet().removeIf(file -> file.contains("members")), image::toString);
+      node.disk().load(image);
+      trio.start(node);
+    }
+  }
+
+  private static Refusal write(Trio trio, int index, Consistency level) {
+    return trio.update(trio.cluster.nodes().get(index), MAP, level, put("k", "v"));
+  }
+
+  private static List<String> roster(Trio trio, int index) {
+    return CrdtCluster.roster(trio.status(trio.cluster.nodes().get(index)));
+  }
+
+  private static Fate.Kind fate(Trio trio, SimProcess judge, String name) {
+    return trio.ask(judge, new Fate.Ask(Set.of(name))).values().iterator().next().kind();
+  }
+}
