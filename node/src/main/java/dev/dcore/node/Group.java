@@ -133,6 +133,17 @@ public abstract class Group {
   /// with [#reconfigure]. A call fails if another change is still in progress.
   public abstract CompletableFuture<Void> changeVoters(List<NodeId> add, List<NodeId> remove);
 
+  /// Lets the running replicas continue the store after a majority of its voters has stopped for
+  /// good. Call it once, on any member. Completes when the store accepts writes again.
+  ///
+  /// If the cluster [manages its voters][NodeBuilder#expect] and they stopped gracefully, no
+  /// acknowledged write is lost. In all other respects this acts like a restore: for example,
+  /// leases end. The call fails while the voters that have neither left nor been written off are a
+  /// majority.
+  public CompletableFuture<Void> takeOver() {
+    throw Fakes.notOverridden(this);
+  }
+
   /// Returns the voters with their tags, and whether the live voters can commit a write. This is
   /// the local node's view; the leader's is the most accurate. Use [Quorum#without] to compute
   /// which failures the store would survive.

@@ -202,8 +202,9 @@ final class AgentChecks {
           + (majority
               ? "if its disk is lost, start an agent with an empty directory, and `dcore voters`"
                   + " prints the command that makes it a voter"
-              : "only if the disks of a majority are lost, back up each surviving agent with"
-                  + " `backup FILE --read local`, stop all agents, and on all of them restore "
+              : "if a majority has stopped for good, run `dcore voters --take-over`, or back up"
+                  + " each surviving agent with `backup FILE --read local`, stop all agents, and"
+                  + " on all of them restore "
                   + newest);
     }
     String lost = "its directory is lost: ";

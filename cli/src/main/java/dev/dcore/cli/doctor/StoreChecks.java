@@ -12,7 +12,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The checks that `dcore doctor` runs on the replicated store. They find stopped replicas, failing
-/// checkpoints, and missing voters.
+/// checkpoints, missing voters, and risks to the majority.
 final class StoreChecks {
 
   private final List<Finding> findings;
@@ -78,6 +78,13 @@ final class StoreChecks {
     if (conflict != null) {
       explained.add(Alert.TWO_STORES);
       findings.add(Finding.wrong(check, label + " sees that " + conflict));
+    }
+    for (String risk : group.risks()) {
+      explained.addAll(List.of(Alert.ZONE_HOLDS_MAJORITY, Alert.NO_SUCCESSOR));
+      Finding finding = Finding.note("store", risk);
+      if (!findings.contains(finding)) {
+        findings.add(finding);
+      }
     }
     hasLeader |= stopped == null && group.leader() != null;
     GroupStatus known = newest;

@@ -73,6 +73,13 @@ public final class VotersCommand extends AskingCommand {
       description = "Voters to remove, by name or ID.")
   private List<String> remove = List.of();
 
+  @Option(
+      names = "--take-over",
+      description =
+          "Lets the running agents continue the store after a majority of its voters has stopped "
+              + "for good. If those stopped gracefully, no write is lost.")
+  private boolean takeOver;
+
   /// One replica that the leader knows.
   ///
   /// @param name null if no member has this id any more
@@ -84,16 +91,23 @@ public final class VotersCommand extends AskingCommand {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
+    boolean hasChanges = !add.isEmpty() || !remove.isEmpty();
+    if (takeOver && hasChanges) {
+      throw CommandFailed.usage("--take-over chooses the voters itself: change them afterwards");
+    }
     AdminClient agent = agents.any();
     try {
-      boolean hasChanges = !add.isEmpty() || !remove.isEmpty();
       List<AdminClient> localAgents = agents.known().inSameCluster(agent);
-      agent = StoreLeader.find(agent, localAgents, hasChanges);
+      List<String> ids = List.of();
+      if (takeOver) {
+        ids = requestChange(agent, new GroupApi.ChangeVoters(add, remove, true)).voterIds();
+      }
+      agent = StoreLeader.find(agent, localAgents, hasChanges || takeOver);
       if (hasChanges) {
-        List<String> ids = change(agent);
-        if (!localAgents.isEmpty()) {
-          saveVoters(ids);
-        }
+        ids = change(agent);
+      }
+      if (!ids.isEmpty() && !localAgents.isEmpty()) {
+        saveVoters(ids);
       }
       GroupStatus group = status(agent);
       String leader = group.leader();

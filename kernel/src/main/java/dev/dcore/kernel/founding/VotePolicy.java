@@ -2,12 +2,20 @@ package dev.dcore.kernel.founding;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.kernel.consensus.Configuration;
+import dev.dcore.kernel.consensus.QuorumPolicy;
 import dev.dcore.kernel.consensus.RaftStatus;
+import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.voters.Autopilot;
 import dev.dcore.kernel.voters.MemberKind;
+import dev.dcore.kernel.voters.Observation;
+import dev.dcore.kernel.voters.Replica;
+import dev.dcore.kernel.voters.Replica.State;
 import dev.dcore.kernel.voters.Roster;
+import dev.dcore.kernel.voters.Rule;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,7 +49,7 @@ public final class VotePolicy {
 
   /// Creates a policy that may shrink the store back to its initial number of voters.
   public VotePolicy(List<NodeId> initialVoters) {
-    autopilot = new Autopilot(initialVoters);
+    autopilot = new Autopilot(initialVoters, List.of());
   }
 
   /// Returns the next change of voters, or null if none is needed or safe.
@@ -51,8 +59,8 @@ public final class VotePolicy {
     Predicate<NodeId> nobody = _ -> false;
     return autopilot
         .next(
-            nowNanos,
-            new Roster(
+            new Observation(
+                nowNanos,
                 raft,
                 byId::get,
                 _ -> MemberKind.UNKNOWN,
@@ -66,16 +74,28 @@ public final class VotePolicy {
 
   /// Returns whether a leaving node might be demoted without a successor.
   public boolean mayResign(NodeId leaving, Configuration voters, Predicate<NodeId> present) {
-    return autopilot.mayResign(leaving, voters, present);
+    return voters.all().size() > autopilot.founderCount()
+        && voters.decides(present)
+        && roster(leaving, voters, present).mayDemoteResigning();
   }
 
   /// Returns the voters to demote before a node leaves, or an empty list if it keeps its vote.
   public List<NodeId> resigning(NodeId leaving, Configuration voters, Predicate<NodeId> present) {
-    return autopilot.resigning(leaving, voters, present);
+    return Rule.next(roster(leaving, voters, present)).map(it -> it.remove()).orElse(List.of());
+  }
+
+  private Roster roster(NodeId leaving, Configuration voters, Predicate<NodeId> present) {
+    List<Replica> replicas = new ArrayList<>();
+    for (NodeId id : voters.all()) {
+      State others = present.test(id) ? State.PRESENT : State.ABSENT;
+      State state = id.equals(leaving) ? State.RESIGNING : others;
+      replicas.add(new Replica(id, state, Mark.NONE, MemberKind.UNKNOWN, Metadata.EMPTY, 0, 0));
+    }
+    return new Roster(replicas, autopilot.seniority(), autopilot.founderCount(), QuorumPolicy.NONE);
   }
 
   /// Returns whether the member has returned after it lost its vote, and is promoted without delay.
   public boolean isBack(@Nullable Member member) {
-    return member != null && member.alive() && autopilot.seniority().hasClaim(member.id());
+    return member != null && member.alive() && autopilot.seniority().isFormerVoter(member.id());
   }
 }

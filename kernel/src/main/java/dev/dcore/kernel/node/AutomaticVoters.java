@@ -1,6 +1,9 @@
 package dev.dcore.kernel.node;
 
+import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.marks.Mark;
+import dev.dcore.kernel.cluster.marks.WithoutReplica;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.consensus.Role;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -14,10 +17,18 @@ import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.voters.Autopilot;
-import dev.dcore.kernel.voters.Autopilot.Change;
+import dev.dcore.kernel.voters.Change;
+import dev.dcore.kernel.voters.Observation;
+import dev.dcore.kernel.voters.Replica;
+import dev.dcore.kernel.voters.Replica.State;
+import dev.dcore.kernel.voters.Risk;
 import dev.dcore.kernel.voters.Roster;
+import dev.dcore.kernel.voters.Rule;
 import dev.dcore.kernel.voters.Seniority;
+import dev.dcore.kernel.voters.Stopwatch;
+import dev.dcore.kernel.voters.VotersTrace;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -37,12 +48,15 @@ final class AutomaticVoters {
   private static final Outcome OK = new Outcome.Ok(new byte[0]);
   private static final Outcome ASK_AGAIN = new Outcome.Rejected(ErrorCode.UNAVAILABLE, "ask again");
 
-  /// After a former voter restarts, the autopilot runs at this shorter interval for the next
-  /// [#EAGER_NANOS]. The aim is that during a rolling restart, each node becomes a voter again
-  /// before the next one stops.
+  /// After a former voter or a successor starts, the autopilot runs at this shorter interval for
+  /// the next [#EAGER_NANOS]. The aim is that during a rolling restart, each node becomes a voter
+  /// again before the next one stops.
   private static final long EAGER_PERIOD_NANOS = Duration.ofMillis(500).toNanos();
 
   private static final long EAGER_NANOS = Duration.ofSeconds(30).toNanos();
+
+  /// The leader logs a risk that has lasted this long, which gives the rules time to remove it.
+  private static final long RISK_NANOS = Duration.ofSeconds(45).toNanos();
 
   private enum Timer {
     CHOOSE
@@ -56,6 +70,11 @@ final class AutomaticVoters {
 
   /// The voters that have been sent the current seniority in [#informedTerm].
   private final Set<NodeId> informed = new TreeSet<>();
+
+  private final Stopwatch<Risk> riskAges = new Stopwatch<>(RISK_NANOS);
+
+  /// The current risks that have been logged.
+  private final List<Risk> logged = new ArrayList<>();
 
   private long informedTerm;
   private @Nullable SeniorityFile file;
@@ -74,13 +93,13 @@ final class AutomaticVoters {
     this.disk = disk;
     this.resignations = resignations;
     this.timers = host.timers(_ -> choose());
-    host.serve(
-        Resignations.RESIGN, (from, body, answer) -> onResign(from, body.length > 0, answer));
+    host.serve(Resignations.RESIGN, this::onResign);
+    host.answer(Risk.Ask.class, (_, answer) -> answer.accept(risks()));
     host.serve(SENIORITY, (from, body, answer) -> answer.accept(onSeniority(from, body)));
   }
 
   void start(List<NodeId> initialVoters) {
-    Autopilot pilot = new Autopilot(initialVoters);
+    Autopilot pilot = new Autopilot(initialVoters, host.members());
     resignations.use(pilot);
     Consumer<Seniority> onLoaded =
         saved -> {
@@ -95,7 +114,7 @@ final class AutomaticVoters {
   void onMember(MemberEvent event) {
     NodeId id = event.member().id();
     informed.remove(id);
-    if (autopilot != null && event.member().alive() && autopilot.seniority().hasClaim(id)) {
+    if (autopilot != null && event.member().alive() && autopilot.expects(event.member())) {
       if (host.nowNanos() >= eagerUntilNanos) {
         timers.set(Timer.CHOOSE, EAGER_PERIOD_NANOS);
       }
@@ -117,49 +136,128 @@ final class AutomaticVoters {
     Autopilot pilot = autopilot;
     RaftStatus raft = group.runningRaft();
     if (pilot != null && raft != null && !changing) {
-      Roster roster = resignations.roster(raft);
+      Observation seen = resignations.observe(raft);
+      Optional<Change> change = pilot.next(seen);
+      Roster roster = pilot.roster(seen, List.of());
       learnKinds(roster);
-      Optional<Change> change = pilot.next(host.nowNanos(), roster);
+      List<Risk> risks = raft.role() == Role.LEADER ? Risk.of(roster, seen::nameOf) : List.of();
+      riskAges.update(risks, seen.nowNanos());
+      logged.retainAll(risks);
+      risks.stream().filter(risk -> riskAges.hasElapsed(risk, seen.nowNanos())).forEach(this::log);
       share(pilot.seniority(), raft);
-      change.ifPresent(next -> propose(next, _ -> {}));
+      change.ifPresent(next -> propose(next, () -> {}));
     }
   }
 
-  /// @param expectsSuccessor whether the node knows of a learner that the leader may not know yet
-  private void onResign(NodeId from, boolean expectsSuccessor, Consumer<Outcome> answer) {
+  private List<Risk> risks() {
+    RaftStatus raft = group.runningRaft();
+    if (autopilot == null || raft == null || raft.configuration().joint()) {
+      return List.of();
+    }
+    Observation seen = resignations.observe(raft);
+    List<NodeId> learners =
+        host.members().stream()
+            .filter(member -> raft.role() != Role.LEADER && !WithoutReplica.marks(member))
+            .map(Member::id)
+            .toList();
+    return Risk.of(autopilot.roster(seen, learners), seen::nameOf);
+  }
+
+  private void log(Risk risk) {
+    if (risk.kind() != Risk.Kind.REPLACEMENT_OF_ALL && !logged.contains(risk)) {
+      logged.add(risk);
+      host.trace(new VotersTrace.MajorityAtRisk(risk.message()));
+    }
+  }
+
+  private void onResign(NodeId from, byte[] body, Consumer<Outcome> answer) {
     resignations.onStopping(from);
-    Consumer<Boolean> mayLeave =
-        allowed -> {
-          if (allowed) {
-            resignations.onLeaving(from);
-          }
-          answer.accept(allowed ? OK : ASK_AGAIN);
-        };
     Autopilot pilot = autopilot;
     RaftStatus raft = group.runningRaft();
     if (raft == null || !isSettledLeader(raft)) {
-      mayLeave.accept(false);
+      answer.accept(ASK_AGAIN);
       return;
     }
     if (pilot == null || !raft.configuration().votes(from)) {
-      mayLeave.accept(true);
+      resignations.onLeaving(from);
+      answer.accept(OK);
       return;
     }
-    Roster roster = resignations.roster(raft);
+    Observation seen = resignations.observe(raft);
+    List<NodeId> unseen =
+        Resignations.standbysIn(body).stream()
+            .filter(id -> raft.followers().stream().noneMatch(it -> it.id().equals(id)))
+            .toList();
+    Roster roster =
+        pilot
+            .roster(seen, unseen)
+            .assuming(it -> it.id().equals(from) && it.runs(), State.RESIGNING);
     learnKinds(roster);
-    if (roster.presentReplicas().anyMatch(resignations.kinds()::isAsking)) {
-      mayLeave.accept(false);
+    if (roster.replicas().map(Replica::id).anyMatch(resignations.kinds()::isAsking)) {
+      answer.accept(ASK_AGAIN);
       return;
     }
-    boolean waits = expectsSuccessor || roster.shouldAwaitSuccessor(from);
-    Optional<Change> change = pilot.handOver(from, roster).or(() -> pilot.demote(from, roster));
+    Optional<Change> change = pilot.decide(seen, roster);
     share(pilot.seniority(), raft);
-    change.ifPresentOrElse(next -> propose(next, mayLeave), () -> mayLeave.accept(!waits));
+    if (change.isPresent()) {
+      propose(change.get(), () -> answer.accept(mayLeaveNow(from) ? OK : ASK_AGAIN));
+    } else if (awaitsSuccessor(roster, from.equals(raft.leader()), unseen)) {
+      answer.accept(ASK_AGAIN);
+    } else {
+      answer.accept(letLeaveWithVote(from, pilot, raft, unseen));
+    }
+  }
+
+  private boolean mayLeaveNow(NodeId member) {
+    boolean demoted = !group.isVoter(member);
+    if (demoted) {
+      resignations.onLeaving(member);
+    }
+    return demoted;
+  }
+
+  /// Whether a resigning voter should wait for a learner that is catching up. It should if the
+  /// majority depends on it. So should the leader, because an election restarts the catch-up.
+  private static boolean awaitsSuccessor(Roster roster, boolean leads, List<NodeId> unseen) {
+    boolean patient = leads || roster.isUrgent();
+    Roster later =
+        roster.assuming(
+            it -> it.state() == State.LAGGING && (patient || unseen.contains(it.id())),
+            State.READY);
+    return Rule.next(later).isPresent();
+  }
+
+  /// If the majority ends with this departure, the replicas that stay first get the whole log. They
+  /// can then take over without loss, in case the voters never return.
+  private Outcome letLeaveWithVote(
+      NodeId voter, Autopilot pilot, RaftStatus raft, List<NodeId> unseen) {
+    resignations.onLeaving(voter);
+    Observation seen = resignations.observe(raft);
+    if (raft.configuration().decides(resignations::isPresent)) {
+      Risk.of(pilot.roster(seen, unseen), seen::nameOf).stream()
+          .filter(risk -> risk.kind() == Risk.Kind.REPLACEMENT)
+          .forEach(this::log);
+      return OK;
+    }
+    List<RaftStatus.Follower> staying =
+        raft.followers().stream().filter(it -> seen.stays(it.id()) && !seen.isSilent(it)).toList();
+    boolean awaitsUnseen = unseen.stream().anyMatch(seen::stays);
+    if (awaitsUnseen || !staying.isEmpty()) {
+      group.holdWrites(Resignations.RESIGN_NANOS);
+    }
+    return awaitsUnseen || staying.stream().anyMatch(it -> it.match() < raft.lastIndex())
+        ? ASK_AGAIN
+        : Resignations.MAJORITY_ENDS;
   }
 
   /// Followers learn the voters' kinds too, because a voter may have left by the time they lead.
   private void learnKinds(Roster roster) {
-    roster.presentReplicas().forEach(resignations.kinds()::learn);
+    roster
+        .replicas()
+        .filter(it -> it.mark() == Mark.NONE)
+        .map(Replica::id)
+        .filter(resignations::isPresent)
+        .forEach(resignations.kinds()::learn);
   }
 
   private boolean isSettledLeader(RaftStatus raft) {
@@ -171,18 +269,17 @@ final class AutomaticVoters {
         && raft.configuration().votes(leader);
   }
 
-  private void propose(Change change, Consumer<Boolean> onEnded) {
+  private void propose(Change change, Runnable onEnded) {
     host.trace(new RuntimeTrace.VotersChosen(change.add().toString(), change.remove().toString()));
     changing = true;
     group.toReplica(
         new GroupRequest.ChangeVoters(change.add(), change.remove()),
         answer -> {
           changing = false;
-          boolean done = answer instanceof GroupAnswer.Done;
-          if (done) {
+          if (answer instanceof GroupAnswer.Done) {
             timers.set(Timer.CHOOSE, 0);
           }
-          onEnded.accept(done);
+          onEnded.run();
         });
   }
 
@@ -204,7 +301,7 @@ final class AutomaticVoters {
       host.call(
           voter,
           SENIORITY,
-          Seniority.CODEC.encode(seniority),
+          seniority.encode(),
           Autopilot.PERIOD_NANOS,
           outcome -> {
             if (!Resignations.isFinal(outcome)) {
@@ -224,9 +321,9 @@ final class AutomaticVoters {
       return ASK_AGAIN;
     }
     try {
-      pilot.adopt(Seniority.CODEC.decode(body));
+      pilot.adopt(Seniority.decode(body));
       share(pilot.seniority(), raft);
-      learnKinds(resignations.roster(raft));
+      learnKinds(pilot.roster(resignations.observe(raft), List.of()));
       return OK;
     } catch (MalformedFrame e) {
       return new Outcome.Rejected(ErrorCode.UNSUPPORTED, e.reason());

@@ -141,6 +141,9 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   private boolean closed;
   private boolean isLeader;
 
+  /// Until this time the replica takes no writes; see [#holdWrites].
+  private long heldUntilNanos = Long.MIN_VALUE;
+
   /// The starting point of a store that is restored from a backup, once the bootstrap has decided
   /// it.
   private Era era = Era.NONE;
@@ -422,9 +425,26 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
       answer.accept(
           new GroupAnswer.Replied(
               new ClientReply.NotLeader(code, noReplica().sentence(), lastServer)));
+    } else if (now() < heldUntilNanos
+        && request instanceof GroupRequest.Call(ClientCall call)
+        && isWrite(call)) {
+      answer.accept(
+          new GroupAnswer.Replied(
+              new ClientReply.NotLeader("the majority of the voters is leaving", NodeId.NONE)));
     } else {
       replica.request(now(), request, answer);
     }
+  }
+
+  /// Turns writes away for this long, so that the other replicas can receive all acknowledged ones.
+  void holdWrites(long nanos) {
+    heldUntilNanos = now() + nanos;
+  }
+
+  private static boolean isWrite(ClientCall call) {
+    return call instanceof ClientCall.Guarded guarded
+        ? isWrite(guarded.call())
+        : call instanceof ClientCall.Write || call instanceof ClientCall.WriteAfter;
   }
 
   /// Returns the status of this node's replica of the shared store, or null if it has none or the

@@ -1,6 +1,7 @@
 package dev.dcore.kernel.node;
 
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.service.Host;
@@ -24,15 +25,16 @@ final class MemberKinds {
 
   MemberKinds(Host host) {
     this.host = host;
-    host.serve(SUBJECT, (_, _, answer) -> answer.accept(new Outcome.Ok(own.encode())));
+    host.serve(SUBJECT, (_, _, answer) -> answer.accept(new Outcome.Ok(own().encode())));
   }
 
   void declare(MemberKind kind) {
     own = kind;
   }
 
+  /// A lasting member answers as an agent, so that a leader of release 0.6 hands any vote to it.
   MemberKind own() {
-    return own;
+    return Mark.of(host.members().getFirst()) == Mark.LASTING ? MemberKind.AGENT : own;
   }
 
   MemberKind of(NodeId id) {

@@ -3,9 +3,11 @@ package dev.dcore.kernel.node;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.kernel.cluster.marks.WithoutReplica;
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.consensus.RaftStatus;
+import dev.dcore.kernel.consensus.Role;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
@@ -13,9 +15,13 @@ import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.voters.AnnounceStop;
 import dev.dcore.kernel.voters.Autopilot;
-import dev.dcore.kernel.voters.Roster;
+import dev.dcore.kernel.voters.Observation;
+import dev.dcore.kernel.voters.Risk;
 import dev.dcore.kernel.voters.VotersTrace;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,15 +33,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```text
 ///   STOPPING   to the voters       do not give this node a vote
-///   STANDBY    to other members    could you succeed this node? The leader may not know you yet
+///   STANDBY    to other members    do you replicate the store? The leader may not know you yet
 ///   RESIGN     to the leader       repeated until the node may leave, with or without its vote
 ///   LEAVING    to the voters       do not count on this node
 /// ```
 ///
 /// Invariant: a leaving node waits at most [#HAND_OVER_NANOS].
 final class Resignations {
-  /// The request has a body of one byte while the node expects a successor, and otherwise none.
+  /// The request lists the ids of the standbys that the leader should wait for. A leader of release
+  /// 0.6 only tests whether the body is empty.
   static final String RESIGN = "resign";
+
+  /// The answer to a node that may leave, although the majority ends with it.
+  static final Outcome MAJORITY_ENDS = new Outcome.Ok(new byte[1]);
+
+  private static final int ID_BYTES = 16;
 
   private static final String STOPPING = "dcore-stopping";
   private static final String STANDBY = "dcore-standby";
@@ -43,14 +55,17 @@ final class Resignations {
 
   /// How long a node without a successor waits to be demoted: enough for an election and for
   /// concurrent resignations.
-  private static final long RESIGN_NANOS = Duration.ofSeconds(3).toNanos();
+  static final long RESIGN_NANOS = Duration.ofSeconds(3).toNanos();
 
-  /// How long a node waits for a successor to catch up. Kubernetes kills it after 30 seconds.
+  /// How long a node waits for other replicas to catch up. Kubernetes kills it after 30 seconds.
   private static final long HAND_OVER_NANOS = Duration.ofSeconds(20).toNanos();
 
   /// The pause before a vote is handed over. If the whole cluster is being stopped, the successor
   /// says so meanwhile, and the votes stay where they are.
   private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final String TAKE_OVER =
+      ", or, if they are gone for good, run `dcore voters --take-over` on a remaining member";
 
   private static final long RETRY_NANOS = Duration.ofMillis(40).toNanos();
 
@@ -73,7 +88,7 @@ final class Resignations {
   private final Set<NodeId> stopping = new TreeSet<>();
   private final Set<NodeId> leaving = new TreeSet<>();
 
-  /// The members that have offered to succeed this node.
+  /// The learners that have answered that they will keep running.
   private final Set<NodeId> standbys = new TreeSet<>();
 
   /// Null unless the cluster manages its voters.
@@ -81,6 +96,9 @@ final class Resignations {
 
   private NodeId self = NodeId.NONE;
   private boolean resigning;
+
+  /// Whether the majority was running when this node began to resign.
+  private boolean hadMajority;
 
   /// The term of the leader that was last asked, and by when that leader should know the standbys.
   private long askedTerm;
@@ -119,6 +137,9 @@ final class Resignations {
 
   void onMember(MemberEvent event) {
     kinds.onMember(event);
+    if (autopilot != null) {
+      autopilot.onMember(host.nowNanos(), event);
+    }
     NodeId id = event.member().id();
     switch (event.kind()) {
       case JOINED, DIED, LEFT, RESTARTED, REAPED, REPLACED -> {
@@ -141,6 +162,9 @@ final class Resignations {
   void onLeaving(NodeId member) {
     if (isPresent(member)) {
       leaving.add(member);
+      if (autopilot != null) {
+        autopilot.onLeaving(host.nowNanos(), member);
+      }
     }
   }
 
@@ -150,9 +174,10 @@ final class Resignations {
     return member != null && member.state().participates() && !leaving.contains(id);
   }
 
-  Roster roster(RaftStatus raft) {
+  Observation observe(RaftStatus raft) {
     long silenceNanos = Math.max(Autopilot.SILENCE_NANOS, group.electionNanos());
-    return new Roster(
+    return new Observation(
+        host.nowNanos(),
         raft,
         host::member,
         kinds::of,
@@ -164,11 +189,21 @@ final class Resignations {
 
   /// @param store the number of the asking node's Raft group
   private Outcome standBy(byte[] store) {
-    return !stopping.contains(self)
-            && store.length == Long.BYTES
-            && group.mayReplicate(Bytes.getLong(store, 0))
-        ? new Outcome.Ok(kinds.own().encode())
-        : new Outcome.Rejected(ErrorCode.FAILED_PRECONDITION, "this node cannot vote");
+    if (stopping.contains(self)
+        || store.length != Long.BYTES
+        || !group.mayReplicate(Bytes.getLong(store, 0))) {
+      return new Outcome.Rejected(ErrorCode.FAILED_PRECONDITION, "this node cannot vote");
+    }
+    return new Outcome.Ok(kinds.own().encode());
+  }
+
+  static List<NodeId> standbysIn(byte[] request) {
+    List<NodeId> ids = new ArrayList<>();
+    for (ByteBuffer in = ByteBuffer.wrap(request);
+        in.remaining() >= ID_BYTES && ids.size() < ASKED_MAX; ) {
+      ids.add(new NodeId(in.getLong(), in.getLong()));
+    }
+    return ids;
   }
 
   /// Whether a request needs no retry: it succeeded, or the node's release does not know it.
@@ -197,23 +232,24 @@ final class Resignations {
     timers.set(Timer.GIVE_UP, RESIGN_NANOS);
     Autopilot pilot = autopilot;
     Configuration voters = raft.configuration();
-    if (pilot == null || !mayVote(raft)) {
+    hadMajority = voters.decides(this::isPresent);
+    if (pilot == null || !(voters.votes(self) || (raft.leader() != null && mark().mayVote()))) {
       finish();
       return;
     }
-    List<NodeId> candidates =
+    List<Member> learners =
         host.members().reversed().stream()
-            .filter(member -> !member.temporary() && !WithoutReplica.marks(member))
-            .map(Member::id)
-            .filter(id -> voters.votes(self) && couldSucceed(id, voters))
+            .filter(member -> voters.votes(self) && !WithoutReplica.marks(member))
+            .filter(member -> stays(member.id()) && !voters.votes(member.id()))
+            .sorted(Comparator.<Member, Mark>comparing(Mark::of))
             .limit(ASKED_MAX)
             .toList();
-    if (!candidates.isEmpty()) {
-      askToStandBy(candidates);
-    } else if (!voters.votes(self)
-        || voters.joint()
-        || pilot.mayResign(self, voters, this::isPresent)) {
-      askLeader(); // A learner asks too, because the leader may be promoting it.
+    if (!learners.isEmpty()) {
+      askToStandBy(learners);
+    } else if (!voters.votes(self)) {
+      askLeader(); // The leader may be promoting this learner.
+    } else if (voters.all().size() > pilot.founderCount()) {
+      timers.set(Timer.RESIGN, mark() == Mark.LASTING ? PAUSE_NANOS : 0);
     } else {
       finish();
     }
@@ -223,38 +259,34 @@ final class Resignations {
     return resigning;
   }
 
-  /// Whether this node is a voter, or a leader might be making it one.
-  private boolean mayVote(RaftStatus raft) {
-    return raft.configuration().votes(self) || (raft.leader() != null && isLasting());
+  private Mark mark() {
+    return Mark.of(host.members().getFirst());
   }
 
-  private boolean isLasting() {
-    Member member = host.member(self);
-    return member != null && !member.temporary();
+  private boolean stays(NodeId id) {
+    return isPresent(id) && !stopping.contains(id);
   }
 
-  private boolean couldSucceed(NodeId id, Configuration voters) {
-    return isPresent(id) && !stopping.contains(id) && !voters.votes(id);
-  }
-
-  private void askToStandBy(List<NodeId> candidates) {
+  private void askToStandBy(List<Member> learners) {
     timers.set(Timer.RESIGN, PAUSE_NANOS);
     long beganNanos = host.nowNanos();
-    byte[] store = new byte[Long.BYTES];
-    Bytes.putLong(store, 0, group.group());
-    int[] refusals = {0};
-    for (NodeId candidate : candidates) {
+    byte[] store = Bytes.ofLong(group.group());
+    int[] unsuitable = {0};
+    for (Member learner : learners) {
       host.call(
-          candidate,
+          learner.id(),
           STANDBY,
           store,
           RESIGN_NANOS,
           outcome -> {
             long elapsedNanos = host.nowNanos() - beganNanos;
-            if (MemberKinds.in(outcome).maySucceed(kinds.own())) {
-              standbys.add(candidate);
+            if (outcome instanceof Outcome.Ok) {
+              standbys.add(learner.id());
               timers.set(Timer.GIVE_UP, HAND_OVER_NANOS - elapsedNanos);
-            } else if (++refusals[0] == candidates.size() && elapsedNanos < PAUSE_NANOS) {
+            }
+            boolean suitable =
+                Mark.of(learner).mayVote() && MemberKinds.in(outcome).maySucceed(kinds.own());
+            if (!suitable && ++unsuitable[0] == learners.size() && elapsedNanos < PAUSE_NANOS) {
               timers.set(Timer.RESIGN, 0);
             }
           });
@@ -269,7 +301,8 @@ final class Resignations {
         RaftStatus raft = group.runningRaft();
         if (raft != null && isPresent(self) && !raft.configuration().decides(this::isPresent)) {
           host.trace(
-              new VotersTrace.MajorityLeft("the store has lost its majority" + remedy(raft)));
+              new VotersTrace.MajorityLeft(
+                  "the store has lost its majority" + remedy(raft) + TAKE_OVER));
         }
       }
     }
@@ -277,7 +310,10 @@ final class Resignations {
 
   private void askLeader() {
     RaftStatus raft = group.runningRaft();
-    if (!resigning || raft == null || !raft.configuration().decides(this::isPresent)) {
+    // A leader stays until the other replicas have its log, or until Raft makes it step down.
+    if (!resigning
+        || raft == null
+        || (raft.role() != Role.LEADER && !raft.configuration().decides(this::isPresent))) {
       finish();
       return;
     }
@@ -291,17 +327,21 @@ final class Resignations {
       askedTerm = raft.term();
       expectsUntilNanos = host.nowNanos() + RESIGN_NANOS + 2 * group.electionNanos();
     }
-    boolean expectsSuccessor =
-        host.nowNanos() < expectsUntilNanos
-            && standbys.stream().anyMatch(id -> couldSucceed(id, raft.configuration()));
+    List<NodeId> expected =
+        standbys.stream()
+            .filter(id -> host.nowNanos() < expectsUntilNanos)
+            .filter(id -> stays(id) && !raft.configuration().votes(id))
+            .toList();
+    ByteBuffer body = ByteBuffer.allocate(expected.size() * ID_BYTES);
+    expected.forEach(id -> body.putLong(id.high()).putLong(id.low()));
     host.call(
         leader,
         RESIGN,
-        new byte[expectsSuccessor ? 1 : 0],
+        body.array(),
         RESIGN_NANOS,
         outcome -> {
           if (isFinal(outcome)) {
-            finish();
+            finish(outcome instanceof Outcome.Ok(byte[] endsMajority) && endsMajority.length > 0);
           } else {
             timers.set(Timer.RESIGN, RETRY_NANOS);
           }
@@ -309,6 +349,12 @@ final class Resignations {
   }
 
   private void finish() {
+    finish(false);
+  }
+
+  /// @param confirmed whether the leader has said that the majority ends, and that the replicas
+  ///   that stay have its whole log
+  private void finish(boolean confirmed) {
     RaftStatus raft = resigning ? group.runningRaft() : null;
     resigning = false;
     if (raft == null) {
@@ -318,17 +364,36 @@ final class Resignations {
     // Otherwise a new leader could count on this node when it decides on another's resignation.
     tellVoters(LEAVING);
     Configuration voters = raft.configuration();
-    if (voters.decides(id -> id.equals(self) || isPresent(id))
-        && !voters.decides(this::isPresent)
-        && host.members().stream().anyMatch(member -> isPresent(member.id()))) {
-      host.trace(
-          new VotersTrace.MajorityEnds("this departure ends the store's majority" + remedy(raft)));
+    boolean ends =
+        confirmed || (hadMajority && voters.votes(self) && !voters.decides(this::isPresent));
+    List<Member> others = host.members().stream().filter(it -> isPresent(it.id())).toList();
+    if (!ends || others.isEmpty()) {
+      return;
     }
+    List<String> unmarked =
+        others.stream()
+            .filter(it -> autopilot != null && stays(it.id()) && Mark.of(it) == Mark.NONE)
+            .filter(it -> !voters.votes(it.id()) || isAdded(it.id()))
+            .map(Member::name)
+            .toList();
+    String detail = "this departure ends the store's majority" + remedy(raft);
+    host.trace(
+        unmarked.isEmpty()
+            ? new VotersTrace.MajorityEnds(detail)
+            : new VotersTrace.MajorityEndsBesideOthers(
+                "%s%s; %s would have taken over with %s"
+                    .formatted(detail, TAKE_OVER, Risk.list(unmarked), Risk.OPTION)));
+  }
+
+  /// Whether the voter is not a founder.
+  private boolean isAdded(NodeId voter) {
+    return autopilot != null
+        && !autopilot.seniority().founders(autopilot.founderCount()).contains(voter);
   }
 
   private void tellVoters(String subject) {
     RaftStatus raft = autopilot == null ? null : group.runningRaft();
-    if (raft != null && (raft.configuration().votes(self) || isLasting())) {
+    if (raft != null && (raft.configuration().votes(self) || mark().mayVote())) {
       raft.configuration().all().stream()
           .filter(id -> !id.equals(self) && isPresent(id))
           .forEach(id -> host.tell(id, subject, new byte[0]));
@@ -338,15 +403,10 @@ final class Resignations {
   private String remedy(RaftStatus raft) {
     return raft.configuration().all().stream()
         .filter(id -> !isPresent(id))
-        .map(this::nameOf)
+        .map(observe(raft)::nameOf)
         .sorted()
         .collect(
             Collectors.joining(
                 ", ", ": keep the data of ", ", and start them again to resume writes"));
-  }
-
-  private String nameOf(NodeId id) {
-    Member member = host.member(id);
-    return member == null ? id.toString() : member.name();
   }
 }

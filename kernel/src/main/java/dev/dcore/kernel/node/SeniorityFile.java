@@ -53,7 +53,7 @@ final class SeniorityFile {
   private void writeIfIdle() {
     if (dirty && slots.idle()) {
       dirty = false;
-      files.step(host.nowNanos(), new SlotPairInput.Store(Seniority.CODEC.encode(latest)));
+      files.step(host.nowNanos(), new SlotPairInput.Store(latest.encode()));
     }
   }
 
@@ -73,7 +73,7 @@ final class SeniorityFile {
       host.trace(new VotersTrace.SeniorityNotKept("both files are damaged"));
     } else if (result instanceof SlotPairEffect.Loaded(byte[] value)) {
       try {
-        latest = Seniority.CODEC.decode(value);
+        latest = Seniority.decode(value);
       } catch (MalformedFrame e) {
         host.trace(new VotersTrace.SeniorityNotKept(e.reason()));
       }

@@ -63,6 +63,7 @@ public final class EraExchange {
   private final Predicate<NodeId> claimsVote;
   private final Runnable saveOldData;
   private final Timers<String> timers;
+  private final Survivors survivors;
 
   /// Members that have received [#announced] since they last started.
   private final Set<NodeId> informed = new TreeSet<>();
@@ -110,6 +111,7 @@ public final class EraExchange {
     this.wasForcedToLeave = wasForcedToLeave;
     this.saveOldData = saveOldData;
     this.timers = host.timers(_ -> onTimer());
+    this.survivors = new Survivors(host);
     host.serve(SUBJECT, this::onAnnouncement);
   }
 
@@ -117,6 +119,7 @@ public final class EraExchange {
   public void attach(GroupReplica replica) {
     succession = replica.succession();
     succession.listen(this::onChange, this::onForeignMessage);
+    survivors.attach(succession);
   }
 
   /// Whether the replica has left its group because of a restore. The node must then stop sending

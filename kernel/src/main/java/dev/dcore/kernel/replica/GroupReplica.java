@@ -549,7 +549,11 @@ public final class GroupReplica {
   }
 
   private void onInstalled(long nowNanos, Boundary boundary) {
-    if (phase.hasOpened()) {
+    if (succession.isBeginning()) {
+      succession.onInstalled(nowNanos);
+      disk.saveVoters(nowNanos, boundary.configuration().voters());
+      restartRaft(nowNanos, boundary);
+    } else if (phase.hasOpened()) {
       driver.step(nowNanos, new RaftInput.Installed(boundary));
       succession.onInstalled(nowNanos);
     } else {
@@ -597,7 +601,7 @@ public final class GroupReplica {
     phase = phase.opened();
     succession.onOpened(nowNanos);
     if (succession.isReceiving()) {
-      startAsEmptyLearner(nowNanos);
+      startWithoutLog(nowNanos, emptyBoundary());
     } else {
       startFromLog(nowNanos, boundary, entries);
     }
@@ -627,11 +631,27 @@ public final class GroupReplica {
     driver.recallCommit(nowNanos, applier.hintedIndex());
   }
 
-  /// Starts Raft without a log, so that the leader of a restored group sends its snapshot.
-  private void startAsEmptyLearner(long nowNanos) {
-    Boundary empty = new Boundary(0, 0, Configuration.of(disk.latestVoters()));
+  /// Returns the start of an empty log, so that the leader of a restored group sends its snapshot.
+  private Boundary emptyBoundary() {
+    return new Boundary(0, 0, Configuration.of(disk.latestVoters()));
+  }
+
+  private void startWithoutLog(long nowNanos, Boundary boundary) {
     driver.step(
-        nowNanos, new RaftInput.Start(identity.loadBallot(), empty, List.of(), 0, false, null));
+        nowNanos,
+        new RaftInput.Start(
+            identity.loadBallot(), boundary, List.of(), boundary.index(), false, null));
+  }
+
+  /// Replaces Raft with an instance for the group that the saved ballot names.
+  private void restartRaft(long nowNanos, Boundary boundary) {
+    identity.setOrigin(Invariant.present(disk.origin(), "the ballot must name the new group"));
+    log.stop();
+    log.onReplaced();
+    log.onBallotSaved(disk.ballot(), disk.ballot());
+    applier.reset();
+    driver.reset(identity.group());
+    startWithoutLog(nowNanos, boundary);
   }
 
   /// Stops the replica: fails all waiting callers, and makes Raft step down. If the replica has
@@ -681,13 +701,16 @@ public final class GroupReplica {
 
     @Override
     public void joinGroup(long nowNanos) {
-      identity.setOrigin(Invariant.present(disk.origin(), "the ballot must name the new group"));
-      log.stop();
+      restartRaft(nowNanos, emptyBoundary());
+    }
+
+    @Override
+    public void beginGroup(long nowNanos, Boundary first) {
+      leaveGroup(nowNanos);
       log.onReplaced();
-      log.onBallotSaved(disk.ballot(), disk.ballot());
-      applier.reset();
-      driver.reset(identity.group());
-      startAsEmptyLearner(nowNanos);
+      callers.onStateReplaced();
+      installer.persist(first, recovery.originOfTakeOver(first));
+      driver.drain(nowNanos);
     }
   }
 

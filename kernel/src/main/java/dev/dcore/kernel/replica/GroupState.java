@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.consensus.Boundary;
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.consensus.Entry;
+import dev.dcore.kernel.consensus.Raft;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.persistence.state.ByteWrites;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
@@ -58,6 +59,9 @@ final class GroupState {
 
   /// The system record that marks a staged backup. Its value is emptied when the era begins.
   private static final String STAGED = "staged";
+
+  /// The system record that holds the position at which a [#takeOver] ended.
+  private static final String TAKEN_OVER = "taken-over";
 
   private static final byte[] EMPTY = {};
 
@@ -153,10 +157,14 @@ final class GroupState {
   GroupState forkThrough(LongFunction<Entry> log, long last) {
     state.settle();
     GroupState fork = new GroupState(bytes.fork(), machine, config, _ -> {});
-    while (fork.failure == null && fork.position() < last) {
-      var _ = fork.apply(log.apply(fork.position() + 1));
-    }
+    fork.applyThrough(log, last);
     return fork;
+  }
+
+  private void applyThrough(LongFunction<Entry> log, long last) {
+    while (failure == null && position() < last) {
+      var _ = apply(log.apply(position() + 1));
+    }
   }
 
   /// Marks this state as a backup taken without a quorum. Writing the mark advances the position by
@@ -253,11 +261,44 @@ final class GroupState {
     return mark != null && mark.length > 0;
   }
 
-  /// Begins the era of a staged backup. The changes are computed on a fork and then written
-  /// atomically, so that a crash cannot leave only some of them in a durable backend. The fork uses
-  /// the default state machine instead of this node's, so that all nodes compute the same changes
-  /// whatever their settings.
+  /// Begins the era of a staged backup. It uses the default state machine instead of this node's,
+  /// so that all nodes compute the same changes whatever their settings.
   void beginEra(Era era) {
+    var _ =
+        changeAtomically(
+            GroupConfig.of(List.of()).machine(),
+            next -> next.restore(era.voters(), era.position(), era.term()));
+  }
+
+  /// Applies the rest of the log, committed or not, and begins an era from the result.
+  ///
+  /// @param group the number of the group that ends
+  /// @return why an entry cannot be applied, in which case nothing has changed; or null
+  @Nullable ReplicaFailure takeOver(Raft raft, long group, NewEra era, List<NodeId> voters) {
+    settle();
+    return changeAtomically(
+        machine,
+        next -> {
+          next.applyThrough(raft::entry, raft.lastIndex());
+          next.restore(
+              voters, new Boundary(raft.lastIndex(), raft.term(), Configuration.NONE), era);
+          SortedMap<String, byte[]> records = new TreeMap<>();
+          records.put(Era.LINEAGE, Bytes.ofLong(Lineage.of(state.latest(), group)));
+          records.put(TAKEN_OVER, Bytes.ofLong(next.position() + 1));
+          next.state.putSystem(next.position() + 1, records);
+        });
+  }
+
+  /// Whether this state is the result of [#takeOver], with no entry applied since.
+  boolean isJustTakenOver() {
+    byte[] record = state.system(TAKEN_OVER);
+    return record != null && Bytes.getLong(record, 0) == position();
+  }
+
+  /// Computes the changes on a fork and then writes them at once, so that a crash cannot leave only
+  /// some of them in a durable backend. Writes nothing if the fork fails.
+  private @Nullable ReplicaFailure changeAtomically(
+      StateMachine used, Consumer<GroupState> change) {
     ByteWrites writes = new ByteWrites();
     ByteWrites.Visitor collect =
         (key, value) -> {
@@ -268,14 +309,16 @@ final class GroupState {
           }
         };
     try (OrderedBytes fork = bytes.fork()) {
-      StateMachine defaultMachine = GroupConfig.of(List.of()).machine();
-      GroupState next =
-          new GroupState(fork, defaultMachine, config, batch -> batch.forEach(collect));
-      next.restore(era.voters(), era.position(), era.term());
+      GroupState next = new GroupState(fork, used, config, batch -> batch.forEach(collect));
+      change.accept(next);
       next.settle();
+      if (next.failure != null) {
+        return next.failure;
+      }
     }
     bytes.write(writes);
     reload();
+    return null;
   }
 
   /// Turns this state, which was loaded from a backup, into the start of a new log. The backup's

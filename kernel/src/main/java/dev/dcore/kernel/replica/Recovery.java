@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// 2. The node's own store does not exist yet, or has the legacy format: wait until it is created
 ///    or migrated, then install it.
 /// 3. The directory holds a staged backup: begin its era, then install it with a first ballot.
+///    Likewise if a crash interrupted a takeover before its ballot was saved.
 /// 4. There is a gap between the checkpoint and the log: replace the log, then decide again.
 /// 5. The log does not match the checkpoint: install the checkpoint's state with an empty log.
 /// 6. Otherwise, even if the directory is empty: start Raft.
@@ -136,7 +137,21 @@ final class Recovery {
     if (saved == null && !hadBallot(entries) && (state.staged() || !era.isNone())) {
       return beginEra();
     }
+    if (saved != null && state.isJustTakenOver() && disk.successor() == null) {
+      Boundary first = state.boundary(configuredVoters);
+      GroupOrigin origin = originOfTakeOver(first);
+      if (saved.group() != origin.group()) {
+        identity.setOrigin(origin);
+        return new Next.InstallFirst(first, origin);
+      }
+    }
     return resume(nowNanos, entries, saved);
+  }
+
+  /// Returns the origin of the group that [Survivors] begin. It keeps the configured voters, which
+  /// a restart compares with the options.
+  GroupOrigin originOfTakeOver(Boundary first) {
+    return new GroupOrigin(GroupOrigin.of(first, self).group(), configuredVoters);
   }
 
   /// Decides how to start in the usual case, when there is no store to migrate and no staged

@@ -1,10 +1,15 @@
 package dev.dcore.kernel.replica;
 
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.consensus.Boundary;
 import dev.dcore.kernel.consensus.Configuration;
+import dev.dcore.kernel.consensus.Raft;
+import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.persistence.state.StateView;
+import dev.dcore.kernel.restore.EraClock;
 import dev.dcore.kernel.restore.StoreEra;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
@@ -29,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 ///                                         |
 ///   CURRENT <--snapshot is installed-- RECEIVING    a learner with an empty log
 /// ```
+///
+/// A replica can also begin an era from its own log ([Survivors]). It is then BEGINNING until the
+/// new state and its ballot are durable, and CURRENT afterwards.
 ///
 /// Invariant: the old data is replaced only after it has been backed up, and after the ballot for
 /// the new group is durable.
@@ -57,6 +65,9 @@ final class Succession {
 
     /// Starts the replica as a learner in the group that is recorded in the saved ballot.
     void joinGroup(long nowNanos);
+
+    /// Makes the state durable, which now begins an era, and then starts the replica in that era.
+    void beginGroup(long nowNanos, Boundary first);
   }
 
   private enum Stage {
@@ -64,7 +75,8 @@ final class Succession {
     SUPERSEDED,
     SAVING,
     SWITCHING,
-    RECEIVING
+    RECEIVING,
+    BEGINNING
   }
 
   private final NodeId self;
@@ -139,6 +151,44 @@ final class Succession {
     return owner.phase().isStopped();
   }
 
+  boolean isBeginning() {
+    return stage == Stage.BEGINNING;
+  }
+
+  RaftStatus status() {
+    return driver.raft().status();
+  }
+
+  /// Returns where the log ends, or null unless the replica runs in its group with a settled state.
+  Survivors.@Nullable LogEnd logEnd() {
+    long last = driver.raft().lastIndex();
+    return stage == Stage.CURRENT && owner.phase().hasOpened() && installer.isIdle()
+        ? new Survivors.LogEnd(disk.terms().term(last), last)
+        : null;
+  }
+
+  /// Begins an era with the whole log applied. Call it only if [#logEnd] returns a value.
+  Refusal beginEra(long nowNanos, long wallMillis, List<NodeId> voters) {
+    Raft raft = driver.raft();
+    if (!disk.checkpointsIdle()) {
+      return new Refusal(ErrorCode.UNAVAILABLE, "a checkpoint is being written: try again");
+    }
+    if (!raft.whole()) {
+      return new Refusal(
+          ErrorCode.FAILED_PRECONDITION, "the most advanced log is damaged: restore a backup");
+    }
+    long last = raft.lastIndex();
+    NewEra era = new NewEra(EraClock.reading(wallMillis * 1_000, last, last), 0);
+    ReplicaFailure failure = state.takeOver(raft, identity.group(), era, voters);
+    if (failure != null) {
+      return new Refusal(ErrorCode.FAILED_PRECONDITION, failure.reason());
+    }
+    stage = Stage.BEGINNING;
+    disk.warn("this replica takes the store over from the voters that have left");
+    owner.beginGroup(nowNanos, state.boundary(voters));
+    return Refusal.NONE;
+  }
+
   /// The voters of the group that a superseded replica has left.
   Configuration formerVoters() {
     return driver.raft().configuration();
@@ -151,7 +201,10 @@ final class Succession {
     if (laterEra != null) {
       return laterEra.relayedBy(isSuperseded() ? identity.group() : GroupOrigin.UNKNOWN);
     }
-    boolean known = owner.phase().hasOpened() && identity.group() != GroupOrigin.UNKNOWN;
+    boolean known =
+        stage != Stage.BEGINNING
+            && owner.phase().hasOpened()
+            && identity.group() != GroupOrigin.UNKNOWN;
     return known && !installer.isLoading() ? ownEra() : null;
   }
 
@@ -267,6 +320,9 @@ final class Succession {
 
   /// Completes the succession if the durable state now belongs to the later era.
   void onInstalled(long nowNanos) {
+    if (isBeginning()) {
+      stage = Stage.CURRENT;
+    }
     if (isReceiving() && state.replicated().reader().era() >= successor().position()) {
       stage = Stage.CURRENT;
       successor = null;

@@ -1,86 +1,72 @@
 package dev.dcore.kernel.voters;
 
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.kernel.consensus.Configuration;
+import dev.dcore.kernel.consensus.RaftStatus;
+import dev.dcore.kernel.consensus.RaftStatus.Follower;
 import dev.dcore.kernel.consensus.Role;
+import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.voters.Replica.State;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
-/// Chooses the next change of voters. Like Consul's Autopilot, it promotes learners once they are
-/// stable, and removes failed voters down to a minimum. In addition, a leaving voter hands its vote
-/// to a learner, because nobody knows whether it will return. If it does, it claims the vote back
-/// ([Seniority]).
-///
-/// Invariants: the store never has fewer voters than it began with, and a temporary member is never
-/// promoted. Until a founder is overdue, only a member of a suitable [MemberKind] takes its place.
-///
-/// Voters that leave without a successor are demoted in pairs, so that the number of voters stays
-/// odd. Demoting a single voter would gain nothing: five voters and four voters both need a quorum
-/// of three, and the absent voter may return. The *founders*, which are the most senior voters, are
-/// not demoted in this way, so that they can restart the store after the whole cluster has stopped.
+/// Keeps the times and the [Seniority] that the rules need, and turns each [Observation] into a
+/// [Roster]. Every replica has an autopilot, because any voter may lead next.
 public final class Autopilot {
-  /// The voters to add and to remove in one reconfiguration.
-  public record Change(List<NodeId> add, List<NodeId> remove) {
-    private static Change swap(NodeId successor, NodeId voter) {
-      return new Change(List.of(successor), List.of(voter));
-    }
-
-    private List<NodeId> appliedTo(Roster roster) {
-      return Stream.concat(roster.voters().stream(), add.stream())
-          .filter(id -> !remove.contains(id))
-          .toList();
-    }
-  }
-
   /// How often to call [#next].
   public static final long PERIOD_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /// The least [Roster#silenceNanos]: ten default heartbeats.
+  /// The least [Observation#silenceNanos]: ten default heartbeats.
   public static final long SILENCE_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /// The target number of voters. Five tolerate two failures, and more would slow down every write.
-  private static final int VOTERS = 5;
-
-  /// A voter is replaced once it has been absent for this long, which is longer than a reboot
-  /// takes.
+  /// A voter is overdue once it has been absent for this long, which is longer than a reboot takes.
   private static final long ABSENCE_NANOS = Duration.ofMinutes(5).toNanos();
 
-  /// A learner is promoted after it has stayed caught up for this long. The delay lets an operator
+  /// A learner is steady after it has stayed caught up for this long. The delay lets an operator
   /// demote a node and stop it before it is promoted again.
   private static final long STEADY_NANOS = Duration.ofSeconds(30).toNanos();
 
-  /// Measures for how long members have been in some condition.
-  private static final class Stopwatch {
-    private final Map<NodeId, Long> since = new LinkedHashMap<>();
+  /// A learner counts as caught up if it lags by fewer entries than this.
+  private static final long LAG_MAX = 1_000;
 
-    /// Records who is in the condition now, and returns those that have been for `nanos`.
-    List<NodeId> lasting(List<NodeId> members, long nowNanos, long nanos) {
-      since.keySet().retainAll(members);
-      members.forEach(id -> since.putIfAbsent(id, nowNanos));
-      return members.stream()
-          .filter(id -> nowNanos - since.getOrDefault(id, nowNanos) >= nanos)
-          .toList();
-    }
-  }
+  private final Stopwatch<NodeId> absence = new Stopwatch<>(ABSENCE_NANOS);
+  private final Stopwatch<NodeId> readiness = new Stopwatch<>(STEADY_NANOS);
 
-  private final Stopwatch absence = new Stopwatch();
-  private final Stopwatch readiness = new Stopwatch();
-  private final Stopwatch replacement = new Stopwatch();
+  /// A new learner seems unable until it has answered a heartbeat.
+  private final Stopwatch<NodeId> inability = new Stopwatch<>(PERIOD_NANOS);
+
+  private final Stopwatch<List<NodeId>> rolling = new Stopwatch<>(ABSENCE_NANOS);
+
+  /// When this node first saw each member that it lists.
+  private final Map<NodeId, Long> joinedNanos = new LinkedHashMap<>();
+
+  /// When this node saw each member leave that has not returned.
+  private final Map<NodeId, Long> leftNanos = new LinkedHashMap<>();
+
   private final int founderCount;
   private Seniority seniority;
 
   /// @param initialVoters the voters with which the store began; empty if it must never shrink
-  public Autopilot(List<NodeId> initialVoters) {
+  /// @param members the members that are listed already, none of which counts as new
+  public Autopilot(List<NodeId> initialVoters, List<Member> members) {
     founderCount = initialVoters.isEmpty() ? Configuration.VOTERS_MAX : initialVoters.size();
     seniority = Seniority.of(initialVoters.stream().sorted().toList());
+    members.forEach(member -> joinedNanos.put(member.id(), Long.MIN_VALUE));
+  }
+
+  public int founderCount() {
+    return founderCount;
   }
 
   public Seniority seniority() {
@@ -92,197 +78,149 @@ public final class Autopilot {
     seniority = known;
   }
 
+  public void onMember(long nowNanos, MemberEvent event) {
+    NodeId id = event.member().id();
+    joinedNanos.putIfAbsent(id, nowNanos);
+    switch (event.kind()) {
+      case LEFT -> onLeaving(nowNanos, id);
+      case JOINED, RESTARTED, REVIVED -> leftNanos.remove(id);
+      // A voter whose name has been taken is no longer listed, but still needs a successor.
+      case REAPED, REPLACED -> {
+        joinedNanos.remove(id);
+        leftNanos.keySet().removeIf(it -> !joinedNanos.containsKey(it) && !isRanked(it));
+      }
+      case DIED, SUSPECTED, REFUTED, UPDATED -> {}
+    }
+  }
+
+  private boolean isRanked(NodeId id) {
+    return seniority.ranking().contains(id);
+  }
+
+  /// Notes a departure that gossip may report only after the successor's arrival.
+  public void onLeaving(long nowNanos, NodeId id) {
+    leftNanos.putIfAbsent(id, nowNanos);
+  }
+
   /// Returns the next change of voters, if one is needed and safe. Every replica calls this
   /// periodically, but only the leader gets changes.
-  public Optional<Change> next(long nowNanos, Roster roster) {
-    boolean leads = roster.raft().role() == Role.LEADER;
-    List<NodeId> absent = filter(roster.voters(), id -> leads && !roster.isPresent(id));
-    List<NodeId> longAbsent = absence.lasting(absent, nowNanos, ABSENCE_NANOS);
-    List<NodeId> ready = roster.ready();
-    List<NodeId> steady = readiness.lasting(ready, nowNanos, STEADY_NANOS);
-    List<NodeId> replaced = List.of(seniority.replacedFounder());
-    if (!replacement.lasting(replaced, nowNanos, ABSENCE_NANOS).isEmpty()) {
-      seniority = seniority.withReplacedFounder(NodeId.NONE);
+  public Optional<Change> next(Observation seen) {
+    long nowNanos = seen.nowNanos();
+    RaftStatus raft = seen.raft();
+    boolean leads = raft.role() == Role.LEADER;
+    absence.update(
+        raft.configuration().voters().stream().filter(id -> leads && !isPresent(seen, id)).toList(),
+        nowNanos);
+    readiness.update(learners(raft, it -> it.able() && isCaughtUp(seen, it)), nowNanos);
+    inability.update(learners(raft, it -> !it.able() && !seen.isSilent(it)), nowNanos);
+    rolling.update(List.of(seniority.replaced()), nowNanos);
+    if (rolling.hasElapsed(seniority.replaced(), nowNanos)) {
+      seniority = seniority.settled();
     }
-    if (!leads || roster.raft().configuration().joint()) {
-      return Optional.empty();
-    }
-    seniority = seniority.given(roster.voters(), founderCount);
-    Predicate<NodeId> overdue =
-        id -> longAbsent.contains(id) || roster.writtenOff().test(id) || roster.isTemporary(id);
-    List<NodeId> candidates = filter(ready, id -> steady.contains(id) || seniority.hasClaim(id));
-    List<NodeId> awaited = filter(seniority.founders(founderCount), overdue.negate());
-    BiPredicate<NodeId, NodeId> suits =
-        (successor, voter) -> !awaited.contains(voter) || roster.maySucceed(successor, voter);
-    return replace(filter(roster.voters(), overdue.or(roster::hasLeft)), candidates, suits, roster)
-        .or(() -> reinstate(filter(seniority.ranking(), ready::contains), roster))
-        .or(() -> shrink(overdue, roster))
-        .or(() -> grow(candidates, roster));
+    return leads && !raft.configuration().joint()
+        ? decide(seen, roster(seen, List.of()))
+        : Optional.empty();
   }
 
-  /// Returns the change that gives a leaving voter's vote to a successor, if one is ready. Called
-  /// on the leader, whose configuration must not be joint.
-  public Optional<Change> handOver(NodeId leaving, Roster roster) {
-    seniority = seniority.given(roster.voters(), founderCount);
-    return replace(List.of(leaving), roster.ready(), roster::maySucceed, roster);
-  }
-
-  /// Returns the change that demotes a leaving voter for which [#handOver] found no successor.
-  public Optional<Change> demote(NodeId leaving, Roster roster) {
-    List<NodeId> removed =
-        resigning(leaving, roster.raft().configuration(), roster::isPresent, irremovable(roster));
-    return propose(new Change(List.of(), removed), List.of(), roster);
-  }
-
-  /// Returns whether a leaving node might be demoted without a successor.
-  public boolean mayResign(NodeId leaving, Configuration voters, Predicate<NodeId> present) {
-    return !irremovable(voters.voters()).contains(leaving)
-        && voters.votes(leaving)
-        && voters.all().size() > founderCount
-        && voters.decides(present);
-  }
-
-  /// Returns the voters to demote before a node leaves: the node itself, and if necessary absent
-  /// voters. The remaining voters must be odd in number, and a majority of them must be present.
-  /// Returns an empty list if the node keeps its vote.
-  public List<NodeId> resigning(NodeId leaving, Configuration voters, Predicate<NodeId> present) {
-    return resigning(leaving, voters, present, irremovable(voters.voters()));
-  }
-
-  private List<NodeId> resigning(
-      NodeId leaving, Configuration voters, Predicate<NodeId> present, List<NodeId> kept) {
-    if (kept.contains(leaving) || !mayResign(leaving, voters, present)) {
-      return List.of();
-    }
-    List<NodeId> remaining = new ArrayList<>(voters.all());
-    List<NodeId> removable = new ArrayList<>(List.of(leaving));
-    removable.addAll(filter(remaining, id -> !id.equals(leaving) && !present.test(id)));
-    removable.removeAll(kept);
-    for (int count = 1; count <= removable.size() && remaining.size() > founderCount; count++) {
-      remaining.remove(removable.get(count - 1));
-      if (remaining.size() % 2 == 1 && Configuration.of(remaining).decides(present)) {
-        return List.copyOf(removable.subList(0, count));
-      }
-    }
-    return List.of();
-  }
-
-  /// Returns the voters that keep their votes if they leave without a successor. These are the
-  /// founders, unless one of them has just been replaced: the others' successors may vote already.
-  private List<NodeId> irremovable(List<NodeId> voters) {
-    Seniority current = seniority.given(voters, founderCount);
-    return current.hasClaim(current.replacedFounder()) ? List.of() : current.founders(founderCount);
-  }
-
-  /// The leader also keeps the founders unless every other voter may succeed them.
-  private List<NodeId> irremovable(Roster roster) {
-    List<NodeId> founders = seniority.founders(founderCount);
-    boolean haveHeirs =
-        filter(roster.voters(), id -> !founders.contains(id)).stream()
-            .allMatch(id -> founders.stream().allMatch(founder -> roster.maySucceed(id, founder)));
-    return haveHeirs ? irremovable(roster.voters()) : founders;
-  }
-
-  /// Replaces the first of these voters for which there is a suitable candidate.
-  private Optional<Change> replace(
-      List<NodeId> voters,
-      List<NodeId> candidates,
-      BiPredicate<NodeId, NodeId> suits,
-      Roster roster) {
-    for (NodeId voter : voters) {
-      List<NodeId> others = filter(roster.voters(), id -> !id.equals(voter));
-      List<NodeId> suitable = filter(candidates, id -> suits.test(id, voter));
-      for (NodeId successor : bestFirst(suitable, others, roster)) {
-        Optional<Change> change = propose(Change.swap(successor, voter), List.of(), roster);
-        if (change.isPresent()) {
-          if (seniority.founders(founderCount).contains(voter)) {
-            seniority =
-                seniority
-                    .favouring(id -> roster.maySucceed(id, voter), founderCount)
-                    .withReplacedFounder(voter);
-          }
-          return change;
-        }
-      }
-    }
-    return Optional.empty();
-  }
-
-  /// Gives a member that has returned its vote back.
-  private Optional<Change> reinstate(List<NodeId> claimants, Roster roster) {
-    int size = roster.voters().size();
-    boolean hasVacancy = size % 2 == 0 && size < VOTERS;
-    List<Change> options = new ArrayList<>();
-    for (NodeId claimant : claimants) {
-      if (!hasVacancy) {
-        seniority.standInsFor(claimant).forEach(id -> options.add(Change.swap(claimant, id)));
-      }
-      if (hasVacancy || seniority.chosen().contains(claimant)) {
-        options.add(new Change(List.of(claimant), List.of()));
-      }
-    }
-    return options.stream()
-        .filter(each -> roster.allows(each.appliedTo(roster)))
-        .filter(each -> roster.canWrite(each.appliedTo(roster)) || each.remove().isEmpty())
-        .findFirst()
-        .flatMap(change -> propose(change, change.remove(), roster));
-  }
-
-  private Optional<Change> shrink(Predicate<NodeId> overdue, Roster roster) {
-    List<NodeId> voters = roster.voters();
-    List<NodeId> kept = irremovable(roster);
-    List<NodeId> unwanted =
-        filter(voters, overdue.or(id -> roster.hasLeft(id) && !kept.contains(id)));
-    int count = Math.min(unwanted.size(), voters.size() - founderCount);
-    // Keep the number of voters odd, unless a voter is not expected back.
-    if (unwanted.stream().noneMatch(overdue) && (voters.size() - count) % 2 == 0) {
-      count--;
-    }
-    return propose(
-        new Change(List.of(), unwanted.subList(0, Math.max(0, count))), List.of(), roster);
-  }
-
-  /// Promotes learners to reach the next odd number of voters, because an even number tolerates no
-  /// more failures than the odd number below it.
-  private Optional<Change> grow(List<NodeId> candidates, Roster roster) {
-    List<NodeId> voters = new ArrayList<>(roster.voters());
-    int count = 1 + voters.size() % 2;
-    if (candidates.size() < count || voters.size() + count > VOTERS) {
-      return Optional.empty();
-    }
-    for (int i = 0; i < count; i++) {
-      voters.add(
-          bestFirst(filter(candidates, id -> !voters.contains(id)), voters, roster).getFirst());
-    }
-    return propose(new Change(filter(voters, candidates::contains), List.of()), List.of(), roster);
-  }
-
-  /// Sorts the candidates for joining these voters: by whether they meet the quorum policy
-  /// together, then by seniority, and then by how few voters the candidate's zone has.
-  private List<NodeId> bestFirst(List<NodeId> candidates, List<NodeId> voters, Roster roster) {
-    Comparator<NodeId> byPolicy =
-        Comparator.comparing(
-            id -> !roster.canWrite(Stream.concat(voters.stream(), Stream.of(id)).toList()));
-    return candidates.stream()
-        .sorted(
-            byPolicy
-                .thenComparingInt(seniority::rankOf)
-                .thenComparingLong(id -> roster.countInZoneOf(id, voters))
-                .thenComparing(Comparator.naturalOrder()))
+  private static List<NodeId> learners(RaftStatus raft, Predicate<Follower> condition) {
+    return raft.followers().stream()
+        .filter(it -> !it.votes() && condition.test(it))
+        .map(Follower::id)
         .toList();
   }
 
-  /// Records the change and returns it, unless it is empty or unsafe.
-  private Optional<Change> propose(Change change, List<NodeId> displaced, Roster roster) {
-    List<NodeId> next = change.appliedTo(roster);
-    if (next.equals(roster.voters()) || !roster.allows(next)) {
-      return Optional.empty();
-    }
-    seniority = seniority.proposing(next, displaced, roster::isGone);
-    return Optional.of(change);
+  /// Whether a rule may give this member a vote as soon as it has caught up.
+  public boolean expects(Member member) {
+    return seniority.isFormerVoter(member.id())
+        || Mark.of(member) == Mark.LASTING
+        || !seniority.replaced().isEmpty();
   }
 
-  private static List<NodeId> filter(List<NodeId> ids, Predicate<NodeId> condition) {
-    return ids.stream().filter(condition).toList();
+  /// Applies the rules, and records the change that they return. Call it only on the leader, whose
+  /// configuration must not be joint.
+  public Optional<Change> decide(Observation seen, Roster roster) {
+    Optional<Change> change = Rule.next(roster);
+    seniority =
+        change
+            .map(
+                it ->
+                    roster.proposing(
+                        it, id -> seen.members().apply(id) == null || seen.writtenOff().test(id)))
+            .orElse(roster.seniority());
+    return change;
+  }
+
+  /// @param others members that replicate the store, and that Raft may not know. They are listed as
+  ///   lagging
+  public Roster roster(Observation seen, Collection<NodeId> others) {
+    Configuration configuration = seen.raft().configuration();
+    Map<NodeId, State> states = new LinkedHashMap<>();
+    configuration.voters().forEach(id -> states.put(id, stateOfVoter(seen, id)));
+    for (Follower each : seen.raft().followers()) {
+      if (!each.votes() && seen.stays(each.id())) {
+        states.put(each.id(), stateOfLearner(seen, each));
+      }
+    }
+    others.stream().filter(seen::stays).forEach(id -> states.putIfAbsent(id, State.LAGGING));
+    // A voter that is no longer listed must not reopen the votes to unmarked members.
+    boolean marked =
+        configuration.voters().stream()
+            .noneMatch(id -> seen.is(id, member -> Mark.of(member) != Mark.LASTING));
+    List<Replica> replicas = new ArrayList<>();
+    states.forEach(
+        (id, state) -> {
+          Member member = seen.members().apply(id);
+          replicas.add(
+              new Replica(
+                  id,
+                  state,
+                  member != null ? Mark.of(member) : marked ? Mark.LASTING : Mark.NONE,
+                  seen.kinds().apply(id),
+                  member == null ? Metadata.EMPTY : member.metadata(),
+                  joinedNanos.getOrDefault(id, Long.MIN_VALUE),
+                  leftNanos.getOrDefault(id, Long.MAX_VALUE)));
+        });
+    return new Roster(replicas, seniority, founderCount, configuration.policy());
+  }
+
+  private State stateOfVoter(Observation seen, NodeId id) {
+    if (isPresent(seen, id)) {
+      return seen.stays(id) ? State.PRESENT : State.STOPPING;
+    }
+    if (absence.hasElapsed(id, seen.nowNanos()) || seen.writtenOff().test(id)) {
+      return State.OVERDUE;
+    }
+    boolean left =
+        seen.members().apply(id) == null
+            ? leftNanos.containsKey(id)
+            : seen.is(id, member -> member.state() == MemberState.LEFT);
+    return left ? State.LEFT : State.ABSENT;
+  }
+
+  private State stateOfLearner(Observation seen, Follower learner) {
+    if (!learner.able()) {
+      return inability.hasElapsed(learner.id(), seen.nowNanos()) ? State.UNABLE : State.LAGGING;
+    }
+    if (!isCaughtUp(seen, learner)) {
+      return State.LAGGING;
+    }
+    if (seen.is(learner.id(), member -> member.phase() == Phase.DRAINING)) {
+      return State.DRAINED;
+    }
+    return readiness.hasElapsed(learner.id(), seen.nowNanos()) ? State.STEADY : State.READY;
+  }
+
+  private static boolean isCaughtUp(Observation seen, Follower learner) {
+    return learner.match() > 0
+        && seen.raft().commit() - learner.match() < LAG_MAX
+        && !seen.isSilent(learner)
+        && seen.is(learner.id(), Member::alive);
+  }
+
+  private static boolean isPresent(Observation seen, NodeId id) {
+    return seen.is(id, Member::alive)
+        && !seen.leaving().test(id)
+        && seen.raft().followers().stream()
+            .noneMatch(it -> it.id().equals(id) && seen.isSilent(it));
   }
 }

@@ -4,12 +4,12 @@ import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Service;
 
-/// What a member runs as. Unless it is marked as temporary, this is the only hint whether its disk
-/// outlasts a stop of the whole cluster.
+/// What a member runs as. This says nothing about its disk, but an instance of an application is
+/// not the successor of an agent, whenever it starts.
 public enum MemberKind {
   AGENT,
 
-  /// A member inside an application, whose instances often have no lasting disks.
+  /// A member inside an application.
   EMBEDDED,
 
   /// A member that has not said, such as one of an older release.
@@ -24,7 +24,7 @@ public enum MemberKind {
     return new Service() {};
   }
 
-  /// Whether a member of this kind may take the vote of one that leaves, and may well return.
+  /// Whether a member of this kind could be the replacement of one that leaves.
   public boolean maySucceed(MemberKind leaving) {
     return this == AGENT || (this == EMBEDDED && leaving == EMBEDDED);
   }

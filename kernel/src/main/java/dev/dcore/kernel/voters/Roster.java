@@ -1,125 +1,276 @@
 package dev.dcore.kernel.voters;
 
-import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.kernel.cluster.topology.Zone;
 import dev.dcore.kernel.consensus.Configuration;
-import dev.dcore.kernel.consensus.RaftStatus;
-import dev.dcore.kernel.consensus.RaftStatus.Follower;
-import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.consensus.QuorumPolicy;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.voters.Replica.State;
+import java.util.Comparator;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/// What the leader knows about the replicas at one moment, from Raft and from membership.
-///
-/// @param members looks up a member, and returns null if it is not known
-/// @param stopping tests whether a member has begun its graceful stop
-/// @param leaving tests whether a member has been allowed to leave, and may be gone at any moment
-/// @param silenceNanos a replica counts as absent if the leader has not heard from it for this long
-public record Roster(
-    RaftStatus raft,
-    Function<NodeId, @Nullable Member> members,
-    Function<NodeId, MemberKind> kinds,
-    Predicate<NodeId> stopping,
-    Predicate<NodeId> leaving,
-    Predicate<NodeId> writtenOff,
-    long silenceNanos) {
-  /// A learner counts as caught up if it lags by fewer entries than this.
-  private static final long LAG_MAX = 1_000;
+/// The replicas at one moment, and the terms in which each [Rule] judges them. Immutable.
+public final class Roster {
+  private final List<Replica> voters;
+  private final List<Replica> learners;
+  private final Seniority seniority;
+  private final int founderCount;
+  private final QuorumPolicy policy;
+  private final boolean marked;
+  private final boolean urgent;
 
-  List<NodeId> voters() {
-    return raft.configuration().voters();
+  /// @param known the latest seniority, which may predate a change of the voters
+  /// @param founderCount the number of voters with which the store began
+  public Roster(List<Replica> replicas, Seniority known, int founderCount, QuorumPolicy policy) {
+    List<Replica> voting = replicas.stream().filter(Replica::votes).toList();
+    this.seniority = known.given(voting.stream().map(Replica::id).sorted().toList(), founderCount);
+    this.voters = voting.stream().sorted(byRank()).toList();
+    this.learners = replicas.stream().filter(each -> !each.votes()).toList();
+    this.founderCount = founderCount;
+    this.policy = policy;
+    this.marked =
+        Mark.weakestCounted(voting.stream().map(Replica::mark).toList(), founderCount)
+            == Mark.LASTING;
+    this.urgent = hasResignation() && !isMajority(it -> it.runs() && it.state() != State.RESIGNING);
   }
 
-  boolean isPresent(NodeId id) {
-    return is(id, Member::alive)
-        && !leaving.test(id)
-        && raft.followers().stream()
-            .noneMatch(each -> each.id().equals(id) && each.heardAgoNanos() >= silenceNanos);
+  /// Returns the roster that there would be with another state for these replicas.
+  public Roster assuming(Predicate<Replica> which, State state) {
+    List<Replica> replicas = replicas().map(it -> which.test(it) ? it.in(state) : it).toList();
+    return new Roster(replicas, seniority, founderCount, policy);
   }
 
-  /// Returns the voters that are present, and on the leader also the learners that may get a vote.
-  public Stream<NodeId> presentReplicas() {
-    return Stream.concat(voters().stream(), eligible().map(Follower::id)).filter(this::isPresent);
+  public Stream<Replica> replicas() {
+    return Stream.concat(voters.stream(), learners.stream());
   }
 
-  boolean maySucceed(NodeId successor, NodeId voter) {
-    return kinds.apply(successor).maySucceed(kinds.apply(voter));
+  /// The most senior first.
+  List<Replica> voters() {
+    return voters;
   }
 
-  boolean hasLeft(NodeId id) {
-    return is(id, member -> member.state() == MemberState.LEFT);
+  List<Replica> learners() {
+    return learners;
   }
 
-  boolean isTemporary(NodeId id) {
-    return is(id, Member::temporary);
+  public Seniority seniority() {
+    return seniority;
   }
 
-  boolean isGone(NodeId id) {
-    return members.apply(id) == null || writtenOff.test(id);
+  int founderCount() {
+    return founderCount;
   }
 
-  private boolean is(NodeId id, Predicate<Member> condition) {
-    Member member = members.apply(id);
-    return member != null && condition.test(member);
+  /// Whether all founders are lasting.
+  boolean isMarked() {
+    return marked;
   }
 
-  /// Returns the learners that could vote now.
-  List<NodeId> ready() {
-    return eligible().filter(this::isCaughtUp).map(Follower::id).filter(this::isPresent).toList();
+  boolean hasResignation() {
+    return voters.stream().anyMatch(voter -> voter.state() == State.RESIGNING);
   }
 
-  /// Whether a leaving voter should wait for a learner that cannot succeed it yet. It should if the
-  /// majority depends on it. So should the leader, because an election restarts the catch-up.
-  public boolean shouldAwaitSuccessor(NodeId voter) {
-    boolean needed = !raft.configuration().decides(id -> !id.equals(voter) && isPresent(id));
-    return eligible()
-        .filter(each -> maySucceed(each.id(), voter))
-        .anyMatch(each -> needed || (voter.equals(raft.leader()) && !isCaughtUp(each)));
+  /// Whether the majority depends on the resigning voter.
+  public boolean isUrgent() {
+    return urgent;
   }
 
-  private Stream<Follower> eligible() {
-    return raft.followers().stream()
-        .filter(each -> !each.votes() && each.able() && !isTemporary(each.id()))
-        .filter(
-            each -> !stopping.test(each.id()) && is(each.id(), it -> it.state().participates()));
+  boolean isMajority(Predicate<Replica> which) {
+    return 2 * voters.stream().filter(which).count() > voters.size();
   }
 
-  private boolean isCaughtUp(Follower learner) {
-    return learner.match() > 0 && raft.commit() - learner.match() < LAG_MAX;
+  // ------------------------------------------------------------------------------------------ rank
+
+  private Comparator<Replica> byRank() {
+    return Comparator.comparing((Replica each) -> !each.isLasting())
+        .thenComparingInt(each -> seniority.rankOf(each.id()));
   }
 
-  /// Whether a change to these voters can complete, and keeps the quorum policy satisfiable.
-  boolean allows(List<NodeId> next) {
+  boolean outranks(Replica learner, Replica voter) {
+    return byRank().compare(learner, voter) < 0;
+  }
+
+  boolean isFounder(Replica voter) {
+    return voters.indexOf(voter) < founderCount;
+  }
+
+  /// Whether the voter keeps its vote when it leaves, so that it can restart the store.
+  boolean isKept(Replica voter) {
+    return isFounder(voter) && !isOutgoing(voter);
+  }
+
+  /// Whether a voter is resigning that is not kept.
+  public boolean mayDemoteResigning() {
+    return voters.stream().anyMatch(it -> it.state() == State.RESIGNING && !isKept(it));
+  }
+
+  boolean isUnwanted(Replica voter) {
+    return voter.isGivenUp() || (marked && !voter.isLasting());
+  }
+
+  /// Whether the voter may go without a successor, in addition to those that are removed. A lasting
+  /// founder may if another lasting voter stays in its place.
+  boolean canSpare(Replica voter, List<Replica> removed) {
+    long spare =
+        voters.stream()
+            .filter(it -> !isFounder(it) && it.isLasting() && it.state() == State.PRESENT)
+            .count();
+    return !isKept(voter) || removed.stream().filter(this::isFounder).count() < spare;
+  }
+
+  // -------------------------------------------------------------------------- rolling replacements
+
+  /// Whether a rolling replacement of the founders is in progress.
+  boolean isRolling() {
+    return !seniority.replaced().isEmpty();
+  }
+
+  /// Whether the voter was a founder when the rolling replacement began.
+  private boolean isOriginal(Replica voter) {
+    return voters.indexOf(voter) < founderCount - seniority.replaced().size();
+  }
+
+  /// Whether the voter is one of the last founders in a rolling replacement, who could no longer
+  /// restart the store.
+  boolean isOutgoing(Replica voter) {
+    return 2 * seniority.replaced().size() >= founderCount
+        && isOriginal(voter)
+        && !voter.isLasting();
+  }
+
+  /// Whether a new member may take this founder's vote. One new member proves little, so the first
+  /// must be settled, and leave the founders their majority. With fewer than three founders, no
+  /// more proof can follow.
+  boolean rolls(Replica learner, Replica founder) {
+    boolean repeats =
+        isRolling() || voters.stream().anyMatch(it -> wasFollowedBefore(it, founder.leftNanos()));
+    boolean harmless = founderCount < 3 || isMajority(it -> isOriginal(it) && !it.equals(founder));
+    return follows(learner, founder) && (repeats || (harmless && isSettled(learner)));
+  }
+
+  private static boolean follows(Replica member, Replica departed) {
+    return member.joinedNanos() > departed.leftNanos() && member.resembles(departed);
+  }
+
+  private boolean wasFollowedBefore(Replica founder, long nanos) {
+    return isFounder(founder)
+        && founder.state() == State.LEFT
+        && replicas().anyMatch(it -> follows(it, founder) && it.joinedNanos() <= nanos);
+  }
+
+  // ------------------------------------------------------------------------------------ candidates
+
+  /// Returns the learners that could vote now, in the order in which they should join these voters:
+  /// by whether they meet the quorum policy together, by rank, and by how few voters their zone
+  /// has.
+  Stream<Replica> candidates(List<Replica> others) {
+    Comparator<Replica> byPolicy =
+        Comparator.comparing(it -> !canWrite(Stream.concat(others.stream(), Stream.of(it))));
+    return learners.stream()
+        .filter(this::isCandidate)
+        .sorted(
+            byPolicy
+                .thenComparing(it -> it.state() == State.DRAINED)
+                .thenComparing(byRank())
+                .thenComparingLong(it -> countInZone(it.zone(), others))
+                .thenComparingLong(Replica::joinedNanos)
+                .thenComparing(Replica::id));
+  }
+
+  private boolean isCandidate(Replica learner) {
+    return (marked ? learner.isLasting() : learner.mark().mayVote())
+        && learner.state().compareTo(urgent ? State.DRAINED : State.READY) >= 0;
+  }
+
+  /// Whether a candidate need not wait any longer. A former voter does not, so that in a rolling
+  /// restart each member votes again before the next one stops.
+  boolean isSettled(Replica learner) {
+    return learner.state() == State.STEADY || urgent || seniority.isFormerVoter(learner.id());
+  }
+
+  // ----------------------------------------------------------------------------------------- zones
+
+  /// Returns the zones that hold at least half of the votes.
+  List<String> crowdedZones() {
+    return voters.stream()
+        .map(Replica::zone)
+        .filter(zone -> !zone.equals(Zone.NONE) && !isMajority(it -> !it.zone().equals(zone)))
+        .distinct()
+        .toList();
+  }
+
+  boolean crowdsItsZone(Replica voter) {
+    return (voter.isLasting() || !isFounder(voter))
+        && voters.stream().allMatch(Replica::runs)
+        && crowdedZones().contains(voter.zone());
+  }
+
+  boolean spreads(Replica learner, Replica voter) {
+    return learner.resembles(voter)
+        && !learner.zone().equals(Zone.NONE)
+        && countInZone(learner.zone(), voters) + 1 < countInZone(voter.zone(), voters);
+  }
+
+  private static long countInZone(String zone, List<Replica> replicas) {
+    return replicas.stream().filter(it -> isUp(it) && it.zone().equals(zone)).count();
+  }
+
+  // --------------------------------------------------------------------------------------- changes
+
+  /// Whether the change can complete, and does not block writes under the quorum policy.
+  boolean allows(Change change) {
+    List<Replica> next = votersAfter(change);
     return next.size() <= Configuration.VOTERS_MAX
-        && new Configuration(voters(), next).decides(this::isPresent)
-        && (meetsPolicy(next.stream()) || !meetsPolicy(voters().stream()));
+        && isMajority(Replica::runs)
+        && 2 * next.stream().filter(Roster::isUp).count() > next.size()
+        && (meetsPolicy(next.stream()) || !meetsPolicy(voters.stream()))
+        && (canWrite(next.stream()) || !canWrite(voters.stream()));
   }
 
-  /// Whether those of these voters that are present meet the quorum policy.
-  boolean canWrite(List<NodeId> voters) {
-    return meetsPolicy(voters.stream().filter(this::isPresent));
+  private List<Replica> votersAfter(Change change) {
+    return replicas()
+        .filter(
+            it -> it.votes() ? !change.remove().contains(it.id()) : change.add().contains(it.id()))
+        .toList();
   }
 
-  private boolean meetsPolicy(Stream<NodeId> voters) {
-    return raft.configuration().policy().unmet(voters.map(this::tagsOf).toList()).isEmpty();
+  private static boolean isUp(Replica replica) {
+    return replica.runs() || !replica.votes();
   }
 
-  private Metadata tagsOf(NodeId id) {
-    Member member = members.apply(id);
-    return member == null ? Metadata.EMPTY : member.metadata();
+  private boolean canWrite(Stream<Replica> replicas) {
+    return meetsPolicy(replicas.filter(it -> isUp(it) && it.state() != State.RESIGNING));
   }
 
-  long countInZoneOf(NodeId id, List<NodeId> voters) {
-    return voters.stream().filter(voter -> zoneOf(voter).equals(zoneOf(id))).count();
+  private boolean meetsPolicy(Stream<Replica> replicas) {
+    return policy.unmet(replicas.map(Replica::tags).toList()).isEmpty();
   }
 
-  private String zoneOf(NodeId id) {
-    Member member = members.apply(id);
-    return member == null || !member.alive() ? Zone.NONE : Zone.of(member);
+  /// Returns the seniority to record when the change is proposed.
+  ///
+  /// @param gone tests whether a former voter is unlikely to return
+  public Seniority proposing(Change change, Predicate<NodeId> gone) {
+    Seniority next = seniority;
+    NodeId lastFounder = voters.get(Math.min(founderCount, voters.size()) - 1).id();
+    for (Replica voter : voters) {
+      if (!change.remove().contains(voter.id())) {
+        continue;
+      }
+      for (Replica learner : learners) {
+        if (change.add().contains(learner.id()) && isFounder(voter) && learner.resembles(voter)) {
+          next = next.ranking(learner.id(), lastFounder);
+        }
+      }
+      if (change.rule() == Rule.OUTRANK
+          || change.rule() == Rule.SPREAD
+          || (isUnwanted(voter) && voter.runs())) {
+        next = next.without(voter.id());
+      } else if (isOriginal(voter) && (change.rule() == Rule.ROLL || isRolling())) {
+        next = next.replacing(voter.id());
+      }
+    }
+    return next.proposing(votersAfter(change).stream().map(Replica::id).toList(), gone);
   }
 }

@@ -1,58 +1,81 @@
 package dev.dcore.kernel.voters;
 
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The order in which members got their votes. A member that lost its vote by leaving or failing
-/// keeps its rank, and with it a *claim* to the vote of a more junior member. Once the initial
-/// voters have been replaced, their successors are therefore treated as they were.
+/// keeps its rank, so it takes the vote back when it returns.
 ///
 /// Invariant: if the voters are not those that this record expects, someone else has changed them:
-/// an operator, a restore, or a leader of an older release. They then count as chosen, and all
-/// claims end. So a lost or stale record leaves the voters as they are.
+/// an operator, a restore, or a leader of an older release. All former voters then lose their
+/// ranks. So a lost or stale record leaves the voters as they are.
 ///
-/// @param ranking the voters and the members with a claim, the most senior first
-/// @param chosen the members that never lose their votes to a claim
+/// @param ranking the voters and the former voters, the most senior first
 /// @param voters the voters that the leader last saw, sorted
 /// @param proposed the voters that it has proposed since, sorted; otherwise equal to `voters`
-/// @param replacedFounder the founder that has recently been replaced, or [NodeId#NONE]
+/// @param replaced the founders that a rolling replacement in progress has replaced
+/// @param votersMax the number of voters to grow to
 public record Seniority(
     List<NodeId> ranking,
-    List<NodeId> chosen,
     List<NodeId> voters,
     List<NodeId> proposed,
-    NodeId replacedFounder) {
-  public static final RecordCodec<Seniority> CODEC =
-      RecordCodec.plain("seniority", Seniority.class);
+    List<NodeId> replaced,
+    int votersMax) {
+  /// The usual number of voters. Five tolerate two failures, and more would slow down every write.
+  private static final int VOTERS = 5;
 
-  /// The most claims that are kept: twice the most voters that a store can have.
-  static final int CLAIMS_MAX = 30;
+  /// The most former voters that are kept: twice the most voters that a store can have.
+  private static final int FORMER_MAX = 30;
+
+  /// The record as it is saved and sent. Release 0.6 has only the first five fields: it lists the
+  /// voters that an operator chose, where later ones keep their number.
+  private record Stored(
+      List<NodeId> ranking,
+      List<NodeId> chosen,
+      List<NodeId> voters,
+      List<NodeId> proposed,
+      NodeId unused,
+      List<NodeId> replaced,
+      int votersMax) {}
+
+  private static final RecordCodec<Stored> CODEC = RecordCodec.plain("seniority", Stored.class);
 
   public Seniority {
     ranking = List.copyOf(ranking);
-    chosen = List.copyOf(chosen);
     voters = voters.stream().sorted().toList();
     proposed = proposed.stream().sorted().toList();
+    replaced = List.copyOf(replaced);
+    votersMax = Math.max(VOTERS, votersMax);
   }
 
-  /// Returns the seniority of voters that were all chosen, and rank in this order.
+  /// Returns the seniority of voters that rank in this order.
   public static Seniority of(List<NodeId> voters) {
-    return new Seniority(voters, voters, voters, voters, NodeId.NONE);
+    return new Seniority(voters, voters, voters, List.of(), voters.size());
   }
 
-  /// Brings this record up to date with the actual voters.
-  ///
-  /// @param founderCount the number of voters with which the store began
+  public byte[] encode() {
+    return CODEC.encode(
+        new Stored(ranking, List.of(), voters, proposed, NodeId.NONE, replaced, votersMax));
+  }
+
+  public static Seniority decode(byte[] bytes) throws MalformedFrame {
+    Stored it = CODEC.decode(bytes);
+    int votersMax = Math.max(it.votersMax, it.chosen.size());
+    return new Seniority(it.ranking, it.voters, it.proposed, it.replaced, votersMax);
+  }
+
+  /// Brings this record up to date with the actual voters, which must be sorted.
   Seniority given(List<NodeId> actual, int founderCount) {
     List<NodeId> ranked = Stream.concat(ranking.stream(), actual.stream()).distinct().toList();
     if (actual.equals(voters) || actual.equals(proposed)) {
-      NodeId replaced = actual.size() > founderCount ? replacedFounder : NodeId.NONE;
-      return new Seniority(ranked, chosen, actual, proposed, replaced);
+      List<NodeId> gone = replaced.stream().filter(id -> !actual.contains(id)).toList();
+      return new Seniority(
+          ranked, actual, proposed, gone.size() < founderCount ? gone : List.of(), votersMax);
     }
     // A voter that the operator has added ranks above those that the cluster has added.
     List<NodeId> order = new ArrayList<>(founders(founderCount));
@@ -61,56 +84,55 @@ public record Seniority(
     return of(order.stream().filter(actual::contains).distinct().toList());
   }
 
-  /// Records a change that the leader is about to propose.
+  /// Records the voters that the leader is about to propose.
   ///
-  /// @param displaced the voters that lose their rank too
-  /// @param gone tests whether a member is unlikely to return. Such claims are evicted first
-  Seniority proposing(List<NodeId> next, List<NodeId> displaced, Predicate<NodeId> gone) {
+  /// @param gone tests whether a former voter is unlikely to return. Such ranks are evicted first
+  Seniority proposing(List<NodeId> next, Predicate<NodeId> gone) {
     List<NodeId> kept = new ArrayList<>(ranking);
-    kept.removeAll(displaced);
-    List<NodeId> claims = kept.stream().filter(id -> hasClaim(id) && !next.contains(id)).toList();
-    Stream.concat(claims.stream().filter(gone), claims.reversed().stream())
+    List<NodeId> former =
+        kept.stream().filter(id -> isFormerVoter(id) && !next.contains(id)).toList();
+    Stream.concat(former.stream().filter(gone), former.reversed().stream())
         .distinct()
-        .limit(Math.max(0, claims.size() - CLAIMS_MAX))
+        .limit(Math.max(0, former.size() - FORMER_MAX))
         .forEach(kept::remove);
-    return new Seniority(kept, chosen, voters, next, replacedFounder);
+    return new Seniority(kept, voters, next, replaced, votersMax);
   }
 
-  /// Ranks a founder's possible heirs directly below the founders, so that one of them becomes a
-  /// founder in its place.
-  Seniority favouring(Predicate<NodeId> heir, int founderCount) {
-    int last = rankOf(founders(founderCount).getLast());
-    List<NodeId> order =
-        Stream.concat(ranking.stream(), proposed.stream().filter(heir))
-            .distinct()
-            .sorted(Comparator.comparing(id -> rankOf(id) > last && !heir.test(id)))
-            .toList();
-    return new Seniority(order, chosen, voters, proposed, replacedFounder);
+  /// Ranks a member directly below another, unless it has a rank.
+  Seniority ranking(NodeId member, NodeId above) {
+    List<NodeId> order = new ArrayList<>(ranking);
+    if (!order.contains(member)) {
+      order.add(order.indexOf(above) + 1, member);
+    }
+    return new Seniority(order, voters, proposed, replaced, votersMax);
   }
 
-  Seniority withReplacedFounder(NodeId founder) {
-    return new Seniority(ranking, chosen, voters, proposed, founder);
+  Seniority without(NodeId member) {
+    List<NodeId> order = ranking.stream().filter(id -> !id.equals(member)).toList();
+    return new Seniority(order, voters, proposed, replaced, votersMax);
   }
 
-  /// Returns the *founders*: the most senior voters.
-  List<NodeId> founders(int count) {
+  Seniority replacing(NodeId founder) {
+    List<NodeId> all = Stream.concat(replaced.stream(), Stream.of(founder)).toList();
+    return new Seniority(ranking, voters, proposed, all, votersMax);
+  }
+
+  /// Ends a rolling replacement that has stalled.
+  public Seniority settled() {
+    return new Seniority(ranking, voters, proposed, List.of(), votersMax);
+  }
+
+  /// Returns the most senior voters, without regard to their marks.
+  public List<NodeId> founders(int count) {
     return ranking.stream().filter(voters::contains).limit(count).toList();
   }
 
-  public boolean hasClaim(NodeId id) {
+  public boolean isFormerVoter(NodeId id) {
     return ranking.contains(id) && !voters.contains(id);
   }
 
   /// Returns a member's rank. The most senior has 0, and one without a rank comes last.
   int rankOf(NodeId id) {
     return ranking.contains(id) ? ranking.indexOf(id) : ranking.size();
-  }
-
-  /// Returns the voters whose votes this member may claim, the most junior first.
-  List<NodeId> standInsFor(NodeId claimant) {
-    return ranking.reversed().stream()
-        .takeWhile(id -> !id.equals(claimant))
-        .filter(id -> voters.contains(id) && !chosen.contains(id))
-        .toList();
   }
 }

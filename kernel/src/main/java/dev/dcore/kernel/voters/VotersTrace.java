@@ -10,6 +10,14 @@ public sealed interface VotersTrace extends TraceRecord {
   @TraceName("majority-ends")
   record MajorityEnds(String detail) implements VotersTrace, Notable {}
 
+  /// Like [MajorityEnds], while members keep running that may have been meant as successors.
+  @TraceName("majority-ends")
+  record MajorityEndsBesideOthers(String detail) implements VotersTrace, Warning {}
+
+  /// The leader sees a [Risk].
+  @TraceName("majority-at-risk")
+  record MajorityAtRisk(String detail) implements VotersTrace, Warning {}
+
   /// Voters have left, and this node keeps running without a majority.
   @TraceName("majority-left")
   record MajorityLeft(String detail) implements VotersTrace, Warning {}

@@ -21,6 +21,7 @@ import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.store.HistoryUsage;
 import dev.dcore.kernel.store.Quota;
 import dev.dcore.kernel.store.QuotaMachine;
+import dev.dcore.kernel.voters.Risk;
 import dev.dcore.node.Aggregate;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
@@ -127,6 +128,7 @@ final class Readings {
               // Skip these queries until the store has bootstrapped and reports a Raft role. Before
               // that, they would block.
               if (!readings.of(Metric.RAFT_ROLE).isEmpty()) {
+                readings.risks(awaitOrNull(node.ask(new Risk.Ask())));
                 readings.jobs(awaitOrNull(node.ownQueues()));
                 readings.storeLimits(features);
                 readings.history(awaitOrNull(group.history()));
@@ -260,6 +262,15 @@ final class Readings {
       for (Quota each : quotas) {
         add(Metric.STORE_QUOTA_USED, each.usedBytes(), each.prefix());
         add(Metric.STORE_QUOTA_LIMIT, each.limitBytes(), each.prefix());
+      }
+    }
+  }
+
+  private void risks(@Nullable List<Risk> risks) {
+    if (risks != null) {
+      for (Risk.Kind kind : List.of(Risk.Kind.ZONE, Risk.Kind.REPLACEMENT)) {
+        long count = risks.stream().filter(risk -> risk.kind() == kind).count();
+        add(Metric.RAFT_RISKS, count, kind.name().toLowerCase(Locale.ROOT));
       }
     }
   }

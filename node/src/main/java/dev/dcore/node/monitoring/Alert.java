@@ -65,6 +65,18 @@ public enum Alert {
       "{agent} cannot reach a leader of the store, so its writes fail",
       "use `dcore voters` and `dcore reachability` to check that a majority of the voters is"
           + " running and connected"),
+  ZONE_HOLDS_MAJORITY(
+      WARNING,
+      60,
+      of(Metric.RAFT_RISKS, "zone").above(0),
+      "losing one zone would end the store's majority",
+      "run `dcore doctor` for the zone, and run lasting members in three zones"),
+  NO_SUCCESSOR(
+      WARNING,
+      60,
+      of(Metric.RAFT_RISKS, "replacement").above(0),
+      "replacing a voter could end the store's majority, because other members would not take over",
+      "run `dcore doctor` for the cause before you stop a voter"),
   REPLICA_SILENT(
       WARNING,
       0,

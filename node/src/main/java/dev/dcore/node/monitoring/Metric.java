@@ -86,6 +86,12 @@ public enum Metric {
       "",
       "1 if the replica is the leader or is in contact with it, else 0."),
   RAFT_VOTERS(GAUGE, "dcore.raft.voters", "", "Number of voters."),
+  RAFT_RISKS(
+      GAUGE,
+      "dcore.raft.risks",
+      "",
+      "Reasons why losing a zone or replacing a voter would end the majority.",
+      "event"),
   RAFT_LAST(GAUGE, "dcore.raft.last.index", "", "Index of the last log entry."),
   RAFT_COMMIT(GAUGE, "dcore.raft.commit.index", "", "Index of the last committed entry."),
   RAFT_APPLIED(GAUGE, "dcore.raft.applied.index", "", "Index of the last applied entry."),

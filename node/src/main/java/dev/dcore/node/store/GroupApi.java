@@ -97,7 +97,9 @@ public final class GroupApi {
               value =
                   "If the agent has no replica, the member whose replica it uses and describes.",
               since = "0.6")
-          @Nullable String upstream)
+          @Nullable String upstream,
+      @Field(value = "Ordinary events that would end the majority, with remedies.", since = "0.7")
+          List<String> risks)
       implements Led {
     public String name() {
       return origin.name();
@@ -129,7 +131,13 @@ public final class GroupApi {
 
   public record ChangeVoters(
       @Param("Names or IDs of members.") List<String> add,
-      @Param("Names or IDs of voters, which need not still be members.") List<String> remove) {}
+      @Param("Names or IDs of voters, which need not still be members.") List<String> remove,
+      @Param("Lets the running replicas continue the store without the voters that have left.")
+          boolean takeOver) {
+    public ChangeVoters(List<String> add, List<String> remove) {
+      this(add, remove, false);
+    }
+  }
 
   public record Voters(@Field(flat = true) Origin origin, List<String> voterIds) {}
 

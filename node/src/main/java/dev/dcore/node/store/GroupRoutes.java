@@ -14,6 +14,7 @@ import dev.dcore.kernel.runtime.AskTransfers;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.upstream.Upstream;
+import dev.dcore.kernel.voters.Risk;
 import dev.dcore.node.Group;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.endpoints.Json;
@@ -99,7 +100,8 @@ public record GroupRoutes(NodeContext context, StoreFeature store) {
         Json.orNull(status.failing()),
         Json.orNull(status.stopped()),
         !status.stopped().isEmpty() && failure().code() == ErrorCode.STORE_FULL,
-        store.usesUpstream() ? upstream() : null);
+        store.usesUpstream() ? upstream() : null,
+        await(context.ask(new Risk.Ask())).stream().map(Risk::message).toList());
   }
 
   private String upstream() throws RequestRefused {
@@ -152,6 +154,18 @@ public record GroupRoutes(NodeContext context, StoreFeature store) {
 
   private GroupApi.Voters change(GroupApi.ChangeVoters request) throws RequestRefused {
     Group group = group();
+    if (!request.takeOver()) {
+      addAndRemove(group, request);
+    } else if (request.add().isEmpty() && request.remove().isEmpty()) {
+      await(group.takeOver());
+    } else {
+      throw new RequestRefused(400, "a takeover chooses the voters itself: change them afterwards");
+    }
+    return new GroupApi.Voters(
+        store.origin(), voters(group).stream().map(NodeId::toString).toList());
+  }
+
+  private void addAndRemove(Group group, GroupApi.ChangeVoters request) throws RequestRefused {
     Map<NodeId, String> names = names();
     List<NodeId> leaving = new ArrayList<>();
     for (String each : request.remove()) {
@@ -169,8 +183,6 @@ public record GroupRoutes(NodeContext context, StoreFeature store) {
       joining.add(member(each));
     }
     await(group.changeVoters(joining, leaving));
-    return new GroupApi.Voters(
-        store.origin(), voters(group).stream().map(NodeId::toString).toList());
   }
 
   private static RequestRefused notAVoter(String name) {

@@ -12,6 +12,7 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.persistence.checkpoint.CheckpointConfig;
 import dev.dcore.kernel.persistence.checkpoint.CheckpointEffect;
 import dev.dcore.kernel.persistence.state.StateView;
+import dev.dcore.kernel.restore.TakeOver;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.GroupAnswer;
@@ -19,6 +20,7 @@ import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.HistoryUsage;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.Group;
+import dev.dcore.node.GroupFailed;
 import dev.dcore.node.KeyValues;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /// Implements the API's [Group] by turning each call into a request to this node's [ReplicaClient].
 /// It copies the callers' arrays, so they may reuse them. Thread-safe.
@@ -118,6 +121,19 @@ public final class ReplicaGroup extends Group {
   @Override
   public CompletableFuture<Void> changeVoters(List<NodeId> add, List<NodeId> remove) {
     return change(new GroupRequest.ChangeVoters(add, remove));
+  }
+
+  @Override
+  public CompletableFuture<Void> takeOver() {
+    return replica
+        .context()
+        .ask(new TakeOver())
+        .thenAccept(
+            refusal -> {
+              if (!refusal.isEmpty()) {
+                throw new CompletionException(new GroupFailed(refusal.code(), refusal.sentence()));
+              }
+            });
   }
 
   @Override

@@ -6,18 +6,22 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.cluster.Temporary;
+import dev.dcore.kernel.cluster.marks.Lasting;
 import dev.dcore.kernel.consensus.QuorumPolicy;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.former.WriteOff;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.monitoring.TraceEvent;
+import dev.dcore.kernel.restore.TakeOver;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.GroupAnswer;
-import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.runtime.GroupRequest;
+import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.voters.MemberKind;
+import dev.dcore.kernel.voters.Risk;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import java.util.ArrayList;
@@ -35,7 +39,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class HandOverTest {
   private static final Metadata TEMPORARY = Temporary.mark(Metadata.EMPTY, Temporary.GRACE);
 
+  private static final Metadata LASTING = Lasting.mark(Metadata.EMPTY);
+
   private SimulatedGroup group = new SimulatedGroup(1, 3, 3);
+
+  /// The tags of the members that begin the store or join it from now on.
+  private Metadata tags = LASTING;
+
+  /// The events about the majority, as member, name and level.
+  private final List<String> logged = new ArrayList<>();
 
   @ParameterizedTest
   @CsvSource({"1, 1", "3, 1", "3, 40"})
@@ -47,6 +59,209 @@ final class HandOverTest {
     }
 
     assertVoters(successors);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 1", "3, 40", "4, 1", "5, 1", "5, 40"})
+  void unmarkedMachinesAreReplacedOneByOne(int size, int overlapSeconds) {
+    tags = Metadata.EMPTY;
+    List<SimProcess> machines = begin(size);
+    for (int round = 0; round < 2; round++) {
+      List<SimProcess> successors = new ArrayList<>();
+      for (SimProcess old : machines) {
+        successors.addAll(join(1, overlapSeconds));
+        leave(List.of(old));
+        group.put(successors.getLast(), "key", "value");
+      }
+      machines = successors;
+
+      assertVoters(machines);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void unmarkedAgentsAreStoppedAndThenReplaced(int instances) {
+    tags = Metadata.EMPTY;
+    List<SimProcess> old = begin(3, MemberKind.AGENT);
+    group.startAs(MemberKind.EMBEDDED);
+    List<SimProcess> others = join(instances, 40);
+    group.startAs(MemberKind.AGENT);
+    List<SimProcess> successors = new ArrayList<>();
+    for (SimProcess each : old) {
+      leave(List.of(each));
+      successors.addAll(join(1, 6));
+    }
+    others.forEach(SimProcess::kill);
+
+    group.put(successors.getFirst(), "key", "value");
+    assertTrue(voters().containsAll(ids(successors)));
+  }
+
+  @Test
+  void lastingMachinesTakeTheVotesOfUnmarkedOnesThatThenCrash() {
+    tags = Metadata.EMPTY;
+    List<SimProcess> old = begin(3);
+    var _ = join(2, 40);
+    tags = LASTING;
+    List<SimProcess> successors = join(3, 15);
+    old.forEach(SimProcess::kill);
+
+    assertVoters(successors);
+  }
+
+  @Test
+  void besideLastingVotersNoUnmarkedMemberEverVotes() {
+    List<SimProcess> servers = begin(3);
+    tags = Metadata.EMPTY;
+    var _ = join(3, 40);
+    leave(servers.subList(2, 3));
+    var _ = join(1, 320);
+
+    assertVoters(servers);
+  }
+
+  /// One instance starts between the first two stops, which is not yet a rolling replacement.
+  @ParameterizedTest
+  @CsvSource({"1, 1, 0", "3, 1, 0", "3, 1, 1", "3, 2, 0", "3, 3, 0", "3, 3, 1", "5, 4, 1"})
+  void unmarkedServersThatStopBeforeTheInstancesHaveTheStoreInTheMorning(
+      int size, int instances, int late) {
+    tags = Metadata.EMPTY;
+    List<SimProcess> servers = begin(size);
+    List<SimProcess> others = new ArrayList<>(join(instances, 40));
+    leave(servers.subList(0, 1));
+    others.addAll(join(late, 40));
+    servers.stream().skip(1).forEach(each -> leave(List.of(each)));
+    others.forEach(SimProcess::kill);
+    start(servers);
+
+    assertEquals("kept", group.get(servers.getFirst(), "first", ReadLevel.LINEARIZABLE));
+    assertTrue(logged.stream().anyMatch(it -> it.endsWith("majority-ends WARNING")), "" + logged);
+  }
+
+  @Test
+  void instancesThatStartBetweenTheStopsOfAgentsDoNotSucceedThem() {
+    tags = Metadata.EMPTY;
+    List<SimProcess> servers = begin(3, MemberKind.AGENT);
+    group.startAs(MemberKind.EMBEDDED);
+    List<SimProcess> instances = new ArrayList<>();
+    for (SimProcess each : servers.subList(0, 2)) {
+      instances.addAll(join(1, 10));
+      leave(List.of(each));
+    }
+    leave(servers.subList(2, 3));
+    instances.forEach(SimProcess::kill);
+    start(servers);
+
+    assertVoters(servers);
+  }
+
+  @Test
+  void theLeaderWarnsBeforeTheDepartureThatEndsTheMajority() {
+    tags = Metadata.EMPTY;
+    List<SimProcess> servers = begin(3);
+    var _ = join(1, 60);
+    assertEquals(List.of(), logged);
+    assertEquals(List.of(Risk.Kind.REPLACEMENT_OF_ALL), risks(servers.getFirst()));
+    leave(servers.subList(2, 3));
+
+    assertTrue(logged.getFirst().endsWith("majority-at-risk WARNING"), "" + logged);
+    assertEquals(List.of(Risk.Kind.REPLACEMENT), risks(servers.getFirst()));
+  }
+
+  /// The survivors' disks hang while the last writes are acknowledged.
+  @ParameterizedTest
+  @CsvSource({"1, 1, true", "3, 1, true", "3, 1, false", "3, 40, true", "3, 40, false"})
+  void survivorsTakeOverWithEveryAcknowledgedWrite(int size, int overlapSeconds, boolean together) {
+    tags = Metadata.EMPTY;
+    List<SimProcess> old = begin(size);
+    List<SimProcess> survivors = join(size, overlapSeconds);
+    survivors.forEach(each -> each.disk().hang());
+    for (int i = 0; i < 1_200; i++) {
+      group.put(group.leader(), "last", "write " + i);
+    }
+    List<SimProcess> last = together ? old : old.subList(1, 3);
+    if (!together) {
+      leave(old.subList(0, 1));
+    }
+    last.forEach(each -> each.command(new Command.Leave()));
+    group.runFor(2);
+    survivors.forEach(each -> each.disk().answer());
+    group.runFor(20);
+
+    assertEquals(Refusal.NONE, takeOver(survivors.getLast()));
+    assertVoters(survivors);
+    assertEquals("write 1199", group.get(survivors.getLast(), "last", ReadLevel.LINEARIZABLE));
+  }
+
+  @Test
+  void nobodyTakesOverFromVotersThatMayStillRun() {
+    tags = Metadata.EMPTY;
+    List<SimProcess> old = begin(3);
+    SimProcess survivor = join(1, 2).getFirst();
+    assertTrue(takeOver(survivor).sentence().contains("nothing to take over"));
+    old.forEach(SimProcess::kill);
+    group.runFor(60);
+    assertTrue(takeOver(survivor).sentence().startsWith("n1, n2, n3 did not stop gracefully"));
+    List.of("n1", "n2").forEach(name -> survivor.ask(new WriteOff(name, null), _ -> {}));
+
+    assertEquals(Refusal.NONE, takeOver(survivor));
+    assertVoters(List.of(survivor));
+  }
+
+  @Test
+  void aTakeOverSurvivesAPowerLossAtAnyMoment() {
+    tags = Metadata.EMPTY;
+    for (int micros = 0; micros < 60_000; micros += 1_500) {
+      List<SimProcess> old = begin(1);
+      SimProcess survivor = join(1, 2).getFirst();
+      leave(old);
+      survivor.ask(new TakeOver(), _ -> {});
+      group.simulation.runFor(micros * 1_000L);
+      survivor.losePower();
+      start(List.of(survivor));
+      var _ = takeOver(survivor);
+      assertVoters(List.of(survivor));
+      start(old);
+
+      assertTrue(group.status(old.getFirst()).stopped().contains("restored"), micros + " µs");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void votesReturnToAZoneThatWasReplaced(boolean marked) {
+    tags = marked ? LASTING : Metadata.EMPTY;
+    List<SimProcess> founders = begin(3);
+    List<SimProcess> zoneA = new ArrayList<>(founders.subList(0, 1));
+    for (int i = 0; i < 3; i++) {
+      Metadata zone = tagged("zone", "abc".substring(i, i + 1));
+      founders.get(i).command(new Command.SetMetadata(zone));
+      List<SimProcess> added = List.of(group.learner(zone), group.learner(zone));
+      zoneA.addAll(i == 0 ? added : List.of());
+    }
+    group.runFor(50);
+    leave(zoneA);
+    group.runFor(400);
+    assertEquals(List.of(Risk.Kind.ZONE), risks(founders.get(1)).subList(0, 1));
+    group.learner(tagged("zone", "a"));
+    group.runFor(45);
+
+    assertFalse(risks(founders.get(1)).contains(Risk.Kind.ZONE));
+    assertEquals(5, voters().size());
+  }
+
+  @Test
+  void aDrainedLearnerGetsAVoteOnlyIfTheMajorityNeedsIt() {
+    List<SimProcess> old = begin(3);
+    SimProcess drained = join(1, 2).getFirst();
+    drained.command(new Command.Drain(1, true));
+    group.runFor(40);
+    leave(old.subList(0, 1));
+    assertEquals(ids(old), voters());
+    leave(old.subList(1, 2));
+
+    assertTrue(voters().contains(id(drained)));
   }
 
   /// After the longer overlap, some successors vote before their predecessors leave.
@@ -114,8 +329,10 @@ final class HandOverTest {
     assertEquals(3, group.status(group.leader()).raft().followers().size());
   }
 
-  @Test
-  void theFoundersAloneRestartAClusterThatWasStoppedAtOnce() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theFoundersAloneRestartAClusterThatWasStoppedAtOnce(boolean marked) {
+    tags = marked ? LASTING : Metadata.EMPTY;
     List<SimProcess> founders = begin(3);
     leave(Stream.concat(founders.stream(), join(3, 40).stream()).toList());
     start(founders);
@@ -123,8 +340,10 @@ final class HandOverTest {
     group.put(founders.getFirst(), "key", "value");
   }
 
-  @Test
-  void aClusterThatWasStoppedInTurnRestartsAndItsFoundersVoteAgain() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aClusterThatWasStoppedInTurnRestartsAndItsFoundersVoteAgain(boolean marked) {
+    tags = marked ? LASTING : Metadata.EMPTY;
     List<SimProcess> founders = begin(3);
     List<SimProcess> all = Stream.concat(founders.stream(), join(3, 40).stream()).toList();
     all.forEach(each -> leave(List.of(each)));
@@ -143,6 +362,7 @@ final class HandOverTest {
   })
   void theStoreStaysWithMachinesThatStopBeforeTheInstances(
       MemberKind machine, MemberKind instance, int spares) {
+    tags = Metadata.EMPTY;
     List<SimProcess> machines = new ArrayList<>(begin(3, machine));
     group.startAs(instance);
     List<SimProcess> instances = join(4, 40);
@@ -157,10 +377,12 @@ final class HandOverTest {
 
   @Test
   void agentsAreReplacedAllAtOnceBesideInstances() {
+    tags = Metadata.EMPTY;
     List<SimProcess> old = begin(3, MemberKind.AGENT);
     group.startAs(MemberKind.EMBEDDED);
     List<SimProcess> instances = join(3, 40);
     group.startAs(MemberKind.AGENT);
+    tags = LASTING;
     List<SimProcess> successors = join(3, 1);
     leave(old);
     leave(instances);
@@ -170,6 +392,7 @@ final class HandOverTest {
 
   @Test
   void theVoteThatAnOutageGaveAnInstanceGoesWhenTheFounderReturns() {
+    tags = Metadata.EMPTY;
     var _ = begin(3, MemberKind.AGENT);
     group.startAs(MemberKind.EMBEDDED);
     List<SimProcess> instances = join(3, 40);
@@ -184,6 +407,7 @@ final class HandOverTest {
 
   @Test
   void aVoteFollowsAWriteOffAndReturnsWithItsMember() {
+    tags = Metadata.EMPTY;
     List<SimProcess> founders = begin(3);
     SimProcess standIn = join(1, 1).getFirst();
     group.node(3).kill();
@@ -215,10 +439,10 @@ final class HandOverTest {
   @ValueSource(strings = {"zone", "role"})
   void theSuccessorKeepsZonesAndTheQuorumPolicy(String tag) {
     for (SimProcess each : begin(3)) {
-      each.command(new Command.SetMetadata(Metadata.of(Map.of(tag, each.name()))));
+      each.command(new Command.SetMetadata(tagged(tag, each.name())));
     }
-    group.learner(Metadata.of(Map.of(tag, "n1")));
-    SimProcess suitable = group.learner(Metadata.of(Map.of(tag, "n3")));
+    group.learner(tagged(tag, "n1"));
+    SimProcess suitable = group.learner(tagged(tag, "n3"));
     group.runFor(3);
     if (tag.equals("role")) {
       change(new GroupRequest.SetPolicy(new QuorumPolicy(0, List.of("n3"), 0), false));
@@ -242,22 +466,11 @@ final class HandOverTest {
 
   @Test
   void aDepartureThatEndsTheMajorityIsLogged() {
-    List<String> logged = new ArrayList<>();
     var _ = begin(3);
-    Observer log =
-        new Observer() {
-          @Override
-          public void traced(SimProcess process, TraceEvent event) {
-            if (event.name().startsWith("majority-")) {
-              logged.add(process.name() + " " + event.name());
-            }
-          }
-        };
-    group.simulation.observe(Observer.both(group, log));
     leave(List.of(group.node(1)));
     leave(List.of(group.node(2)));
 
-    assertEquals(List.of("n2 majority-ends", "n3 majority-left"), logged);
+    assertEquals(List.of("n2 majority-ends NOTABLE", "n3 majority-left WARNING"), logged);
   }
 
   private List<SimProcess> begin(int size) {
@@ -265,9 +478,19 @@ final class HandOverTest {
   }
 
   private List<SimProcess> begin(int size, MemberKind kind) {
-    group = new SimulatedGroup(1, size, size, _ -> GroupConfig.of(List.of()).machine());
+    group = new SimulatedGroup(size, tags);
     group.choosesVoters();
     group.startAs(kind);
+    Observer log =
+        new Observer() {
+          @Override
+          public void traced(SimProcess process, TraceEvent event) {
+            if (event.name().startsWith("majority-")) {
+              logged.add(process.name() + " " + event.name() + " " + event.level());
+            }
+          }
+        };
+    group.simulation.observe(Observer.both(group, log));
     group.startAll();
     group.runFor(5);
     group.put(group.leader(), "first", "kept");
@@ -275,8 +498,7 @@ final class HandOverTest {
   }
 
   private List<SimProcess> join(int count, int seconds) {
-    List<SimProcess> joined =
-        Stream.generate(() -> group.learner(Metadata.EMPTY)).limit(count).toList();
+    List<SimProcess> joined = Stream.generate(() -> group.learner(tags)).limit(count).toList();
     group.runFor(seconds);
     return joined;
   }
@@ -292,6 +514,29 @@ final class HandOverTest {
     group.runFor(10);
   }
 
+  private Metadata tagged(String tag, String value) {
+    Map<String, String> all = tags.asMap();
+    all.put(tag, value);
+    return Metadata.of(all);
+  }
+
+  private List<Risk.Kind> risks(SimProcess at) {
+    return ask(at, new Risk.Ask()).stream().map(Risk::kind).toList();
+  }
+
+  private Refusal takeOver(SimProcess at) {
+    return ask(at, new TakeOver());
+  }
+
+  private <A> A ask(SimProcess at, Question<A> question) {
+    List<A> answers = new ArrayList<>();
+    at.ask(question, answers::add);
+    for (int i = 0; i < 60 && answers.isEmpty(); i++) {
+      group.runFor(1);
+    }
+    return answers.getFirst();
+  }
+
   private void change(GroupRequest request) {
     assertInstanceOf(GroupAnswer.Done.class, group.request(group.node(1), request));
   }
@@ -299,7 +544,11 @@ final class HandOverTest {
   private void assertVoters(List<SimProcess> expected) {
     group.put(expected.getFirst(), "key", "value");
     assertEquals("kept", group.get(expected.getFirst(), "first", ReadLevel.FOLLOWER));
-    assertEquals(ids(expected), voters());
+    assertEquals(numbers(ids(expected)), numbers(voters()));
+  }
+
+  private static List<Long> numbers(List<NodeId> ids) {
+    return ids.stream().map(NodeId::low).toList();
   }
 
   private List<NodeId> voters() {

@@ -71,6 +71,14 @@ final class SimulatedGroup implements Observer {
     this(seed, nodes, voting, _ -> new KvMachine(StoreLimits.DEFAULT));
   }
 
+  /// Creates voters with these tags and the default state machine.
+  SimulatedGroup(int voting, Metadata tags) {
+    this(1, 0, voting);
+    for (int i = 1; i <= voting; i++) {
+      add(i, configs.apply(voters), Simulation.address("n" + i), tags);
+    }
+  }
+
   /// @param machines maps a node's number to its state machine
   SimulatedGroup(long seed, int nodes, int voting, IntFunction<StateMachine> machines) {
     this(seed, nodes, voting, machines, GroupConfig::of);
@@ -153,18 +161,18 @@ final class SimulatedGroup implements Observer {
   /// Adds and starts a non-voting member at the address of a departed one.
   SimProcess inPlaceOf(SimProcess gone) {
     int number = simulation.processes().size() + 1;
-    add(number, configs.apply(voters), gone.config().settings().address());
+    add(number, configs.apply(voters), gone.config().settings().address(), Metadata.EMPTY);
     node(number).start();
     return node(number);
   }
 
   private void add(int number, GroupConfig group) {
-    add(number, group, Simulation.address("n" + number));
+    add(number, group, Simulation.address("n" + number), Metadata.EMPTY);
   }
 
-  private void add(int number, GroupConfig group, Address address) {
+  private void add(int number, GroupConfig group, Address address, Metadata tags) {
     Swim.Settings settings =
-        new Swim.Settings("n" + number, address, Metadata.EMPTY, List.of(Simulation.address("n1")));
+        new Swim.Settings("n" + number, address, tags, List.of(Simulation.address("n1")));
     add(number, group, settings);
   }
 
@@ -354,6 +362,9 @@ final class SimulatedGroup implements Observer {
       }
       case Delivery.Completed(long ticket, Outcome outcome) -> outcomes.put(ticket, outcome);
       case Delivery.GroupAnswered(long ticket, GroupAnswer answer) -> answers.put(ticket, answer);
+      case Delivery.ReplicaSuperseded _ -> {
+        var _ = ask(process, new GroupRequest.FollowRestore(Long.MAX_VALUE));
+      }
       case Delivery.Failed(String reason) -> {
         if (process != refused) {
           throw new AssertionError(process.name() + " failed: " + reason);

@@ -55,7 +55,7 @@ class LastingVotersTest {
   void aSuccessorThatHasOnlyJustJoinedGetsTheVote() throws Exception {
     Node a = up(member("a"));
     assertEquals(List.of("a"), voters(a));
-    Node b = up(member("b", a));
+    Node b = up(member("b", a).lasting());
     a.close();
 
     assertEquals(List.of("b"), voters(b));
@@ -63,9 +63,9 @@ class LastingVotersTest {
 
   @Test
   void aMemberThatIsFinishingItsWorkGetsNoVote() throws Exception {
-    Node a = up(member("a"));
+    Node a = up(member("a").lasting());
     assertEquals(List.of("a"), voters(a));
-    Node b = up(member("b", a));
+    Node b = up(member("b", a).lasting());
     CountDownLatch working = new CountDownLatch(1);
     var _ =
         b.queue("jobs", String.class)

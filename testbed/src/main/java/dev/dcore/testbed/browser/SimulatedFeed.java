@@ -196,7 +196,8 @@ public final class SimulatedFeed implements RequestHandler, AutoCloseable {
         null,
         null,
         false,
-        null);
+        null,
+        List.of());
   }
 
   private static TopologyInfo topology() {

@@ -1,0 +1,271 @@
+package dev.dcore.kernel.replica;
+
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.kernel.cluster.marks.Mark;
+import dev.dcore.kernel.cluster.marks.WithoutReplica;
+import dev.dcore.kernel.consensus.Configuration;
+import dev.dcore.kernel.consensus.RaftStatus;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.restore.TakeOver;
+import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.service.Timers;
+import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.kernel.transport.RecordCodec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Carries out a [TakeOver]. The replica with the most advanced log begins a new era from it, and
+/// the others follow as they do after a restore. So does a former voter that returns after all.
+///
+/// ```text
+///   LOG_END   to every member with a replica   where does your log end?
+///   BEGIN     to the most advanced one         begin an era with these survivors
+/// ```
+///
+/// Invariant: no era begins while the voters that have not left could form a majority, because they
+/// may be serving the store behind a partition.
+final class Survivors {
+  private static final String LOG_END = "dcore-log-end";
+  private static final String BEGIN = "dcore-take-over";
+  private static final long SURVEY_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
+
+  /// How long the new era may take to commit an entry. A majority must first copy the whole store.
+  private static final long BEGIN_NANOS = Duration.ofMinutes(10).toNanos();
+
+  /// How much longer the answer waits for the other survivors, so that a call to them succeeds.
+  private static final long FOLLOW_NANOS = Duration.ofSeconds(20).toNanos();
+
+  record LogEnd(long term, long index) {}
+
+  private record Begin(List<NodeId> survivors) {}
+
+  private static final RecordCodec<LogEnd> LOG_ENDS = RecordCodec.plain("log end", LogEnd.class);
+  private static final RecordCodec<Begin> BEGINS = RecordCodec.plain("take-over", Begin.class);
+
+  private static final Refusal NO_REPLICA =
+      new Refusal(ErrorCode.FAILED_PRECONDITION, "no running member has a copy of the store");
+
+  private final Host host;
+  private final Timers<Runnable> timers;
+  private @Nullable Succession succession;
+
+  Survivors(Host host) {
+    this.host = host;
+    this.timers = host.timers(Runnable::run);
+    host.answer(TakeOver.class, (_, answer) -> survey(answer));
+    host.serve(LOG_END, (_, _, answer) -> answer.accept(logEnd()));
+    host.serve(BEGIN, (_, body, answer) -> onBegin(body, answer));
+  }
+
+  void attach(Succession replica) {
+    succession = replica;
+  }
+
+  // --------------------------------------------------------------------------- the node that is
+  // asked
+
+  private void survey(Consumer<Refusal> answer) {
+    List<Member> asked =
+        host.members().stream()
+            .filter(member -> member.state().participates() && !WithoutReplica.marks(member))
+            .toList();
+    Map<NodeId, Outcome> outcomes = new TreeMap<>();
+    for (Member member : asked) {
+      host.call(
+          member.id(),
+          LOG_END,
+          new byte[0],
+          SURVEY_NANOS,
+          outcome -> {
+            outcomes.put(member.id(), outcome);
+            if (outcomes.size() == asked.size()) {
+              onSurveyed(outcomes, answer);
+            }
+          });
+    }
+    if (asked.isEmpty()) {
+      answer.accept(NO_REPLICA);
+    }
+  }
+
+  private void onSurveyed(Map<NodeId, Outcome> outcomes, Consumer<Refusal> answer) {
+    Map<NodeId, LogEnd> ends = new TreeMap<>();
+    List<NodeId> unknown = new ArrayList<>();
+    outcomes.forEach(
+        (id, outcome) -> {
+          try {
+            if (outcome instanceof Outcome.Ok(byte[] body)) {
+              ends.put(id, LOG_ENDS.decode(body));
+            } else if (!(outcome instanceof Outcome.Rejected rejected && hasNoLog(rejected))) {
+              unknown.add(id);
+            }
+          } catch (MalformedFrame _) {
+            unknown.add(id);
+          }
+        });
+    if (!unknown.isEmpty()) {
+      answer.accept(
+          new Refusal(
+              ErrorCode.UNAVAILABLE,
+              names(unknown) + " may have later writes, but cannot say so now: try again"));
+      return;
+    }
+    Comparator<LogEnd> order =
+        Comparator.comparingLong(LogEnd::term).thenComparingLong(LogEnd::index);
+    Map.Entry<NodeId, LogEnd> best =
+        ends.entrySet().stream().max(Map.Entry.comparingByValue(order)).orElse(null);
+    if (best == null || best.getValue().index() == 0) {
+      answer.accept(NO_REPLICA);
+      return;
+    }
+    byte[] body = BEGINS.encode(new Begin(List.copyOf(ends.keySet())));
+    host.call(
+        best.getKey(),
+        BEGIN,
+        body,
+        BEGIN_NANOS + 2 * FOLLOW_NANOS,
+        outcome -> answer.accept(refusalOf(outcome)));
+  }
+
+  /// Whether the member has no running replica, or runs a release that cannot take over.
+  private static boolean hasNoLog(Outcome.Rejected rejected) {
+    return rejected.code() == ErrorCode.NOT_FOUND || rejected.code() == ErrorCode.UNSUPPORTED;
+  }
+
+  private static Refusal refusalOf(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Ok _ -> Refusal.NONE;
+      case Outcome.Rejected rejected -> rejected.refusal();
+      case Outcome.Indeterminate(String reason) ->
+          new Refusal(ErrorCode.INDETERMINATE, reason + "; see `dcore voters` for the outcome");
+    };
+  }
+
+  // ------------------------------------------------------------------------------------ each
+  // replica
+
+  private Outcome logEnd() {
+    Succession replica = succession;
+    if (replica == null || replica.isReplicaStopped()) {
+      return new Outcome.Rejected(ErrorCode.NOT_FOUND, "this member has no running replica");
+    }
+    LogEnd end = replica.logEnd();
+    return end == null
+        ? new Outcome.Rejected(ErrorCode.UNAVAILABLE, "this replica is being opened or replaced")
+        : new Outcome.Ok(LOG_ENDS.encode(end));
+  }
+
+  private void onBegin(byte[] body, Consumer<Outcome> answer) {
+    try {
+      begin(BEGINS.decode(body).survivors(), host.nowNanos() + FOLLOW_NANOS, answer);
+    } catch (MalformedFrame e) {
+      answer.accept(new Outcome.Rejected(ErrorCode.INVALID_ARGUMENT, e.reason()));
+    }
+  }
+
+  private void begin(List<NodeId> survivors, long deadlineNanos, Consumer<Outcome> answer) {
+    Succession replica = succession;
+    if (replica == null || replica.isReplicaStopped() || replica.logEnd() == null) {
+      answer.accept(logEnd());
+      return;
+    }
+    Configuration voters = replica.status().configuration();
+    Refusal refusal = check(voters, survivors);
+    if (refusal.isEmpty()) {
+      refusal = replica.beginEra(host.nowNanos(), host.wallMillis(), choose(voters, survivors));
+    }
+    if (refusal.isEmpty()) {
+      awaitFollowers(replica, survivors, host.nowNanos() + BEGIN_NANOS, answer);
+    } else if (refusal.code() == ErrorCode.UNAVAILABLE && host.nowNanos() < deadlineNanos) {
+      timers.set(() -> begin(survivors, deadlineNanos, answer), POLL_NANOS);
+    } else {
+      answer.accept(Outcome.failed(refusal));
+    }
+  }
+
+  private Refusal check(Configuration voters, List<NodeId> survivors) {
+    Predicate<NodeId> runs = id -> is(id, member -> member.state().participates());
+    Predicate<NodeId> crashed = id -> is(id, member -> member.state() == MemberState.DEAD);
+    List<NodeId> unasked =
+        voters.all().stream().filter(id -> runs.test(id) && !survivors.contains(id)).toList();
+    String reason = null;
+    if (voters.decides(runs)) {
+      reason = "a majority of the voters is running, so there is nothing to take over";
+    } else if (voters.decides(runs.or(crashed))) {
+      reason =
+          names(voters.all().stream().filter(crashed).toList())
+              + " did not stop gracefully, and may still serve the store or have later writes:"
+              + " start them, or run `dcore write-off NAME` for those that are gone for good";
+    } else if (!unasked.isEmpty()) {
+      reason =
+          names(unasked)
+              + " may have later writes, but cannot take over: upgrade or repair them, or stop them";
+    }
+    return reason == null ? Refusal.NONE : new Refusal(ErrorCode.FAILED_PRECONDITION, reason);
+  }
+
+  /// Chooses this node and the most durable survivors: an odd number, and no more than there were.
+  private List<NodeId> choose(Configuration before, List<NodeId> survivors) {
+    List<Member> members = host.members();
+    Member self = members.getFirst();
+    List<Member> others =
+        members.stream().skip(1).filter(member -> survivors.contains(member.id())).toList();
+    List<NodeId> chosen = new ArrayList<>(List.of(self.id()));
+    others.stream()
+        .filter(member -> Mark.of(member).mayVote() || !Mark.of(self).mayVote())
+        .sorted(Comparator.<Member, Mark>comparing(Mark::of).thenComparing(Member::id))
+        .limit(before.voters().size() - 1L)
+        .forEach(member -> chosen.add(member.id()));
+    if (chosen.size() > 2 && chosen.size() % 2 == 0) {
+      chosen.removeLast();
+    }
+    return chosen;
+  }
+
+  private void awaitFollowers(
+      Succession replica, List<NodeId> survivors, long deadlineNanos, Consumer<Outcome> answer) {
+    RaftStatus raft = replica.status();
+    boolean serves =
+        !replica.isSuperseded() && raft.leader() != null && raft.commit() > raft.boundary();
+    long followers =
+        raft.followers().stream()
+            .filter(it -> it.match() > 0 && survivors.contains(it.id()))
+            .count();
+    boolean late = host.nowNanos() >= deadlineNanos;
+    if (serves && (late || followers == survivors.size() - 1)) {
+      answer.accept(new Outcome.Ok(new byte[0]));
+    } else if (late || replica.isReplicaStopped()) {
+      answer.accept(
+          new Outcome.Indeterminate(
+              "the survivors have begun to take over, but have no leader yet"));
+    } else {
+      long next = serves ? Math.min(deadlineNanos, host.nowNanos() + FOLLOW_NANOS) : deadlineNanos;
+      timers.set(() -> awaitFollowers(replica, survivors, next, answer), POLL_NANOS);
+    }
+  }
+
+  private boolean is(NodeId id, Predicate<Member> condition) {
+    Member member = host.member(id);
+    return member != null && condition.test(member);
+  }
+
+  private String names(List<NodeId> ids) {
+    return ids.stream()
+        .map(id -> host.member(id) instanceof Member member ? member.name() : id.toString())
+        .sorted()
+        .collect(Collectors.joining(", "));
+  }
+}
