@@ -22,12 +22,19 @@ abstract sealed class Machine implements SimProcess.Guest permits NodeMachine, P
   final World world;
   final Simulation simulation;
   private final long wallAheadNanos;
+
+  /// Names the random streams. A new machine under an old name must not draw the same node id.
+  private final String streams;
+
   private int livesWithoutRestart;
   @Nullable Incarnation incarnation;
 
   Machine(World world, String name) {
     this.world = world;
     this.simulation = world.simulation();
+    long namesakes =
+        simulation.processes().stream().filter(each -> each.name().equals(name)).count();
+    this.streams = namesakes == 0 ? name : name + "~" + (namesakes + 1);
     this.process = simulation.add(name, this);
     this.wallAheadNanos =
         simulation.choices("world").of(name).choice("wall-clock").between(0, WALL_AHEAD_NANOS_MAX);
@@ -56,7 +63,7 @@ abstract sealed class Machine implements SimProcess.Guest permits NodeMachine, P
   /// shrunk run can also have the running process begin one at a given time.
   final String nextLife() {
     int life = process.starts() + livesWithoutRestart;
-    String prefix = process.name() + "/life-";
+    String prefix = streams + "/life-";
     simulation
         .log()
         .takeListed("world/" + prefix + (life + 1) + "/begins")
