@@ -6,6 +6,7 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.founding.KnownHolders.Holder;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Bootstraps a replicated store, or finds the one that already exists. The nodes know only N, the
@@ -262,6 +264,8 @@ public final class Founding implements Service {
     secondStore = new SecondStoreDetector(host, node);
     if (state.decided()) {
       node.decided();
+    } else if (restoring == null) {
+      node.awaits(state.expected());
     }
     query();
   }
@@ -619,8 +623,9 @@ public final class Founding implements Service {
 
   /// Picks the value, and starts phase 2 if every member has responded and every acceptor has
   /// promised.
-  private void onPrepared(Round round, List<NodeId> voters, Census census) {
+  private void onPrepared(Round round, List<NodeId> proposed, Census census) {
     Map<NodeId, AcceptorState> states = census.acceptors();
+    List<NodeId> voters = restoring == null ? preferLasting(proposed, states) : proposed;
     // An earlier value is binding if it is or may be committed: the proposer must adopt it.
     List<AcceptorState> binding =
         states.values().stream()
@@ -650,6 +655,22 @@ public final class Founding implements Service {
     }
     Proposal accept = new Proposal(Step.ACCEPT, round, chosen, era, restoring != null);
     broadcast(acceptors, accept, accepted -> onAccepted(accept, acceptors, accepted.acceptors()));
+  }
+
+  /// Replaces proposed voters with candidates whose disks last. The lowest id still proposes, as in
+  /// earlier releases, and any value is safe that phase 1 leaves free.
+  private List<NodeId> preferLasting(List<NodeId> proposed, Map<NodeId, AcceptorState> states) {
+    Stream<NodeId> lasting = candidates(states).stream().filter(this::isLasting);
+    return Stream.concat(lasting, proposed.stream())
+        .distinct()
+        .limit(proposed.size())
+        .sorted()
+        .toList();
+  }
+
+  private boolean isLasting(NodeId id) {
+    Member member = host.member(id);
+    return member != null && Mark.of(member) == Mark.LASTING;
   }
 
   /// Whether all members have responded, and none of them knows a node that was not asked.

@@ -40,6 +40,11 @@ public interface Surroundings {
   /// @param reason the text to include in error messages, or empty if nothing blocks it
   void blocked(String reason);
 
+  /// Reports that this node has neither a store nor a backup to restore.
+  ///
+  /// @param expected the number of nodes that it waits for, or 0 if it never proposes
+  default void awaits(int expected) {}
+
   /// Reports that the initial voters are decided. The store starts once this node has saved them.
   default void decided() {}
 

@@ -324,7 +324,7 @@ final class FrameRouter {
 
   private void receive(Address from, byte[] bytes, boolean datagram) {
     try {
-      Frame frame = datagram ? seals.ofDatagram(bytes) : Frame.ofStreamFrame(bytes);
+      Frame frame = datagram ? unseal(bytes) : Frame.ofStreamFrame(bytes);
       if (frame.label() != labelCode) {
         dropListener.onDropped(from, "it is for a cluster with another label");
         refuseJoin(frame, datagram, "its cluster has the label " + label + ": use the same label");
@@ -339,6 +339,19 @@ final class FrameRouter {
       }
     } catch (MalformedFrame e) {
       dropListener.onDropped(from, e.reason());
+    }
+  }
+
+  private Frame unseal(byte[] datagram) throws MalformedFrame {
+    try {
+      Frame frame = seals.ofDatagram(datagram);
+      if (frame.label() == labelCode) {
+        clusterIdGuard.onDatagram(frame.cluster());
+      }
+      return frame;
+    } catch (MalformedFrame e) {
+      clusterIdGuard.onDatagram(BootstrapDelay.UNREADABLE);
+      throw e;
     }
   }
 

@@ -263,11 +263,19 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   }
 
   /// Returns the view of this node that the bootstrap protocol uses.
-  Surroundings surroundings(SeedCheck seeds) {
+  Surroundings surroundings(SeedCheck seeds, Membership membership) {
     return new Surroundings() {
       @Override
       public List<String> unheard() {
-        return seeds.unreached();
+        List<String> unheard = seeds.unreached();
+        return unheard.isEmpty() && membership.delaysBootstrap()
+            ? List.of("the members of an earlier seed at this address")
+            : unheard;
+      }
+
+      @Override
+      public void awaits(int expected) {
+        membership.onAwaitingBootstrap(expected);
       }
 
       @Override

@@ -30,6 +30,7 @@ import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.identity.SavedIdentity;
 import dev.dcore.kernel.replica.Steps;
 import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.runtime.NodeConfig;
 import dev.dcore.kernel.runtime.RuntimeTrace;
 import dev.dcore.kernel.transport.Address;
@@ -51,6 +52,8 @@ final class Membership {
   private final Swim swim;
   private final Stable stable;
   private final ClusterIdGuard clusterIdGuard;
+  private final SeedBeacon beacon;
+  private final NodeConfig config;
   private final FrameRouter router;
   private final long firstRequestId;
   private final FrameRouter.Family<StableMessage> stableMessages;
@@ -78,7 +81,10 @@ final class Membership {
     this.swim = new Swim(config.swim(), config.settings(), choices.of("swim"), claims);
     this.stable = new Stable(swim, choices.of("stable"), views);
     this.clusterIdGuard =
-        new ClusterIdGuard(swim, this::sendClusterIds, this::streamClusterIds, saveClusterIds);
+        new ClusterIdGuard(
+            swim, loop::nowNanos, this::sendClusterIds, this::streamClusterIds, saveClusterIds);
+    this.beacon = new SeedBeacon(swim, clusterIdGuard::sendBeacon);
+    this.config = config;
     this.router =
         new FrameRouter(
             config.cluster(),
@@ -126,7 +132,12 @@ final class Membership {
 
   /// Starts to join the cluster.
   void start(SavedIdentity savedIdentity, MembersSnapshot snapshot) {
-    clusterIdGuard.start(savedIdentity, snapshot);
+    NodeId self = savedIdentity.identity().id();
+    GroupConfig group = config.group();
+    boolean mayBringStore =
+        group != null && group.replica() && (group.awaitsVoters() || group.voters().contains(self));
+    clusterIdGuard.start(savedIdentity, snapshot, mayBringStore);
+    beacon.start(self, loop.nowNanos());
     // A node is "settled" if it remembers both members and a cluster id. A settled node stays in
     // its cluster. Any other node joins the cluster of its seeds, as on its first start.
     boolean knowsMembers = !snapshot.living().isEmpty() || !snapshot.tombstones().isEmpty();
@@ -134,16 +145,31 @@ final class Membership {
     toSwim(new SwimInput.Start(savedIdentity.identity(), snapshot, settled));
   }
 
+  /// @param expected the number of nodes that the bootstrap waits for
+  void onAwaitingBootstrap(int expected) {
+    // A node that names no seed and expects nobody else is told to begin a store at once.
+    Swim.Settings settings = config.settings();
+    clusterIdGuard.onAwaitingBootstrap(
+        expected != 1 || !settings.seeds().isEmpty() || settings.seedsAwaited());
+  }
+
+  boolean delaysBootstrap() {
+    return clusterIdGuard.delaysBootstrap();
+  }
+
   void onStoreBootstrapped() {
     clusterIdGuard.onStoreBootstrapped(loop.nowNanos());
   }
 
   long deadlineNanos() {
-    return Math.min(swimTimers.nextDeadlineNanos(), stableTimers.nextDeadlineNanos());
+    return Math.min(
+        beacon.deadlineNanos(),
+        Math.min(swimTimers.nextDeadlineNanos(), stableTimers.nextDeadlineNanos()));
   }
 
   /// Fires at most one timer that is due, and returns whether there was one.
   boolean fireNext() {
+    beacon.sendIfDue(loop.nowNanos());
     TimerQueue.Due<SwimTimer> timer = swimTimers.poll(loop.nowNanos());
     if (timer != null) {
       clusterIdGuard.establishIfDue(loop.nowNanos());

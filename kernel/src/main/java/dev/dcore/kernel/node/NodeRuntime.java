@@ -399,7 +399,7 @@ public final class NodeRuntime implements Loop {
       services.ask(
           new Questions.SetUnreachableNodes(seeds::unreachedSeeds, seeds::formerMembers), _ -> {});
       services.startAll(nodeIdentity);
-      services.ask(new Surroundings.Attach(group.surroundings(seeds)), _ -> {});
+      services.ask(new Surroundings.Attach(group.surroundings(seeds, membership)), _ -> {});
       services.ask(new Era.Ask(), group::useEra);
       services.ask(
           new Founding.AskVoters(),

@@ -237,7 +237,12 @@ final class ReplicaSearch {
                 : " cannot serve it: " + each.getValue().sentence());
       }
     }
-    return "has found no member with one: check its seeds, and start the members that hold the store";
+    return "has found no member with one: "
+        + (store == null
+            ? "check its seeds, and start the members that hold the store"
+            : "start the members that hold the store; if it was restored on new machines, they form"
+                + " another cluster, so merge the two with `dcore join`, or start this member with"
+                + " an empty directory");
   }
 
   /// Returns why a majority of the voters has stopped, or [Refusal#NONE] if it has not.

@@ -56,7 +56,8 @@ class FrameRouterTest {
     Swim.Settings settings = new Swim.Settings("node", ADDRESS, Metadata.EMPTY, List.of());
     Choices choices = Choices.seeded(1, "wire");
     Swim swim = new Swim(SwimConfig.DEFAULT, settings, choices, DecodedClaim.Decoder.UNSHARED);
-    ClusterIdGuard clusterIdGuard = new ClusterIdGuard(swim, (_, _) -> {}, (_, _) -> {}, _ -> {});
+    ClusterIdGuard clusterIdGuard =
+        new ClusterIdGuard(swim, () -> 0, (_, _) -> {}, (_, _) -> {}, _ -> {});
     return new FrameRouter(
         "cluster", ADDRESS, transport, Seals.none(), clusterIdGuard, (_, _) -> {});
   }

@@ -124,6 +124,19 @@ final class MergeTest {
     two.assertAlive(member, "new", "shop");
   }
 
+  @Seeds(3)
+  void aStrangerWithOtherSeedsIsNotTakenForARecreatedSeed(long seed) {
+    TwoClusters two = new TwoClusters(seed, 0);
+    SimProcess member = two.start("new", "new", "shop");
+    two.world.pass(FORMING_SECONDS);
+    two.shop.kill();
+    two.start("young", "young");
+
+    two.start("stranger", "shop", "young");
+
+    two.assertAlive(member, "new");
+  }
+
   @Seeds(1)
   void aMemberThatWasDownReturnsAfterAnyNumberOfJoins(long seed) {
     TwoClusters two = new TwoClusters(seed, 0);

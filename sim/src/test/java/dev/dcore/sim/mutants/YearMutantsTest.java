@@ -27,7 +27,7 @@ class YearMutantsTest {
           new Mutant(
               "merges-with-a-stranger-at-the-address-of-a-seed",
               KERNEL + "node/ClusterIdGuard.java",
-              "return ids.isEstablished() || met.isPresent() ? new Introduction(ids, met) : null;\n"
+              "return ids.isEstablished() || met.isPresent() ? offer(met) : null;\n"
                   + "return ids.isEstablished() && other.ids().isEstablished();",
               "return null;\nreturn false;",
               1),

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the join handshake, and decides when and with whom to reconcile member lists (*views*).
 /// This corresponds to push/pull in HashiCorp's memberlist. The [Reconciler] performs the exchange.
@@ -28,8 +29,9 @@ import java.util.Set;
 ///
 /// A join request carries the node's *claim*, which is SWIM's Alive message. A seed answers with a
 /// *welcome*, which carries a sample of the members. A join can also move this node to the seed's
-/// cluster (a *merge*), at an operator's request or because two clusters formed from the same
-/// seeds. The node's `ClusterIdGuard` stops the merges that would be accidents.
+/// cluster (a *merge*), at an operator's request because two clusters formed from the same seeds,
+/// or because a seed has lost its directory. The node's `ClusterIdGuard` stops the merges that
+/// would be accidents.
 ///
 /// Invariant: once a node has caught up and all views agree, it sends only the periodic
 /// reconnection attempts.
@@ -80,6 +82,14 @@ final class AntiEntropy {
 
   /// The addresses that refused this node because they belong to another cluster, oldest first.
   private final SequencedSet<Address> foreign = new LinkedHashSet<>();
+
+  /// The [#foreign] seeds that have also refused an offer to merge, and were reported.
+  private final Set<Address> reportedSeeds = new LinkedHashSet<>();
+
+  /// The seed that this node has tried to reconnect to last, and when.
+  private @Nullable Address lastSeed;
+
+  private long lastSeedNanos;
 
   private long startedNanos;
 
@@ -353,6 +363,7 @@ final class AntiEntropy {
     }
     awaitingReply.remove(known.profile().address());
     pending.onAnswered(known.profile().address());
+    foreign.remove(askedAs(step, known.profile().address()));
     List<SwimMessage.StateEntry> corrections = new ArrayList<>();
     for (SwimMessage.StateEntry entry : welcome.entries()) {
       SwimMessage.StateEntry answer = view.onEntry(step, entry, false);
@@ -486,6 +497,13 @@ final class AntiEntropy {
       if (lost.size() > FEW_LOST) {
         reconnectLatest(step, lost, target);
       }
+      // A recreated seed delays its bootstrap until it is contacted, however many members are dead.
+      List<Address> wanted = seeds.wanted();
+      if (!wanted.isEmpty()
+          && !wanted.contains(target)
+          && wanted.stream().noneMatch(this::isMember)) {
+        reconnect(step, wanted.get(deadChoice.below(wanted.size())));
+      }
     }
   }
 
@@ -515,9 +533,15 @@ final class AntiEntropy {
   }
 
   private void reconnect(Step step, Address target) {
-    if (isUnmet(target)) {
+    boolean isSeed = seeds.wanted().contains(target);
+    if (isSeed) {
+      lastSeed = target;
+      lastSeedNanos = step.nowNanos();
+    }
+    if (isUnmet(target) || (isSeed && foreign.contains(target))) {
+      // Without `comesOver`, only a seed that has been recreated accepts.
       pending.add(step.nowNanos(), target, PendingJoins.Cause.UNMET_SEED);
-      sendJoin(step, target, true);
+      sendJoin(step, target, isUnmet(target));
     } else {
       awaitingReply.putIfAbsent(target, step.nowNanos());
       open(step, target, "reconnect", false);
@@ -571,7 +595,8 @@ final class AntiEntropy {
         foreign.remove(table.address(slot));
       }
     }
-    lost.removeIf(each -> foreign.contains(each) && !mayMergeWith(each));
+    lost.removeIf(each -> foreign.contains(each) && !seeds.wanted().contains(each));
+    reportedSeeds.retainAll(foreign);
     return lost;
   }
 
@@ -635,12 +660,15 @@ final class AntiEntropy {
     }
     pending.onAnswered(seed);
     if (refused.foreign() && self.phase() != Phase.JOINING) {
-      // The address belongs to another cluster, so stop reconnecting to it. If a member of our
-      // cluster returns to that address, it will rejoin on its own.
-      boolean first = foreign.add(seed);
-      if (foreign.size() > SeedList.SEEDS_MAX) {
+      // The address belongs to another cluster, so stop reconnecting to it, unless it is a seed.
+      // If a member of our cluster returns to that address, it will rejoin on its own.
+      Address asked = askedAs(step, seed);
+      boolean first = foreign.add(asked);
+      foreign.add(seed);
+      while (foreign.size() > SeedList.SEEDS_MAX) {
         foreign.removeFirst();
       }
+      onForeign(step, asked, first);
       // Always report the refusal if a merge was requested. For periodic reconnects, report only
       // the first refusal.
       if (!first && retried.isEmpty()) {
@@ -657,6 +685,36 @@ final class AntiEntropy {
             self.phase() == Phase.JOINING
                 ? new SwimEffect.PhaseChanged(Phase.JOINING, why)
                 : new SwimEffect.JoinRefused(why));
+  }
+
+  /// Returns the address under which this node has probably contacted a node that answers. A seed
+  /// may be listed under another address than it advertises.
+  private Address askedAs(Step step, Address advertised) {
+    return lastSeed != null
+            && step.nowNanos() - lastSeedNanos < SILENCE_NANOS
+            && !seeds.wanted().contains(advertised)
+            && !isListed(lastSeed)
+        ? lastSeed
+        : advertised;
+  }
+
+  /// Offers a merge to a seed that answers for another cluster, and warns if it refuses again.
+  private void onForeign(Step step, Address address, boolean first) {
+    if (!seeds.wanted().contains(address) || isMember(address)) {
+      return;
+    }
+    if (first) {
+      reconnect(step, address);
+    } else if (reportedSeeds.add(address)) {
+      step.trace(
+          new SwimTrace.ForeignSeed(
+              address,
+              "this seed belongs to another cluster, which new nodes may join instead of this one:"
+                  + " correct the seeds, or merge the clusters with `dcore join "
+                  + address
+                  + "`; if the seed has begun a store by mistake, stop its cluster and start those"
+                  + " nodes with empty directories and a running member as a seed"));
+    }
   }
 
   /// Repeats the welcome of a node that says it belongs to another cluster, although this cluster

@@ -90,6 +90,9 @@ public sealed interface SwimTrace extends TraceRecord {
   /// @param outcome a one-sentence description of what happened
   record JoinProgress(Address seed, String outcome) implements SwimTrace, Notable {}
 
+  /// One of this node's seeds belongs to another cluster, and has refused to merge.
+  record ForeignSeed(Address seed, String advice) implements SwimTrace, Warning {}
+
   /// A member's announcement ([Claim]) arrived late, and was ignored because the member's tombstone
   /// supersedes it.
   record LateClaim(String id, long incarnation, String state) implements SwimTrace, Notable {}
