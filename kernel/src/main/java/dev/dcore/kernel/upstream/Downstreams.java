@@ -14,6 +14,7 @@ import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.store.ClientCall;
 import dev.dcore.kernel.store.ClientMessage;
 import dev.dcore.kernel.store.ClientReply;
+import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,6 +52,14 @@ public final class Downstreams {
   private static final int SMALL_BYTES = 16 << 10;
 
   private static final Refusal ENDED = new Refusal(ErrorCode.UNAVAILABLE, "the link has ended");
+
+  private static final Refusal NO_LEADER =
+      new Refusal(ErrorCode.UNAVAILABLE, "its replica does not reach a leader");
+
+  /// A query for a state machine that does not exist. Like any linearizable read, it is rejected
+  /// only after the leader has confirmed the read index.
+  private static final ClientCall EMPTY_READ =
+      new ClientCall.Query(NamedMachines.request(".none", new byte[0]), true);
 
   private enum Timer {
     ROUND,
@@ -92,6 +101,8 @@ public final class Downstreams {
       Downstream link = links.get(from);
       if (request instanceof LinkMessages.Open) {
         answer.accept(onOpen(from, request.link()));
+      } else if (request instanceof LinkMessages.Confirm) {
+        onConfirm(answer);
       } else if (link == null || link.number != request.link()) {
         answer.accept(Outcome.failed(ENDED));
       } else if (request instanceof LinkMessages.Send send) {
@@ -116,6 +127,23 @@ public final class Downstreams {
     LinkMessages.Welcome welcome = new LinkMessages.Welcome(era, status());
     links.put(member, new Downstream(member, number, welcome));
     return new Outcome.Ok(LinkMessages.WELCOME.encode(welcome));
+  }
+
+  private void onConfirm(Consumer<Outcome> answer) {
+    if (servedEra.get() == null) {
+      answer.accept(Outcome.failed(obstacle()));
+      return;
+    }
+    replica.accept(
+        new GroupRequest.Call(EMPTY_READ),
+        result -> {
+          ClientReply reply = ((GroupAnswer.Replied) result).reply();
+          boolean served =
+              reply instanceof ClientReply.Answered
+                  || (reply instanceof ClientReply.Rejected
+                      && reply.refusal().code() != ErrorCode.UNAVAILABLE);
+          answer.accept(served ? new Outcome.Ok(new byte[0]) : Outcome.failed(NO_LEADER));
+        });
   }
 
   private GroupAnswer ask(GroupRequest request) {

@@ -14,6 +14,7 @@ import java.util.List;
 ///   Open     answered by a Welcome; replaces the member's previous link at that replica
 ///   Send     answered at once, with an empty body
 ///   Receive  answered by a Batch, as soon as there are items
+///   Confirm  answered with an empty body, once the replica has served a linearizable read
 /// ```
 final class LinkMessages {
   /// The longest time between two reports of an upstream's status.
@@ -35,6 +36,9 @@ final class LinkMessages {
 
   record Receive(long link) implements Request {}
 
+  /// Needs no link. Release 0.6 rejects it.
+  record Confirm(long link) implements Request {}
+
   record Welcome(StoreEra store, ReplicaStatus status) {}
 
   /// @param position the replica's last applied entry
@@ -45,6 +49,7 @@ final class LinkMessages {
           .plain(1, "open", Open.class)
           .plain(2, "send", Send.class, Item.CODEC)
           .plain(3, "receive", Receive.class)
+          .plain(4, "confirm", Confirm.class)
           .typed();
 
   static final RecordCodec<Welcome> WELCOME =

@@ -76,6 +76,7 @@ final class ReplicaSearch {
   private NodeId current = NodeId.NONE;
   private boolean healthy;
   private boolean asking;
+  private long lastLink;
   private int attempts;
 
   ReplicaSearch(Host host, long timeoutNanos, Listener listener) {
@@ -130,7 +131,34 @@ final class ReplicaSearch {
         Timer.ASK, healthy ? rebalanceNanos() : BACKOFF.pauseNanos(attempts, random::between));
   }
 
+  /// Returns up to two live replicas other than the upstream: the best ranked, and then the leader.
+  List<NodeId> alternatives(NodeId leader) {
+    List<NodeId> others =
+        ranked().filter(Member::alive).map(Member::id).filter(id -> !id.equals(current)).toList();
+    return Stream.of(
+            others.stream().limit(1), others.stream().filter(leader::equals), others.stream())
+        .flatMap(each -> each)
+        .distinct()
+        .limit(2)
+        .toList();
+  }
+
+  /// Offers this replica next, without waiting for another that is being asked.
+  void moveTo(NodeId replica) {
+    Member member = host.member(replica);
+    if (member != null && !replica.equals(current)) {
+      open(member);
+    }
+  }
+
   private List<Member> candidates() {
+    return ranked()
+        .takeWhile(each -> !healthy || !each.id().equals(current))
+        .filter(each -> !each.id().equals(current))
+        .toList();
+  }
+
+  private Stream<Member> ranked() {
     List<Member> members = host.members();
     long self = members.getFirst().id().low();
     return members.stream()
@@ -139,10 +167,7 @@ final class ReplicaSearch {
         .sorted(
             Comparator.comparing((Member each) -> !each.alive())
                 .thenComparing(Member::temporary)
-                .thenComparingLong(each -> Mix.combine(self, each.id().low())))
-        .takeWhile(each -> !healthy || !each.id().equals(current))
-        .filter(each -> !each.id().equals(current))
-        .toList();
+                .thenComparingLong(each -> Mix.combine(self, each.id().low())));
   }
 
   private void askNext() {
@@ -156,18 +181,25 @@ final class ReplicaSearch {
     if (candidates.stream().map(Member::id).allMatch(asked::contains)) {
       asked.clear();
     }
-    Member next =
-        candidates.stream().filter(each -> asked.add(each.id())).findFirst().orElseThrow();
+    open(candidates.stream().filter(each -> asked.add(each.id())).findFirst().orElseThrow());
+  }
+
+  /// Asks a replica for a link. The answer to an earlier request no longer counts.
+  private void open(Member next) {
     long link = random.bits() >>> 1;
     asking = true;
+    lastLink = link;
     host.call(
         next.id(),
         Downstreams.SUBJECT,
         LinkMessages.REQUESTS.encode(new LinkMessages.Open(link)),
         timeoutNanos,
-        outcome ->
+        outcome -> {
+          if (link == lastLink) {
             Link.dispatch(
-                outcome, body -> onWelcome(next, link, body), why -> onRefused(next, why)));
+                outcome, body -> onWelcome(next, link, body), why -> onRefused(next, why));
+          }
+        });
   }
 
   private void onWelcome(Member replica, long link, byte[] body) {

@@ -4,6 +4,7 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.service.Host;
@@ -39,6 +40,7 @@ public final class Upstream {
   private final Address address;
   private final long timeoutNanos;
   private final ReplicaSearch search;
+  private final StallCheck stalls;
   private final ResumedWatches watches;
   private final Map<Long, Call> calls = new LinkedHashMap<>();
 
@@ -70,6 +72,7 @@ public final class Upstream {
     this.address = address;
     this.timeoutNanos = LinkMessages.timeoutNanos(electionNanos);
     this.search = new ReplicaSearch(host, timeoutNanos, this::onFound);
+    this.stalls = new StallCheck(host, search, timeoutNanos);
     this.watches = new ResumedWatches(host, this::obstacle);
     host.answer(
         Ask.class, (_, answer) -> answer.accept(Optional.ofNullable(link).map(it -> it.replica)));
@@ -120,6 +123,9 @@ public final class Upstream {
   private void onCall(ClientCall call, Consumer<GroupAnswer> answer) {
     boolean needsLeader =
         !(CallRelay.unguarded(call) instanceof ClientCall.Query query) || query.linearizable();
+    if (needsLeader && link != null) {
+      stalls.onWaiting();
+    }
     if (link == null || status == null || (needsLeader && !status.hasLeader())) {
       // The client's retries stay on this node until the upstream reports a leader.
       Refusal stopped = search.stoppedMajority();
@@ -177,6 +183,7 @@ public final class Upstream {
       link = null;
       watches.detach();
       cutOffNanos = NEVER;
+      stalls.reset(false);
       List<Call> lost = List.copyOf(calls.values());
       calls.clear();
       lost.forEach(each -> each.answer.accept(new GroupAnswer.Replied(CallRelay.LOST)));
@@ -186,11 +193,16 @@ public final class Upstream {
   private void onStatus(ReplicaStatus reported) {
     if (status != null && !status.hasSameRoles(reported)) {
       cutOffNanos = NEVER;
+      if (reported.hasLeader()) {
+        stalls.reset(awaitsLeader());
+      }
     }
     status = reported;
+    NodeId replica = Invariant.present(link, "a status needs a link").replica.id();
+    stalls.onStatus(replica, reported);
     search.onVoters(reported.voters().all());
     boolean healthy = isHealthy(reported) && host.nowNanos() < cutOffNanos;
-    search.use(Invariant.present(link, "a status needs a link").replica.id(), healthy);
+    search.use(replica, healthy);
     committed = Math.max(committed, Math.max(seenPosition, reported.commit()));
     duePosition = committed;
   }
@@ -203,9 +215,16 @@ public final class Upstream {
     }
     Call call = calls.remove(id);
     if (call != null) {
-      cutOffNanos = call.needsLeader && isFromLeader(reply) ? NEVER : cutOffNanos;
+      if (call.needsLeader && isFromLeader(reply)) {
+        cutOffNanos = NEVER;
+        stalls.reset(awaitsLeader());
+      }
       call.answer.accept(new GroupAnswer.Replied(reply));
     }
+  }
+
+  private boolean awaitsLeader() {
+    return !calls.isEmpty() && calls.values().stream().anyMatch(Call::needsLeader);
   }
 
   private static boolean isFromLeader(ClientReply reply) {

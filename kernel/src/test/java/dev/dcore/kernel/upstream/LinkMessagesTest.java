@@ -36,7 +36,8 @@ class LinkMessagesTest {
             LinkMessages.REQUESTS.encode(new LinkMessages.Send(1, 2, items)),
             LinkMessages.REQUESTS.encode(new LinkMessages.Receive(1)),
             LinkMessages.WELCOME.encode(new LinkMessages.Welcome(StoreEra.of(7, 8, 9), status)),
-            LinkMessages.BATCH.encode(new LinkMessages.Batch(2, items.subList(1, 2)))));
+            LinkMessages.BATCH.encode(new LinkMessages.Batch(2, items.subList(1, 2))),
+            LinkMessages.REQUESTS.encode(new LinkMessages.Confirm(0))));
   }
 
   @Test

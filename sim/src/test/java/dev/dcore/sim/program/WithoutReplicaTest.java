@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.io.coordinators.Grant;
 import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.chaos.Fault;
+import dev.dcore.kernel.consensus.RaftConfig;
 import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.etcd.WatchRequest;
@@ -64,6 +65,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests members without a replica. Voters are named `v1`, `v2`, and so on.
@@ -73,6 +75,7 @@ class WithoutReplicaTest {
 
   private final Map<String, Node> nodes = new TreeMap<>();
   private Path root = Path.of("");
+  private Duration election = Duration.ofNanos(RaftConfig.DEFAULT.electionNanos());
 
   private void simulate(Simulated.Program program) {
     Simulated.run(
@@ -99,7 +102,7 @@ class WithoutReplicaTest {
   }
 
   private Node voter(String name) throws Exception {
-    return start(name, builder -> builder.expect(3));
+    return start(name, builder -> builder.expect(3).electionTimeout(election));
   }
 
   private Node voters() throws Exception {
@@ -109,7 +112,7 @@ class WithoutReplicaTest {
   }
 
   private Node member(String name) throws Exception {
-    return start(name, NodeBuilder::withoutReplica);
+    return start(name, builder -> builder.withoutReplica().electionTimeout(election));
   }
 
   private static Node ready(Node node) throws Exception {
@@ -237,6 +240,66 @@ class WithoutReplicaTest {
           assertEquals(written.stream().sorted().toList(), written);
           assertEquals(Collections.nCopies(3, written), watches);
           assertTrue(lock.held());
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "500; partition UP / OTHERS",
+        "2000; partition UP / OTHERS",
+        "3000; partition UP / OTHERS",
+        "10000; partition UP / OTHERS",
+        "3000; partition UP",
+        "3000; net UP->m --drop 100%"
+      })
+  void itKeepsItsLocksAtAnyElectionTimeoutIfOnlyItsUpstreamIsCutOff(int millis, String fault) {
+    simulate(
+        () -> {
+          election = Duration.ofMillis(millis);
+          voters();
+          Node member = ready(member("m"));
+          Node first = upstream(member);
+          lead(otherVoter(first));
+          List<Grant> locks = new ArrayList<>();
+          for (int i = 0; i < 4; i++) {
+            locks.add(member.locks().lock("lock" + i).acquire(ofSeconds(5)));
+            Thread.sleep(800);
+          }
+          List<String> others = new ArrayList<>(List.of("v1", "v2", "v3"));
+          others.remove(first.name());
+
+          inject(fault.replace("UP", first.name()).replace("OTHERS", String.join(",", others)));
+          member.keyValues().bytes().put(KEY, KEY).get(4, TimeUnit.SECONDS);
+          Thread.sleep(ofSeconds(15));
+
+          assertTrue(locks.stream().allMatch(Grant::held));
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kill LEADER", "partition LEADER / OTHERS", "disk LEADER --slow 2s"})
+  void anElectionOrASlowLeaderDoesNotMoveIt(String fault) {
+    simulate(
+        () -> {
+          election = ofSeconds(3);
+          voters();
+          Node member = ready(member("m"));
+          Node first = upstream(member);
+          Node leader = otherVoter(first);
+          lead(leader);
+          List<String> others = new ArrayList<>(List.of("v1", "v2", "v3"));
+          others.remove(leader.name());
+
+          inject(
+              fault.replace("LEADER", leader.name()).replace("OTHERS", String.join(",", others)));
+          CompletableFuture<?> put = member.keyValues().bytes().put(KEY, KEY);
+
+          while (!put.isDone()) {
+            Thread.sleep(50);
+            assertEquals(first, upstream(member));
+          }
         });
   }
 
