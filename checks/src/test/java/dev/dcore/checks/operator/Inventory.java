@@ -1,0 +1,286 @@
+package dev.dcore.checks.operator;
+
+import dev.dcore.checks.operator.Machine.Kind;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/// What the operator knows from its own steps: which machines exist and run, what it may do next,
+/// and what the product then promises. It never asks the product.
+///
+/// Members may start, stop and crash in any order, and all disks but the servers' may vanish. A
+/// server's disk may be deleted once the server is *relieved*: it stopped gracefully in a ready
+/// cluster, and enough lasting servers remained, or enough others took over. Any other deletion is
+/// a *loss*, and only a minority of `expect` may be lost until the cluster has recovered.
+final class Inventory {
+  /// An absent voter is replaced after five minutes, by a learner that has kept up for 30 seconds.
+  static final int RECOVERY_SECONDS = 360;
+
+  private enum State {
+    RUNNING,
+    /// It crashed, or it stopped while the others may not have listened.
+    DOWN,
+    LEFT,
+    RELIEVED
+  }
+
+  private final Layout layout;
+  private final Map<String, Machine> machines = new LinkedHashMap<>();
+  private final Map<String, State> states = new TreeMap<>();
+
+  /// The losses from which the cluster has not recovered, and how many of them were servers that
+  /// had left and have no successor yet, or have one.
+  private int losses;
+
+  private int vacancies;
+  private int successions;
+
+  /// The servers that have left since the last check, with nothing else happening.
+  private final Set<String> leavers = new TreeSet<>();
+
+  private boolean partitioned;
+  private boolean backedUp;
+
+  /// Whether a check has passed, and members have at most stopped gracefully since.
+  private boolean ready = true;
+
+  /// Whether the only seed is new, and may not have been found yet. Members that joined it now
+  /// could not know of the cluster.
+  private boolean seedIsNew;
+
+  /// For how long all servers have run and nothing has changed.
+  private int calmSeconds;
+
+  private boolean marked;
+  private boolean certain = true;
+
+  Inventory(Layout layout) {
+    this.layout = layout;
+    layout.founders().forEach(this::put);
+    marked = layout.servers() == Kind.LASTING;
+  }
+
+  /// Whether as many servers are lasting as the cluster expects.
+  boolean isMarked() {
+    return marked;
+  }
+
+  /// Whether the product knows which disks last, so that its promises hold whatever earlier
+  /// releases did.
+  boolean isCertain() {
+    return certain;
+  }
+
+  Machine machine(String name) {
+    return Objects.requireNonNull(machines.get(name), name);
+  }
+
+  List<Machine> machines(Predicate<Machine> which) {
+    return machines.values().stream().filter(which).toList();
+  }
+
+  boolean runs(Machine machine) {
+    return states.get(machine.name()) == State.RUNNING;
+  }
+
+  /// Returns the servers that the cluster still relies on.
+  List<Machine> servers() {
+    return machines(each -> each.isServer() && states.get(each.name()) != State.RELIEVED);
+  }
+
+  /// Returns the servers at the layout's seed addresses, or all servers once those are gone.
+  List<Machine> seeds() {
+    List<Machine> seeds = machines(each -> each.isServer() && each.address() <= layout.seeds());
+    return seeds.stream().anyMatch(servers()::contains) ? seeds : servers();
+  }
+
+  /// Takes as much of a step as is allowed, and returns that.
+  Optional<Step> take(Step wish) {
+    Optional<Step> step = allowed(wish);
+    step.ifPresent(this::apply);
+    return step;
+  }
+
+  Optional<Step> allowed(Step wish) {
+    List<String> names = new ArrayList<>();
+    int lossesLeft = layout.minority() - losses;
+    for (String name : wish.namesMachines() ? wish.words() : List.<String>of()) {
+      if (machines.containsKey(name)
+          && appliesTo(wish.verb(), machine(name))
+          && (wish.verb() != Step.Verb.DELETE || !isLoss(name) || lossesLeft-- > 0)) {
+        names.add(name);
+      }
+    }
+    boolean allowed =
+        switch (wish.verb()) {
+          case START, STOP, CRASH, DELETE, MARK -> !names.isEmpty();
+          case CUT -> !partitioned && !names.isEmpty() && names.size() < machines.size();
+          case HEAL -> partitioned;
+          case WAIT -> wish.seconds() > 0;
+          case ADD -> mayAdd(wish.machine());
+          case CHECK -> isWhole();
+          case OUTAGE -> maySurviveAnyZone();
+          case TAKE_OVER -> mayTakeOver();
+          case BACKUP -> ready && isWhole();
+          case RESTORE -> backedUp && ready && isWhole() && losses == 0;
+        };
+    return Optional.of(wish.namesMachines() ? new Step(wish.verb(), names) : wish)
+        .filter(_ -> allowed);
+  }
+
+  private boolean appliesTo(Step.Verb verb, Machine machine) {
+    if (verb == Step.Verb.MARK) {
+      return machine.kind() == Kind.SERVER && !runs(machine);
+    }
+    return verb == Step.Verb.CUT
+        || runs(machine) == (verb == Step.Verb.STOP || verb == Step.Verb.CRASH);
+  }
+
+  private boolean isLoss(String name) {
+    return servers().contains(machine(name));
+  }
+
+  private boolean mayAdd(Machine added) {
+    return !seedIsNew
+        && !(marked && added.kind() == Kind.SERVER)
+        // A lone node that expects one member, and is its own seed, rightly begins a cluster.
+        && (added.address() > layout.seeds() || (added.isServer() && layout.minority() > 0))
+        && machines(each -> each.name().equals(added.name()) || each.address() == added.address())
+            .isEmpty();
+  }
+
+  private boolean isWhole() {
+    return !partitioned && servers().stream().allMatch(this::runs);
+  }
+
+  /// Returns the running servers that may hold the votes.
+  private List<Machine> counted() {
+    return machines(each -> runs(each) && (marked ? each.kind() == Kind.LASTING : each.isServer()));
+  }
+
+  private long lastingCount() {
+    return machines(each -> runs(each) && each.kind() == Kind.LASTING).size();
+  }
+
+  private boolean maySurviveAnyZone() {
+    List<Machine> counted = counted();
+    return layout.zones()
+        && layout.expect() % 2 == 1
+        && isWhole()
+        && losses == 0
+        && calmSeconds >= RECOVERY_SECONDS
+        && Layout.ZONES.stream()
+            .map(zone -> counted.stream().filter(each -> each.zone().equals(zone)).count())
+            .allMatch(count -> 2 * count < counted.size());
+  }
+
+  private boolean mayTakeOver() {
+    return !leavers.isEmpty() && losses == 0 && counted().size() >= layout.expect();
+  }
+
+  private void apply(Step step) {
+    switch (step.verb()) {
+      case ADD -> onAdd(step.machine());
+      case START -> change(step.words(), State.RUNNING);
+      case STOP -> onStop(step.words());
+      case CRASH -> change(step.words(), State.DOWN);
+      case DELETE -> step.words().forEach(this::onDelete);
+      case MARK -> step.words().forEach(name -> machines.put(name, machine(name).marked()));
+      case CUT, HEAL -> {
+        partitioned = step.verb() == Step.Verb.CUT;
+        disturb();
+      }
+      case WAIT -> onWait(step.seconds());
+      case CHECK -> onCheck();
+      case TAKE_OVER -> change(List.copyOf(leavers), State.RELIEVED);
+      case BACKUP -> backedUp = true;
+      case RESTORE -> disturb();
+      case OUTAGE -> ready = false;
+    }
+  }
+
+  private void onAdd(Machine added) {
+    put(added);
+    disturb();
+    seedIsNew = seeds().equals(List.of(added));
+    certain &= marked || added.kind() != Kind.UNMARKED;
+    if (added.isServer() && vacancies > 0) {
+      vacancies--;
+      successions++;
+    }
+  }
+
+  private void onStop(List<String> names) {
+    boolean wasWhole = isWhole();
+    names.forEach(name -> states.put(name, ready ? State.LEFT : State.DOWN));
+    calmSeconds = 0;
+    List<String> servers = names.stream().filter(name -> machine(name).isServer()).toList();
+    if (ready && wasWhole && losses == 0 && lastingCount() >= layout.expect()) {
+      servers.forEach(name -> states.put(name, State.RELIEVED));
+    } else if (ready) {
+      leavers.addAll(servers);
+    }
+  }
+
+  private void onDelete(String name) {
+    if (isLoss(name)) {
+      losses++;
+      // Without a majority, the departure may not have been recorded.
+      vacancies += states.get(name) == State.LEFT && leavers.size() <= layout.minority() ? 1 : 0;
+      calmSeconds = 0;
+    }
+    leavers.remove(name);
+    machines.remove(name);
+    states.remove(name);
+  }
+
+  private void onWait(int seconds) {
+    calmSeconds += isWhole() ? seconds : 0;
+    if (calmSeconds >= RECOVERY_SECONDS && counted().size() >= layout.expect()) {
+      recover();
+    }
+  }
+
+  private void onCheck() {
+    ready = true;
+    seedIsNew = false;
+    leavers.clear();
+    if (lastingCount() >= layout.expect()) {
+      marked = true;
+      certain = true;
+    }
+    // A rolling replacement waits only until each successor is ready.
+    if (losses > 0 && successions == losses) {
+      recover();
+    }
+  }
+
+  private void recover() {
+    losses = 0;
+    vacancies = 0;
+    successions = 0;
+  }
+
+  private void put(Machine machine) {
+    machines.put(machine.name(), machine);
+    states.put(machine.name(), State.RUNNING);
+  }
+
+  private void change(List<String> names, State state) {
+    names.forEach(name -> states.put(name, state));
+    disturb();
+  }
+
+  private void disturb() {
+    ready = false;
+    leavers.clear();
+    calmSeconds = 0;
+  }
+}

@@ -1,0 +1,53 @@
+package dev.dcore.checks.operator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.dcore.checks.operator.Judge.Failure;
+import dev.dcore.checks.released.Release;
+import dev.dcore.kernel.testing.Needs;
+import dev.dcore.kernel.testing.Soak;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// This build passes random plans. A failure is shrunk, and prints the options that replay it with
+/// the members' events. `-Ddcore.operator.seeds=N` sets the number of plans.
+@Tag("slow")
+@Tag("soak")
+@Needs("git")
+class RandomOperatorIT {
+  private static final int SEEDS = Soak.size("dcore.operator.seeds", 20, 500);
+
+  /// The first release whose simulator can run a [Rehearsal] that compares with today's.
+  private static final String OLDEST = "0.5";
+
+  @Test
+  void plansPass() throws Exception {
+    List<String> earlier =
+        Release.versions().reversed().stream().filter(each -> each.compareTo(OLDEST) >= 0).toList();
+    try (Judge judge = new Judge(Stage.THIS_BUILD, earlier)) {
+      String replayed = System.getProperty("dcore.operator.plan");
+      Optional<Failure> failure =
+          replayed == null
+              ? firstFailure(judge)
+              : judge.failure(
+                  Plan.parse(replayed), Long.getLong("dcore.operator.schedule", 1), true);
+
+      assertEquals(Optional.empty(), failure);
+    }
+  }
+
+  private static Optional<Failure> firstFailure(Judge judge) throws Exception {
+    for (long seed = Soak.FRESH_SEED; seed < Soak.FRESH_SEED + SEEDS; seed++) {
+      Optional<Failure> failure = judge.failure(Planner.plan(seed), seed, false);
+      if (failure.isPresent()) {
+        IO.println("seed " + seed + " fails with " + failure.get());
+        return Optional.of(Shrinker.shrink(judge, failure.get()));
+      }
+    }
+    IO.println(
+        SEEDS + " plans pass; no earlier release avoids their " + judge.excused() + " complaints");
+    return Optional.empty();
+  }
+}
