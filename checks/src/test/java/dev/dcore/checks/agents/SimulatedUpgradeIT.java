@@ -18,7 +18,7 @@ class SimulatedUpgradeIT {
       Duration.ofSeconds(Integer.getInteger("dcore.agents.seconds", 150));
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.3", "0.4", "0.5"})
+  @ValueSource(strings = {"0.3", "0.4", "0.5", "0.6"})
   @Needs("git")
   void freshSeedsPass(String version) throws Exception {
     var _ = Seeded.pass(Soak.FRESH_SEED, TIME, Seeded.jarsOf(Release.of(version).root()));

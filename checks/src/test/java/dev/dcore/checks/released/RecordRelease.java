@@ -1,6 +1,7 @@
 package dev.dcore.checks.released;
 
 import static dev.dcore.checks.released.Calls.MONTH_MILLIS;
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,14 +12,19 @@ import dev.dcore.cli.cluster.FreePorts;
 import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.kernel.testing.ProjectRoot;
+import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.testbed.process.Child;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -37,13 +43,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// selected explicitly:
 ///
 /// ```sh
-/// ./dcore test -pl checks -Dtest=RecordRelease -Ddcore.release=0.5 -Ddcore.commit=85863692
+/// ./dcore test -pl checks -Dtest=RecordRelease -Ddcore.release=0.6 -Ddcore.commit=6228418b
 /// ```
 ///
 /// A recording consists of `NAME.zip`, the data directory, and `NAME.json`, the agents' responses
-/// to queries about that data. Recordings that end with a graceful shutdown, and `shared`, also
-/// have a backup, `NAME.dcb`. Everything is stored twice: as `early` before a checkpoint of the
-/// store, and as `late` in the log after the checkpoint.
+/// to queries about that data. Recordings that end with a graceful shutdown, `shared` and `members`
+/// also have a backup, `NAME.dcb`. Except in `members`, everything is stored twice: as `early`
+/// before a checkpoint of the store, and as `late` in the log after the checkpoint.
 @Needs("git")
 class RecordRelease {
   /// Text logs are excluded because they contain paths on the recording machine.
@@ -54,6 +60,7 @@ class RecordRelease {
   private final List<String> questions = new ArrayList<>();
   private final JsonObject facts = new JsonObject();
   private final HttpClient http = HttpClient.newHttpClient();
+  private final Map<String, Child> agents = new LinkedHashMap<>();
   private Release release;
   private Calls calls;
   private Path into;
@@ -69,6 +76,7 @@ class RecordRelease {
   @AfterEach
   void down() throws Exception {
     http.close();
+    agents.values().forEach(Child::close);
     new Dcore(directory).run("down");
   }
 
@@ -163,6 +171,85 @@ class RecordRelease {
     stop("n1", "killed");
     stop("n2", "stopped");
     archive("shared");
+  }
+
+  /// Records a cluster that manages its voters; see [RecordedMembers]. The voters are killed, and
+  /// only `n2` has a checkpoint after the last commands.
+  @Test
+  void members() throws Exception {
+    String authority = calls.data().resolve("credentials").toString();
+    Child.run(PATIENCE, release.command("certs", "init", authority, "--cluster=members"));
+    String seed = "127.0.0.1:" + FreePorts.find(1, Set.of()).getFirst();
+    var members = new RecordedMembers(calls, facts);
+    start("n1", seed, "--bind=" + seed);
+    start("n2", seed);
+    start(RecordedMembers.REPLACED, seed);
+    awaitStore("n1", "n2", RecordedMembers.REPLACED);
+    members.grantLease();
+    start("n3", seed);
+    awaitStore("n3");
+    leave(RecordedMembers.REPLACED);
+    Calls.await("n3 has the vote", () -> members.voters().equals(RecordedMembers.VOTERS));
+    calls.post("/v1/write-off", "member", RecordedMembers.REPLACED);
+    members.foldFormerHolders();
+
+    start(RecordedMembers.WITHOUT_REPLICA, seed, "--no-replica");
+    start(RecordedMembers.WRITTEN_OFF, seed, "--temporary");
+    for (String name : List.of(RecordedMembers.WITHOUT_REPLICA, RecordedMembers.WRITTEN_OFF)) {
+      awaitStore(name);
+      members.contribute(name);
+      Calls.await(name + " has registered", () -> members.hasService(name));
+    }
+    agents.get(RecordedMembers.WRITTEN_OFF).signal("KILL");
+    Calls.await("it is dead", () -> members.state(RecordedMembers.WRITTEN_OFF).equals("dead"));
+    calls.post("/v1/write-off", "member", RecordedMembers.WRITTEN_OFF);
+    Calls.await("its service is gone", () -> !members.hasService(RecordedMembers.WRITTEN_OFF));
+
+    members.swapInAFullStore();
+    Thread.sleep(Duration.ofSeconds(10)); // The lease is certainly old enough after this.
+    members.renewLease();
+    calls.agent("n2").post("/v1/store/checkpoint");
+    writeAnswers("members", "/v1/kv/list?prefix=swapped", "/v1/access");
+    String n1 = "--data-dir=" + calls.data().resolve("n1");
+    Child.run(PATIENCE, release.command("backup", into.resolve("members.dcb").toString(), n1));
+    leave(RecordedMembers.WITHOUT_REPLICA);
+    for (String voter : RecordedMembers.VOTERS) {
+      agents.get(voter).signal("KILL");
+    }
+    LongLivedCertificates.replaceAll(calls.data());
+    archive("members");
+  }
+
+  /// Starts an agent whose store is small enough to fill.
+  private void start(String name, String seed, String... options) throws Exception {
+    List<String> command = release.command("agent", "--cluster=members", "--name=" + name);
+    command.addAll(List.of("--expect=3", "--join=" + seed, "--memory=256m"));
+    command.addAll(List.of("--election-timeout=5s", "--admin=127.0.0.1:0"));
+    command.add("--data-dir=" + calls.data().resolve(name));
+    command.add("--authority-dir=" + calls.data().resolve("credentials"));
+    command.addAll(List.of(options));
+    if (command.stream().noneMatch(option -> option.startsWith("--bind"))) {
+      command.add("--bind=127.0.0.1:0");
+    }
+    agents.put(name, Child.start(name, command, directory.resolve(name + ".out")));
+  }
+
+  private void awaitStore(String... names) throws Exception {
+    for (String name : names) {
+      Calls.await(
+          name + " serves the store",
+          () -> {
+            agents.get(name).requireRunning();
+            return AgentFacts.read(calls.data().resolve(name)).isPresent()
+                && calls.agent(name).get("/v1/kv/list").containsKey("keys");
+          });
+    }
+  }
+
+  private void leave(String name) throws Exception {
+    ProcessHandle process = ProcessHandle.of(agents.get(name).pid()).orElseThrow();
+    agents.get(name).signal("TERM");
+    Calls.await("the end of " + name, () -> !process.isAlive());
   }
 
   private void everything(String age) throws Exception {
@@ -334,7 +421,7 @@ class RecordRelease {
     try (Stream<Path> all = Files.walk(calls.data())) {
       files = all.filter(Files::isRegularFile).sorted().toList();
     }
-    assertTrue(files.stream().anyMatch(file -> file.endsWith("cluster.json")));
+    assertTrue(files.stream().anyMatch(file -> file.endsWith("authority.pem")));
     try (var zip = new ZipOutputStream(Files.newOutputStream(into.resolve(name + ".zip")))) {
       zip.setLevel(Deflater.BEST_COMPRESSION);
       for (Path file : files) {

@@ -88,6 +88,13 @@ record RecordedRights(Calls calls, JsonObject facts) {
     RecordedEtcd.assertRefused("revoked", readAs(REVOKED_NAME, etcd, authority, directory));
   }
 
+  /// A new certificate with a former holder's name has no rights, unlike any other.
+  static void formerHolderStaysBound(String name, URI etcd, Path authority, Path directory)
+      throws Exception {
+    RecordedEtcd.succeeded(readAs("honest", etcd, authority, directory));
+    RecordedEtcd.assertRefused("permission denied", readAs(name, etcd, authority, directory));
+  }
+
   private static HttpResponse<String> readAs(String name, URI etcd, Path authority, Path directory)
       throws Exception {
     new Dcore(directory)

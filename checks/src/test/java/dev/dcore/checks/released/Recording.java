@@ -104,6 +104,23 @@ final class Recording implements AutoCloseable {
     return awaitStore();
   }
 
+  /// Unpacks the recording that [RecordedMembers] describes, and starts its remaining members. They
+  /// get new ports but keep their member lists, which hold the write-offs.
+  Recording startMembers(String name) throws Exception {
+    Files.move(StoredFiles.unpack(getClass(), name, directory), data);
+    List<String> seeds = new ArrayList<>();
+    for (String member : RecordedMembers.VOTERS) {
+      seeds.add(start(member, member(seeds)).address().toString());
+    }
+    start(RecordedMembers.WITHOUT_REPLICA, member(seeds).withoutReplica());
+    return awaitStore();
+  }
+
+  private NodeBuilder member(List<String> seeds) {
+    NodeBuilder builder = Node.builder().cluster("members").authorityDirectory(authority());
+    return builder.bind("127.0.0.1:0").seeds(seeds.toArray(String[]::new)).expect(3);
+  }
+
   /// Restores a backup into a single new agent, and starts that agent in this JVM.
   Recording restore(String backup, String state, NodeBuilder builder) throws Exception {
     new Dcore(directory)

@@ -24,7 +24,17 @@ public record Release(Path root) {
   /// The commit of each release that can run in one cluster with this build, oldest first.
   private static final SortedMap<String, String> COMMITS =
       new TreeMap<>(
-          Map.of("0.2", "140ee2b6", "0.3", "56d26a76", "0.4", "c7e1ce69", "0.5", "85863692"));
+          Map.of(
+              "0.2",
+              "140ee2b6",
+              "0.3",
+              "56d26a76",
+              "0.4",
+              "c7e1ce69",
+              "0.5",
+              "85863692",
+              "0.6",
+              "6228418b"));
 
   /// The versions that tests build: all in `soak`, and otherwise only the latest.
   public static List<String> versions() {
@@ -47,11 +57,16 @@ public record Release(Path root) {
 
   /// Runs a command of the release on the data directory `.dcore` in a work directory.
   void run(Path workDirectory, String... arguments) throws TestbedFailed {
+    List<String> command = command(arguments);
+    command.addAll(List.of("--data-dir", workDirectory.resolve(".dcore").toString()));
+    Child.run(PATIENCE, command);
+  }
+
+  List<String> command(String... arguments) {
     List<String> command = new ArrayList<>(List.of("env", "DCORE_NO_BUILD=1"));
     command.add("JAVA_HOME=" + System.getProperty("java.home"));
     command.add(root.resolve("dcore").toString());
     command.addAll(List.of(arguments));
-    command.addAll(List.of("--data-dir", workDirectory.resolve(".dcore").toString()));
-    Child.run(PATIENCE, command);
+    return command;
   }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.cli.Dcore;
 import dev.dcore.etcd.EtcdDoor;
+import dev.dcore.kernel.testing.Soak;
 import dev.dcore.node.Coordinators;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks that the current build opens the data directories and backups of every release, finds all
@@ -33,7 +34,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// [RecordRelease] describes the recordings of 0.2 and later. The 0.1 recordings contain keys and
 /// leases, and their `NAME.json` is the output of `kv list --limit 1000 --json`.
 @Tag("real-time")
+@Tag("soak")
 class ReleasedDataIT {
+  private static final List<String> CLUSTERS =
+      List.of("memory-stopped", "memory-killed", "rocksdb-stopped", "rocksdb-killed");
+  private static final String STARTED_BY_UP = "0.2/rocksdb-killed";
+
   @TempDir private Path directory;
 
   private final List<Recording> running = new ArrayList<>();
@@ -43,19 +49,35 @@ class ReleasedDataIT {
     running.forEach(Recording::close);
   }
 
+  /// Only `soak` opens the recordings of 0.5, because those of 0.6 hold the same kinds of data.
+  static List<String> versions() {
+    return Soak.ON
+        ? List.of("0.2", "0.3", "0.4", "0.5", "0.6")
+        : List.of("0.2", "0.3", "0.4", "0.6");
+  }
+
+  static List<String> shared() {
+    return versions().stream()
+        .filter(version -> version.compareTo("0.4") >= 0)
+        .map(version -> version + "/shared")
+        .toList();
+  }
+
+  static List<String> own() {
+    return versions().stream().map(version -> version + "/own").toList();
+  }
+
   /// Resources get new owners only after the recorded leases expire, ten seconds after startup. All
   /// of a release's clusters are opened first, so that these waits overlap.
   @ParameterizedTest
-  @CsvSource({
-    "0.2, memory-stopped memory-killed rocksdb-stopped",
-    "0.3, memory-stopped memory-killed rocksdb-stopped rocksdb-killed",
-    "0.4, memory-stopped memory-killed rocksdb-stopped rocksdb-killed",
-    "0.5, memory-stopped memory-killed rocksdb-stopped rocksdb-killed"
-  })
-  void aClusterKeepsEverything(String version, String clusters) throws Exception {
+  @MethodSource("versions")
+  void aClusterKeepsEverything(String version) throws Exception {
     Map<String, Recording> opened = new LinkedHashMap<>();
-    for (String cluster : clusters.split(" ", -1)) {
+    for (String cluster : CLUSTERS) {
       String name = version + "/" + cluster;
+      if (name.equals(STARTED_BY_UP)) {
+        continue;
+      }
       Recording recording = recording();
       opened.put(name, recording);
       assertAll(name, () -> assertData(name, recording.unpack(name).start()));
@@ -66,7 +88,7 @@ class ReleasedDataIT {
   /// Starts the cluster as an operator would. The agents run the application that the release
   /// compiled.
   @ParameterizedTest
-  @ValueSource(strings = "0.2/rocksdb-killed")
+  @ValueSource(strings = STARTED_BY_UP)
   void upStartsAClusterWithEverything(String name) throws Exception {
     Dcore dcore = new Dcore(directory);
     try (Recording recording = new Recording(directory)) {
@@ -123,7 +145,7 @@ class ReleasedDataIT {
   @Test
   void aBackupRestoresEverythingIntoTheOtherKindOfState() throws Exception {
     Map<String, RecordedContents> restored = new LinkedHashMap<>();
-    for (String version : List.of("0.2", "0.3", "0.4", "0.5")) {
+    for (String version : versions()) {
       for (String state : List.of("rocksdb", "memory")) {
         String name = version + (state.equals("memory") ? "/rocksdb-stopped" : "/memory-stopped");
         assertAll(name, () -> restored.put(name, assertRestored(name, state)));
@@ -160,7 +182,7 @@ class ReleasedDataIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.4/shared", "0.5/shared"})
+  @MethodSource("shared")
   void agentsThatShareKeysByGossipKeepEverything(String name) throws Exception {
     try (Recording recording = new Recording(directory)) {
       assertShared(RecordedContents.of(recording.unpack(name).start(), name), "n2");
@@ -171,7 +193,7 @@ class ReleasedDataIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.4/shared", "0.5/shared"})
+  @MethodSource("shared")
   void aBackupRestoresWhatAgentsSharedByGossip(String name) throws Exception {
     try (Recording recording = new Recording(directory)) {
       NodeBuilder agent = recording.withAuthorityOf(name);
@@ -192,7 +214,7 @@ class ReleasedDataIT {
 
   /// Restoring the backup undoes the changes made by the first round of checks.
   @ParameterizedTest
-  @ValueSource(strings = {"0.2/own", "0.3/own", "0.4/own", "0.5/own"})
+  @MethodSource("own")
   void anAgentsOwnStoreAndItsBackupKeepEverything(String name) throws Exception {
     try (Recording recording = new Recording(directory)) {
       RecordedContents contents = RecordedContents.of(recording, name);
@@ -204,6 +226,40 @@ class ReleasedDataIT {
       restore(recording, name + ".dcb");
       contents.sameAnswers(/* fromBackup= */ true);
       contents.storeWorks(/* fromBackup= */ true);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = "0.6/members")
+  void aClusterKeepsItsVotersWriteOffsAndFormerHolders(String name) throws Exception {
+    Recording recording = recording().startMembers(name);
+    var members = new RecordedMembers(recording.calls(), Recording.facts(name));
+
+    RecordedContents.of(recording, name).sameAnswers(/* fromBackup= */ false);
+    assertEquals(RecordedMembers.VOTERS, members.voters());
+    members.dataIsKept(RecordedMembers.WITHOUT_REPLICA);
+    members.renewLease();
+    members.theWriteOffHolds();
+    assertFormerHolder(recording);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = "0.6/members")
+  void aBackupKeepsTheFormerHolders(String name) throws Exception {
+    Recording recording = recording();
+    recording.restore(name + ".dcb", "memory", recording.withAuthorityOf(name));
+
+    new RecordedMembers(recording.calls(), Recording.facts(name)).dataIsKept("n1");
+    assertFormerHolder(recording);
+  }
+
+  private static void assertFormerHolder(Recording recording) throws Exception {
+    try (EtcdDoor server = recording.serveEtcdWithTls()) {
+      RecordedRights.formerHolderStaysBound(
+          RecordedMembers.FORMER_HOLDER,
+          server.endpoint(),
+          recording.authority(),
+          recording.directory());
     }
   }
 

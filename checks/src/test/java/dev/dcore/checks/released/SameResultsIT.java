@@ -30,14 +30,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A differential test. One program, with generated classes, values and calls, runs on the jars of
-/// each release since 0.4 and of this build. Each version also opens what the earlier ones stored.
+/// 0.4, of the latest release and of this build; in `soak`, also on the releases in between. Each
+/// version also opens what the earlier ones stored.
 @Tag("real-time")
 @Tag("soak")
 @Needs("git")
 class SameResultsIT {
   private static final String FIRST = "0.4";
   private static final String CURRENT = "current";
-  private static final List<String> VERSIONS = List.of(FIRST, "0.5", CURRENT);
+  private static final List<String> VERSIONS =
+      Soak.ON ? List.of(FIRST, "0.5", "0.6", CURRENT) : List.of(FIRST, "0.6", CURRENT);
   private static final Path SOURCES = Path.of("src/test/resources/released/differential");
   private static final int ROUNDS = Soak.size("dcore.results.rounds", 1, 6);
   private static final int CALLS_PER_ROUND = 150;
@@ -138,6 +140,7 @@ class SameResultsIT {
   }
 
   @Test
+  @Tag("soak-only")
   void itFindsWhatRelease05Broke() {
     List<Result> wrong = resultsOf("0.5").filter(each -> !isRight(each)).toList();
     for (String fault :
