@@ -74,9 +74,11 @@ public final class VotePolicy {
 
   /// Returns whether a leaving node might be demoted without a successor.
   public boolean mayResign(NodeId leaving, Configuration voters, Predicate<NodeId> present) {
-    return voters.all().size() > autopilot.founderCount()
+    int founderCount = autopilot.founderCount();
+    return voters.votes(leaving)
+        && voters.all().size() > founderCount
         && voters.decides(present)
-        && roster(leaving, voters, present).mayDemoteResigning();
+        && !roster(leaving, voters, present).seniority().founders(founderCount).contains(leaving);
   }
 
   /// Returns the voters to demote before a node leaves, or an empty list if it keeps its vote.

@@ -101,11 +101,6 @@ public final class Roster {
     return isFounder(voter) && !isOutgoing(voter);
   }
 
-  /// Whether a voter is resigning that is not kept.
-  public boolean mayDemoteResigning() {
-    return voters.stream().anyMatch(it -> it.state() == State.RESIGNING && !isKept(it));
-  }
-
   boolean isUnwanted(Replica voter) {
     return voter.isGivenUp() || (marked && !voter.isLasting());
   }

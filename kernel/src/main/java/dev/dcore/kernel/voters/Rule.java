@@ -109,7 +109,8 @@ public enum Rule {
     for (State state : List.of(State.RESIGNING, State.LEFT, State.ABSENT)) {
       for (Replica voter : voters.reversed()) {
         if (voter.state() == state
-            && (state != State.ABSENT || roster.mayDemoteResigning())
+            && (state != State.ABSENT
+                || removed.stream().anyMatch(it -> it.state() == State.RESIGNING))
             && !removed.contains(voter)
             && roster.canSpare(voter, removed)) {
           removed.add(voter);

@@ -18,11 +18,9 @@ class YearMutantsTest {
       List.of(
           new Mutant(
               "takes-every-departure-of-a-voter-for-a-restart",
-              KERNEL + "voters/Autopilot.java",
-              "return replace(List.of(leaving), roster.ready(), roster::maySucceed, roster);\n"
-                  + "return replace(filter(roster.voters(), overdue.or(roster::hasLeft)), candidates, suits, roster)",
-              "return Optional.empty();\n"
-                  + "return replace(filter(roster.voters(), overdue), candidates, suits, roster)",
+              KERNEL + "voters/Rule.java",
+              "case HAND_OVER -> swaps(roster, Replica::isLeaving, (learner, _) -> learner.isLasting());",
+              "case HAND_OVER -> Stream.empty();",
               1),
           new Mutant(
               "merges-with-a-stranger-at-the-address-of-a-seed",

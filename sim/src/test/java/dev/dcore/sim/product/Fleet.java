@@ -210,7 +210,9 @@ final class Fleet {
                     new LifecycleConfig(1_000_000_000, 1_000_000_000, listedNanos, listedNanos)));
     running().forEach(each -> node.seeds(each.node().address().toString()));
     Incarnation incarnation = new Incarnation(member, ++starts);
-    if (role != Role.AGENT) {
+    if (role == Role.AGENT) {
+      node.lasting();
+    } else {
       incarnation.temporary = true;
       node.temporary(GRACE);
     }
