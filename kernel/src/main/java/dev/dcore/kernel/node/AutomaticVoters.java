@@ -239,14 +239,12 @@ final class AutomaticVoters {
           .forEach(this::log);
       return OK;
     }
-    List<RaftStatus.Follower> staying =
-        raft.followers().stream().filter(it -> seen.stays(it.id()) && !seen.isSilent(it)).toList();
-    boolean awaitsUnseen = unseen.stream().anyMatch(seen::stays);
-    if (awaitsUnseen || !staying.isEmpty()) {
-      group.holdWrites(Resignations.RESIGN_NANOS);
-    }
-    return awaitsUnseen || staying.stream().anyMatch(it -> it.match() < raft.lastIndex())
-        ? ASK_AGAIN
+    boolean lags =
+        raft.followers().stream()
+            .anyMatch(
+                it -> seen.stays(it.id()) && !seen.isSilent(it) && it.match() < raft.lastIndex());
+    return lags || unseen.stream().anyMatch(seen::stays)
+        ? Resignations.CATCHING_UP
         : Resignations.MAJORITY_ENDS;
   }
 

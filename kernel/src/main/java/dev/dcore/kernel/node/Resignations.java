@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 ///   LEAVING    to the voters       do not count on this node
 /// ```
 ///
-/// Invariant: a leaving node waits at most [#HAND_OVER_NANOS].
+/// Invariants: a leaving node waits at most [#HAND_OVER_NANOS]. While the majority is leaving and
+/// other members stay, no voter accepts a write, so that those members can get the whole log.
 final class Resignations {
   /// The request lists the ids of the standbys that the leader should wait for. A leader of release
   /// 0.6 only tests whether the body is empty.
@@ -46,6 +47,9 @@ final class Resignations {
 
   /// The answer to a node that may leave, although the majority ends with it.
   static final Outcome MAJORITY_ENDS = new Outcome.Ok(new byte[1]);
+
+  /// The answer to a node that must wait until the replicas that stay have the whole log.
+  static final Outcome CATCHING_UP = new Outcome.Rejected(ErrorCode.CONFLICT, "ask again");
 
   private static final int ID_BYTES = 16;
 
@@ -55,7 +59,7 @@ final class Resignations {
 
   /// How long a node without a successor waits to be demoted: enough for an election and for
   /// concurrent resignations.
-  static final long RESIGN_NANOS = Duration.ofSeconds(3).toNanos();
+  private static final long RESIGN_NANOS = Duration.ofSeconds(3).toNanos();
 
   /// How long a node waits for other replicas to catch up. Kubernetes kills it after 30 seconds.
   private static final long HAND_OVER_NANOS = Duration.ofSeconds(20).toNanos();
@@ -81,6 +85,13 @@ final class Resignations {
     WARN
   }
 
+  private enum Ending {
+    PLAIN,
+    /// The leader has said that the majority ends. This node may not have noticed yet.
+    ENDS_MAJORITY,
+    TIMED_OUT
+  }
+
   private final Host host;
   private final GroupPart group;
   private final MemberKinds kinds;
@@ -104,6 +115,7 @@ final class Resignations {
   private long askedTerm;
 
   private long expectsUntilNanos;
+  private long beganNanos;
 
   Resignations(Host host, GroupPart group) {
     this.host = host;
@@ -165,6 +177,10 @@ final class Resignations {
       if (autopilot != null) {
         autopilot.onLeaving(host.nowNanos(), member);
       }
+    }
+    RaftStatus raft = autopilot != null && group.isVoter(member) ? group.runningRaft() : null;
+    if (raft != null && !raft.configuration().decides(this::isPresent) && othersStay()) {
+      group.holdWrites(RESIGN_NANOS);
     }
   }
 
@@ -229,6 +245,7 @@ final class Resignations {
       return;
     }
     resigning = true;
+    beganNanos = host.nowNanos();
     timers.set(Timer.GIVE_UP, RESIGN_NANOS);
     Autopilot pilot = autopilot;
     Configuration voters = raft.configuration();
@@ -250,6 +267,8 @@ final class Resignations {
       askLeader(); // The leader may be promoting this learner.
     } else if (voters.all().size() > pilot.founderCount()) {
       timers.set(Timer.RESIGN, mark() == Mark.LASTING ? PAUSE_NANOS : 0);
+    } else if (othersStay()) {
+      askLeader();
     } else {
       finish();
     }
@@ -267,9 +286,16 @@ final class Resignations {
     return isPresent(id) && !stopping.contains(id);
   }
 
+  private boolean othersStay() {
+    return host.members().stream().anyMatch(it -> stays(it.id()) && !WithoutReplica.marks(it));
+  }
+
+  private void awaitOthers() {
+    timers.set(Timer.GIVE_UP, Math.max(0, beganNanos + HAND_OVER_NANOS - host.nowNanos()));
+  }
+
   private void askToStandBy(List<Member> learners) {
     timers.set(Timer.RESIGN, PAUSE_NANOS);
-    long beganNanos = host.nowNanos();
     byte[] store = Bytes.ofLong(group.group());
     int[] unsuitable = {0};
     for (Member learner : learners) {
@@ -282,7 +308,7 @@ final class Resignations {
             long elapsedNanos = host.nowNanos() - beganNanos;
             if (outcome instanceof Outcome.Ok) {
               standbys.add(learner.id());
-              timers.set(Timer.GIVE_UP, HAND_OVER_NANOS - elapsedNanos);
+              awaitOthers();
             }
             boolean suitable =
                 Mark.of(learner).mayVote() && MemberKinds.in(outcome).maySucceed(kinds.own());
@@ -296,7 +322,7 @@ final class Resignations {
   private void onTimer(Timer timer) {
     switch (timer) {
       case RESIGN -> askLeader();
-      case GIVE_UP -> finish();
+      case GIVE_UP -> finish(Ending.TIMED_OUT);
       case WARN -> {
         RaftStatus raft = group.runningRaft();
         if (raft != null && isPresent(self) && !raft.configuration().decides(this::isPresent)) {
@@ -341,31 +367,34 @@ final class Resignations {
         RESIGN_NANOS,
         outcome -> {
           if (isFinal(outcome)) {
-            finish(outcome instanceof Outcome.Ok(byte[] endsMajority) && endsMajority.length > 0);
-          } else {
-            timers.set(Timer.RESIGN, RETRY_NANOS);
+            boolean ends = outcome instanceof Outcome.Ok(byte[] answer) && answer.length > 0;
+            finish(ends ? Ending.ENDS_MAJORITY : Ending.PLAIN);
+            return;
           }
+          if (outcome instanceof Outcome.Rejected it && it.code() == ErrorCode.CONFLICT) {
+            awaitOthers();
+          }
+          timers.set(Timer.RESIGN, RETRY_NANOS);
         });
   }
 
   private void finish() {
-    finish(false);
+    finish(Ending.PLAIN);
   }
 
-  /// @param confirmed whether the leader has said that the majority ends, and that the replicas
-  ///   that stay have its whole log
-  private void finish(boolean confirmed) {
+  private void finish(Ending ending) {
     RaftStatus raft = resigning ? group.runningRaft() : null;
     resigning = false;
     if (raft == null) {
       return;
     }
-    leaving.add(self);
+    onLeaving(self);
     // Otherwise a new leader could count on this node when it decides on another's resignation.
     tellVoters(LEAVING);
     Configuration voters = raft.configuration();
     boolean ends =
-        confirmed || (hadMajority && voters.votes(self) && !voters.decides(this::isPresent));
+        ending == Ending.ENDS_MAJORITY
+            || (hadMajority && voters.votes(self) && !voters.decides(this::isPresent));
     List<Member> others = host.members().stream().filter(it -> isPresent(it.id())).toList();
     if (!ends || others.isEmpty()) {
       return;
@@ -376,7 +405,10 @@ final class Resignations {
             .filter(it -> !voters.votes(it.id()) || isAdded(it.id()))
             .map(Member::name)
             .toList();
-    String detail = "this departure ends the store's majority" + remedy(raft);
+    String detail =
+        "this departure ends the store's majority"
+            + (ending == Ending.TIMED_OUT ? ", and other replicas may lack the last writes" : "")
+            + remedy(raft);
     host.trace(
         unmarked.isEmpty()
             ? new VotersTrace.MajorityEnds(detail)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Temporary;
 import dev.dcore.kernel.cluster.marks.Lasting;
 import dev.dcore.kernel.consensus.QuorumPolicy;
@@ -20,6 +21,7 @@ import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.testing.Soak;
 import dev.dcore.kernel.voters.MemberKind;
 import dev.dcore.kernel.voters.Risk;
 import dev.dcore.sim.runtime.Observer;
@@ -27,21 +29,27 @@ import dev.dcore.sim.runtime.SimProcess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests how votes move when the machines of a store leave, return and are replaced.
 @Tag("slow")
+@Tag("soak")
 final class HandOverTest {
   private static final Metadata TEMPORARY = Temporary.mark(Metadata.EMPTY, Temporary.GRACE);
 
   private static final Metadata LASTING = Lasting.mark(Metadata.EMPTY);
 
   private SimulatedGroup group = new SimulatedGroup(1, 3, 3);
+
+  private long seed = 1;
 
   /// The tags of the members that begin the store or join it from now on.
   private Metadata tags = LASTING;
@@ -192,6 +200,48 @@ final class HandOverTest {
     assertEquals(Refusal.NONE, takeOver(survivors.getLast()));
     assertVoters(survivors);
     assertEquals("write 1199", group.get(survivors.getLast(), "last", ReadLevel.LINEARIZABLE));
+  }
+
+  /// Writes continue on every member while the voters stop, and the survivors' disks are slow.
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void noWriteThatRacesWithTheLastDeparturesIsLost(long seed) {
+    tags = Metadata.EMPTY;
+    this.seed = seed;
+    List<SimProcess> old = begin(3);
+    boolean voterSurvives = seed % 3 == 0;
+    List<SimProcess> survivors =
+        voterSurvives ? old.subList(2, 3) : join(3, seed % 3 == 1 ? 2 : 40);
+    List<SimProcess> leaving = voterSurvives ? old.subList(0, 2) : old;
+    survivors.forEach(each -> each.disk().hang());
+    Map<String, Long> tickets = new TreeMap<>();
+    for (int step = 0; step < 400; step++) {
+      for (int i = 0; i < leaving.size(); i++) {
+        if (step == 20 + i * (seed % 4) * 15) {
+          leaving.get(i).command(new Command.Leave());
+        }
+      }
+      if (step == 160) {
+        survivors.forEach(each -> each.disk().answer());
+      }
+      String key = "key-" + step;
+      SimProcess at = survivors.get(step % survivors.size());
+      tickets.put(key, group.begin(at, new KvOp.Put(Bytes.utf8(key), new byte[] {'v'})));
+      group.simulation.runFor(10_000_000);
+    }
+    group.runFor(25);
+    tickets.values().removeIf(ticket -> !group.succeeded(ticket));
+
+    assertEquals(Refusal.NONE, takeOver(survivors.getFirst()));
+    assertFalse(tickets.isEmpty());
+    for (String key : tickets.keySet()) {
+      assertEquals("v", group.get(survivors.getFirst(), key, ReadLevel.LINEARIZABLE), key);
+    }
+  }
+
+  static LongStream seeds() {
+    return LongStream.range(0, Soak.size("dcore.handover.seeds", 12, 240))
+        .map(i -> Soak.FRESH_SEED + i);
   }
 
   @Test
@@ -478,7 +528,7 @@ final class HandOverTest {
   }
 
   private List<SimProcess> begin(int size, MemberKind kind) {
-    group = new SimulatedGroup(size, tags);
+    group = new SimulatedGroup(seed, size, tags);
     group.choosesVoters();
     group.startAs(kind);
     Observer log =

@@ -72,8 +72,8 @@ final class SimulatedGroup implements Observer {
   }
 
   /// Creates voters with these tags and the default state machine.
-  SimulatedGroup(int voting, Metadata tags) {
-    this(1, 0, voting);
+  SimulatedGroup(long seed, int voting, Metadata tags) {
+    this(seed, 0, voting);
     for (int i = 1; i <= voting; i++) {
       add(i, configs.apply(voters), Simulation.address("n" + i), tags);
     }
