@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import java.nio.file.Path;
@@ -98,6 +99,8 @@ class LastingVotersTest {
   /// Returns the voters' names, after checking that the store accepts a write.
   private static List<String> voters(Node node) throws Exception {
     node.keyValues().put("k", "v");
+    // The write may have been forwarded before this node's replica had opened.
+    var _ = node.keyValues().get("k", ReadLevel.FOLLOWER);
     Configuration voters = node.group().orElseThrow().status().get().raft().configuration();
     return node.members().stream()
         .filter(each -> voters.votes(each.id()))
