@@ -100,7 +100,7 @@ class LastingVotersTest {
   private static List<String> voters(Node node) throws Exception {
     node.keyValues().put("k", "v");
     // The write may have been forwarded before this node's replica had opened.
-    var _ = node.keyValues().get("k", ReadLevel.FOLLOWER);
+    var _ = node.keyValues().bytes().get(new byte[] {1}, ReadLevel.FOLLOWER).get();
     Configuration voters = node.group().orElseThrow().status().get().raft().configuration();
     return node.members().stream()
         .filter(each -> voters.votes(each.id()))
