@@ -26,13 +26,13 @@ record Introduction(ClusterIds ids, Optional<String> addressee, List<Address> se
       RecordCodec.<Introduction>of("introduction")
           .bytes(12, each -> each.ids().encode())
           .text(13, each -> each.addressee().orElse(""))
-          .list(14, AddressCodec.CODEC, Introduction::seeds)
+          .list(14, AddressCodec.KEPT, Introduction::seeds)
           .build(
               in ->
                   new Introduction(
                       ClusterIds.decode(in.bytes(12)),
                       Optional.of(in.text(13)).filter(name -> !name.isEmpty()),
-                      in.list(14, AddressCodec.CODEC)));
+                      in.list(14, AddressCodec.KEPT)));
 
   boolean isPresent() {
     return ids.current() != 0;
