@@ -11,21 +11,23 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// Asks other members for their [MemberKind], once for each of their runs. A tag would need no
 /// request, but would appear among the user's tags and count towards their limit.
 final class MemberKinds {
-  private static final String SUBJECT = "dcore-kind";
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final Host host;
+  private final Predicate<NodeId> isVoter;
   private final Map<NodeId, MemberKind> known = new TreeMap<>();
   private final Set<NodeId> asked = new TreeSet<>();
   private MemberKind own = MemberKind.EMBEDDED;
 
-  MemberKinds(Host host) {
+  MemberKinds(Host host, Predicate<NodeId> isVoter) {
+    this.isVoter = isVoter;
     this.host = host;
-    host.serve(SUBJECT, (_, _, answer) -> answer.accept(new Outcome.Ok(own().encode())));
+    host.serve(MemberKind.SUBJECT, (_, _, answer) -> answer.accept(new Outcome.Ok(own().encode())));
   }
 
   void declare(MemberKind kind) {
@@ -47,25 +49,30 @@ final class MemberKinds {
 
   void learn(NodeId id) {
     if (!known.containsKey(id) && asked.add(id)) {
-      host.call(id, SUBJECT, new byte[0], TIMEOUT_NANOS, outcome -> onAnswer(id, outcome));
+      host.call(
+          id, MemberKind.SUBJECT, new byte[0], TIMEOUT_NANOS, outcome -> onAnswer(id, outcome));
     }
   }
 
   private void onAnswer(NodeId id, Outcome outcome) {
     if (asked.remove(id) && Resignations.isFinal(outcome)) {
-      known.put(id, in(outcome));
+      known.put(id, MemberKind.in(outcome));
     }
-  }
-
-  static MemberKind in(Outcome outcome) {
-    return outcome instanceof Outcome.Ok(byte[] body)
-        ? MemberKind.decode(body)
-        : MemberKind.UNKNOWN;
   }
 
   void onMember(MemberEvent event) {
     switch (event.kind()) {
-      case JOINED, RESTARTED, REAPED, REPLACED -> {
+      // A voter whose name has been taken is no longer listed, but still needs a successor.
+      case REAPED, REPLACED -> {
+        known
+            .keySet()
+            .removeIf(
+                id ->
+                    !isVoter.test(id)
+                        && (id.equals(event.member().id()) || host.member(id) == null));
+        asked.remove(event.member().id());
+      }
+      case JOINED, RESTARTED -> {
         known.remove(event.member().id());
         asked.remove(event.member().id());
       }

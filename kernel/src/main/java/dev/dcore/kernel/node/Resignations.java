@@ -15,6 +15,7 @@ import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.voters.AnnounceStop;
 import dev.dcore.kernel.voters.Autopilot;
+import dev.dcore.kernel.voters.MemberKind;
 import dev.dcore.kernel.voters.Observation;
 import dev.dcore.kernel.voters.Risk;
 import dev.dcore.kernel.voters.VotersTrace;
@@ -120,7 +121,7 @@ final class Resignations {
   Resignations(Host host, GroupPart group) {
     this.host = host;
     this.group = group;
-    this.kinds = new MemberKinds(host);
+    this.kinds = new MemberKinds(host, group::isVoter);
     this.timers = host.timers(this::onTimer);
     host.serve(STOPPING, (from, _, _) -> onStopping(from));
     host.serve(LEAVING, (from, _, _) -> onLeaving(from));
@@ -311,7 +312,7 @@ final class Resignations {
               awaitOthers();
             }
             boolean suitable =
-                Mark.of(learner).mayVote() && MemberKinds.in(outcome).maySucceed(kinds.own());
+                Mark.of(learner).mayVote() && MemberKind.in(outcome).maySucceed(kinds.own());
             if (!suitable && ++unsuitable[0] == learners.size() && elapsedNanos < PAUSE_NANOS) {
               timers.set(Timer.RESIGN, 0);
             }

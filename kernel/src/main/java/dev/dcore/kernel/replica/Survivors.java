@@ -15,15 +15,17 @@ import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
+import dev.dcore.kernel.voters.MemberKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out a [TakeOver]. The replica with the most advanced log begins a new era from it, and
@@ -50,7 +52,15 @@ final class Survivors {
 
   record LogEnd(long term, long index) {}
 
-  private record Begin(List<NodeId> survivors) {}
+  /// @param preferred the survivors that are most likely to be servers
+  private record Begin(List<NodeId> survivors, List<NodeId> preferred) {}
+
+  private record Answer(Member member, MemberKind kind, Outcome logEnd) {
+    /// Lasting members come first, and then unmarked agents.
+    int rank() {
+      return 2 * Mark.of(member).ordinal() + (kind == MemberKind.AGENT ? 0 : 1);
+    }
+  }
 
   private static final RecordCodec<LogEnd> LOG_ENDS = RecordCodec.plain("log end", LogEnd.class);
   private static final RecordCodec<Begin> BEGINS = RecordCodec.plain("take-over", Begin.class);
@@ -82,40 +92,50 @@ final class Survivors {
         host.members().stream()
             .filter(member -> member.state().participates() && !WithoutReplica.marks(member))
             .toList();
-    Map<NodeId, Outcome> outcomes = new TreeMap<>();
+    List<Answer> answers = new ArrayList<>();
     for (Member member : asked) {
-      host.call(
-          member.id(),
-          LOG_END,
-          new byte[0],
-          SURVEY_NANOS,
-          outcome -> {
-            outcomes.put(member.id(), outcome);
-            if (outcomes.size() == asked.size()) {
-              onSurveyed(outcomes, answer);
-            }
-          });
+      ask(
+          member,
+          MemberKind.SUBJECT,
+          kind ->
+              ask(
+                  member,
+                  LOG_END,
+                  logEnd -> {
+                    answers.add(new Answer(member, MemberKind.in(kind), logEnd));
+                    if (answers.size() == asked.size()) {
+                      onSurveyed(answers, answer);
+                    }
+                  }));
     }
     if (asked.isEmpty()) {
       answer.accept(NO_REPLICA);
     }
   }
 
-  private void onSurveyed(Map<NodeId, Outcome> outcomes, Consumer<Refusal> answer) {
-    Map<NodeId, LogEnd> ends = new TreeMap<>();
+  private void ask(Member member, String subject, Consumer<Outcome> done) {
+    host.call(member.id(), subject, new byte[0], SURVEY_NANOS, done);
+  }
+
+  private void onSurveyed(List<Answer> answers, Consumer<Refusal> answer) {
+    NodeId self = host.members().getFirst().id();
+    answers.sort(
+        Comparator.comparingInt(Answer::rank)
+            .thenComparing(it -> !it.member().id().equals(self))
+            .thenComparing(it -> it.member().id()));
+    Map<NodeId, LogEnd> ends = new LinkedHashMap<>();
     List<NodeId> unknown = new ArrayList<>();
-    outcomes.forEach(
-        (id, outcome) -> {
-          try {
-            if (outcome instanceof Outcome.Ok(byte[] body)) {
-              ends.put(id, LOG_ENDS.decode(body));
-            } else if (!(outcome instanceof Outcome.Rejected rejected && hasNoLog(rejected))) {
-              unknown.add(id);
-            }
-          } catch (MalformedFrame _) {
-            unknown.add(id);
-          }
-        });
+    for (Answer each : answers) {
+      try {
+        if (each.logEnd() instanceof Outcome.Ok(byte[] body)) {
+          ends.put(each.member().id(), LOG_ENDS.decode(body));
+        } else if (!(each.logEnd() instanceof Outcome.Rejected rejected && hasNoLog(rejected))) {
+          unknown.add(each.member().id());
+        }
+      } catch (MalformedFrame _) {
+        unknown.add(each.member().id());
+      }
+    }
     if (!unknown.isEmpty()) {
       answer.accept(
           new Refusal(
@@ -126,12 +146,21 @@ final class Survivors {
     Comparator<LogEnd> order =
         Comparator.comparingLong(LogEnd::term).thenComparingLong(LogEnd::index);
     Map.Entry<NodeId, LogEnd> best =
-        ends.entrySet().stream().max(Map.Entry.comparingByValue(order)).orElse(null);
+        ends.entrySet().stream()
+            .sorted(Map.Entry.comparingByValue(order.reversed()))
+            .findFirst()
+            .orElse(null);
     if (best == null || best.getValue().index() == 0) {
       answer.accept(NO_REPLICA);
       return;
     }
-    byte[] body = BEGINS.encode(new Begin(List.copyOf(ends.keySet())));
+    answers.removeIf(it -> !ends.containsKey(it.member().id()));
+    List<NodeId> preferred =
+        answers.stream()
+            .filter(it -> it.rank() == answers.getFirst().rank())
+            .map(it -> it.member().id())
+            .toList();
+    byte[] body = BEGINS.encode(new Begin(List.copyOf(ends.keySet()), preferred));
     host.call(
         best.getKey(),
         BEGIN,
@@ -170,13 +199,14 @@ final class Survivors {
 
   private void onBegin(byte[] body, Consumer<Outcome> answer) {
     try {
-      begin(BEGINS.decode(body).survivors(), host.nowNanos() + FOLLOW_NANOS, answer);
+      begin(BEGINS.decode(body), host.nowNanos() + FOLLOW_NANOS, answer);
     } catch (MalformedFrame e) {
       answer.accept(new Outcome.Rejected(ErrorCode.INVALID_ARGUMENT, e.reason()));
     }
   }
 
-  private void begin(List<NodeId> survivors, long deadlineNanos, Consumer<Outcome> answer) {
+  private void begin(Begin request, long deadlineNanos, Consumer<Outcome> answer) {
+    List<NodeId> survivors = request.survivors();
     Succession replica = succession;
     if (replica == null || replica.isReplicaStopped() || replica.logEnd() == null) {
       answer.accept(logEnd());
@@ -185,12 +215,13 @@ final class Survivors {
     Configuration voters = replica.status().configuration();
     Refusal refusal = check(voters, survivors);
     if (refusal.isEmpty()) {
-      refusal = replica.beginEra(host.nowNanos(), host.wallMillis(), choose(voters, survivors));
+      refusal =
+          replica.beginEra(host.nowNanos(), host.wallMillis(), choose(voters, request.preferred()));
     }
     if (refusal.isEmpty()) {
       awaitFollowers(replica, survivors, host.nowNanos() + BEGIN_NANOS, answer);
     } else if (refusal.code() == ErrorCode.UNAVAILABLE && host.nowNanos() < deadlineNanos) {
-      timers.set(() -> begin(survivors, deadlineNanos, answer), POLL_NANOS);
+      timers.set(() -> begin(request, deadlineNanos, answer), POLL_NANOS);
     } else {
       answer.accept(Outcome.failed(refusal));
     }
@@ -217,22 +248,17 @@ final class Survivors {
     return reason == null ? Refusal.NONE : new Refusal(ErrorCode.FAILED_PRECONDITION, reason);
   }
 
-  /// Chooses this node and the most durable survivors: an odd number, and no more than there were.
-  private List<NodeId> choose(Configuration before, List<NodeId> survivors) {
-    List<Member> members = host.members();
-    Member self = members.getFirst();
-    List<Member> others =
-        members.stream().skip(1).filter(member -> survivors.contains(member.id())).toList();
-    List<NodeId> chosen = new ArrayList<>(List.of(self.id()));
-    others.stream()
-        .filter(member -> Mark.of(member).mayVote() || !Mark.of(self).mayVote())
-        .sorted(Comparator.<Member, Mark>comparing(Mark::of).thenComparing(Member::id))
-        .limit(before.voters().size() - 1L)
-        .forEach(member -> chosen.add(member.id()));
-    if (chosen.size() > 2 && chosen.size() % 2 == 0) {
-      chosen.removeLast();
-    }
-    return chosen;
+  /// Chooses this node and preferred survivors: no more than there were, and three rather than
+  /// four.
+  private List<NodeId> choose(Configuration before, List<NodeId> preferred) {
+    List<NodeId> chosen =
+        Stream.concat(Stream.of(host.members().getFirst().id()), preferred.stream())
+            .filter(id -> host.member(id) != null)
+            .distinct()
+            .limit(before.voters().size())
+            .toList();
+    int size = chosen.size();
+    return size > 2 && size % 2 == 0 ? chosen.subList(0, size - 1) : chosen;
   }
 
   private void awaitFollowers(

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.voters;
 
+import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Service;
@@ -14,6 +15,9 @@ public enum MemberKind {
 
   /// A member that has not said, such as one of an older release.
   UNKNOWN;
+
+  /// The subject of the request for another member's kind.
+  public static final String SUBJECT = "dcore-kind";
 
   /// Asks a node for its own kind. If no service answers, the node is embedded.
   public record Ask() implements Question<MemberKind> {}
@@ -33,7 +37,11 @@ public enum MemberKind {
     return this == UNKNOWN ? new byte[0] : new byte[] {(byte) (this == AGENT ? 1 : 0)};
   }
 
-  public static MemberKind decode(byte[] body) {
-    return body.length == 0 ? UNKNOWN : body[0] == 1 ? AGENT : EMBEDDED;
+  /// Returns the kind that a member has answered with.
+  public static MemberKind in(Outcome answer) {
+    if (answer instanceof Outcome.Ok(byte[] body) && body.length > 0) {
+      return body[0] == 1 ? AGENT : EMBEDDED;
+    }
+    return UNKNOWN;
   }
 }

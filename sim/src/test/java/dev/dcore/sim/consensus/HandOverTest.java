@@ -194,6 +194,9 @@ final class HandOverTest {
     }
     last.forEach(each -> each.command(new Command.Leave()));
     group.runFor(2);
+    long late = group.begin(survivors.getFirst(), new KvOp.Put(new byte[1], new byte[1]));
+    group.runFor(1);
+    assertFalse(group.succeeded(late), "the log must stop growing");
     survivors.forEach(each -> each.disk().answer());
     group.runFor(20);
 
@@ -242,6 +245,19 @@ final class HandOverTest {
   static LongStream seeds() {
     return LongStream.range(0, Soak.size("dcore.handover.seeds", 12, 240))
         .map(i -> Soak.FRESH_SEED + i);
+  }
+
+  @Test
+  void agentsTakeOverRatherThanInstances() {
+    tags = Metadata.EMPTY;
+    List<SimProcess> old = begin(1, MemberKind.AGENT);
+    List<SimProcess> successor = join(1, 1);
+    group.startAs(MemberKind.EMBEDDED);
+    SimProcess instance = join(1, 2).getFirst();
+    leave(old);
+
+    assertEquals(Refusal.NONE, takeOver(instance));
+    assertVoters(successor);
   }
 
   @Test

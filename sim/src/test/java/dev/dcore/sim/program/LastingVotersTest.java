@@ -12,6 +12,7 @@ import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
@@ -60,6 +61,23 @@ class LastingVotersTest {
     a.close();
 
     assertEquals(List.of("b"), voters(b));
+  }
+
+  @Test
+  void unmarkedMembersAreReplacedInTurnUnderTheirOldNames() throws Exception {
+    List<Node> nodes = new ArrayList<>(List.of(member("n0").expect(3).start()));
+    for (String name : List.of("n1", "n2")) {
+      nodes.add(member(name, nodes.getFirst()).expect(3).start());
+    }
+    for (int i = 0; i < 3; i++) {
+      nodes.getLast().keyValues().put("k", "v");
+      nodes.removeFirst().close();
+      Path empty = Path.of("new" + i);
+      nodes.add(up(member("n" + i, nodes.getLast()).expect(3).dataDirectory(empty)));
+    }
+    Thread.sleep(Duration.ofSeconds(10));
+
+    assertEquals(3, voters(nodes.getLast()).size());
   }
 
   @Test
