@@ -564,6 +564,7 @@ final class Enrolment {
       }
     } else if (canWrite()) {
       writeEntry(name, id, Roster.writeOff(id));
+      host.trace(new LeaderlessTrace.ReplicaWrittenOff(name));
     } else if (replica.lineage() != 0) {
       remove(name); // The version vector is full, and only a retirement makes room.
     }

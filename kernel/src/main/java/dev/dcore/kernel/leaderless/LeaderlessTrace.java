@@ -20,6 +20,10 @@ public sealed interface LeaderlessTrace extends TraceRecord {
   /// The member has handed its data over to a majority, and quorums no longer count it.
   record ReplicaDeparted(String member) implements LeaderlessTrace, Notable {}
 
+  /// Quorums no longer include a temporary member that was written off without a hand-over. Writers
+  /// are not retired until it returns or is forgotten.
+  record ReplicaWrittenOff(String member) implements LeaderlessTrace, Notable {}
+
   /// This member has returned after departing, and takes part in quorums again.
   record ReplicaCaughtUp() implements LeaderlessTrace, Notable {}
 

@@ -91,6 +91,10 @@ final class LocalWriter {
     return run;
   }
 
+  @Nullable Writer lastWriter() {
+    return writer;
+  }
+
   /// Returns why no value can be written now, or `Refusal.NONE` if writing is possible. Deletions
   /// need no dot, so they are always possible.
   Refusal refusal() {

@@ -1,6 +1,7 @@
 package dev.dcore.kernel.leaderless;
 
 import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.crdt.Writer;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.leaderless.Questions.Answer;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Executes the application's reads and updates of replicated objects, locally or through
 /// [Quorums]. An update that is refused before it is applied has had no effect. Once it is applied,
@@ -103,7 +105,11 @@ record Operations(
                   failWithoutEffect.accept(
                       "timed out while an earlier update was waiting for replicas");
                 } else {
-                  apply(update, keys, answer, done -> fetched.spread(done, failAsIndeterminate));
+                  apply(
+                      update,
+                      keys,
+                      answer,
+                      done -> fetched.spread(writerOf(update), done, failAsIndeterminate));
                 }
               });
         },
@@ -111,6 +117,11 @@ record Operations(
           failWithoutEffect.accept(reason);
           turn.pass();
         });
+  }
+
+  /// Returns the writer of an update that has just been applied, or null if it needed none.
+  private @Nullable Writer writerOf(Update update) {
+    return update.changes().stream().allMatch(Change::removes) ? null : localWriter.lastWriter();
   }
 
   /// Validates the update and applies it locally. Answers once it has been replicated and saved.

@@ -248,6 +248,7 @@ final class Parts {
       case Message.Enrol enrol -> enrolment.onEnrol(from, enrol);
       case Message.Survey _ -> {
         storage.touch();
+        quorums.onCollecting(request.epochMin(), senderVector);
         yield new Message.Surveyed(host.wallMillis(), localWriter.runId());
       }
       case Message.Copy copy -> transfer.onCopy(senderVector, copy);

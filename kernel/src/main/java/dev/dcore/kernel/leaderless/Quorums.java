@@ -5,6 +5,7 @@ import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.crdt.VersionVector;
+import dev.dcore.kernel.crdt.Writer;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.leaderless.Census.Shortage;
 import dev.dcore.kernel.leaderless.Message.CountedMember;
@@ -236,6 +237,23 @@ final class Quorums {
     phases.stream().filter(phase -> !phase.isSpread).toList().forEach(Phase::fail);
   }
 
+  /// Called when this member takes part in a [Retirement] of the writers before this epoch. That
+  /// retirement collects their updates from this replica, including those that are still in flight.
+  ///
+  /// @param theirs the version vector of the member that retires them
+  void onCollecting(long epoch, VersionVector theirs) {
+    for (Phase phase : List.copyOf(phases)) {
+      Writer writer = phase.uncollected;
+      if (writer != null
+          && writer.epoch() < epoch
+          && !theirs.retired(writer)
+          && phase.isPending()) {
+        phase.uncollected = null;
+        phase.check();
+      }
+    }
+  }
+
   /// Rechecks the waiting phases after a membership change, and sends their requests to any new
   /// members.
   void onPeersChanged() {
@@ -293,6 +311,9 @@ final class Quorums {
     /// Whether a respondent that counts has completed its first copy of the data.
     private boolean hasSource;
 
+    /// The writer of the update that this phase spreads, until a retirement promises to collect it.
+    private @Nullable Writer uncollected;
+
     private boolean outdated;
 
     private Phase(
@@ -311,8 +332,12 @@ final class Quorums {
     }
 
     /// Sends this replica's rows until a quorum has saved them.
-    void spread(Runnable done, Consumer<String> onFailure) {
-      writeBack(done, onFailure).begin();
+    ///
+    /// @param writer the writer of the update, or null if it only removes values
+    void spread(@Nullable Writer writer, Runnable done, Consumer<String> onFailure) {
+      Phase writeBack = writeBack(done, onFailure);
+      writeBack.uncollected = writer;
+      writeBack.begin();
     }
 
     /// Read repair: like [#spread] for a single key, but skips the members that are already up to
@@ -402,9 +427,16 @@ final class Quorums {
       census = census.join(census());
       if (shortage() != null) {
         restartIfOutdated();
-      } else if (end()) {
+      } else if (!mayBeDiscarded() && end()) {
         then.accept(this);
       }
+    }
+
+    /// Returns whether a retirement that does not wait for this member has closed the update's
+    /// writer. A respondent may then have received the update too late to keep it.
+    private boolean mayBeDiscarded() {
+      return uncollected != null
+          && (uncollected.epoch() < replica.epochMin() || replica.seen().retired(uncollected));
     }
 
     private void restartIfOutdated() {
@@ -418,7 +450,9 @@ final class Quorums {
 
     private void restart() {
       if (end()) {
-        new Phase(keys, level, deadlineNanos, isSpread, then, failed).begin();
+        Phase again = new Phase(keys, level, deadlineNanos, isSpread, then, failed);
+        again.uncollected = uncollected;
+        again.begin();
       }
     }
 

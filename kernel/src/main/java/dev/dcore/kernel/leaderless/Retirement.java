@@ -139,6 +139,7 @@ final class Retirement {
       epoch = Math.max(0, wallMillisMin) - ageMillis;
       if (isWorthRetiring(epoch)) {
         replica.closeWritersBefore(epoch);
+        quorums.onCollecting(epoch, replica.seen());
         survey(() -> collect(0));
       } else {
         end();

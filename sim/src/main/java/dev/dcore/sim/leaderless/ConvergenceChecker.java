@@ -137,7 +137,7 @@ final class ConvergenceChecker {
                 }))) {
       return false;
     }
-    cluster.discards.rejectUnreported();
+    cluster.discards.rejectUnexcused(cluster.majoritiesAreIntact());
     cluster.resets.settle(states.values().iterator().next().getOrDefault(Data.QUOTA, List.of()));
     states.forEach(
         (member, state) -> {

@@ -1,5 +1,8 @@
 package dev.dcore.sim.leaderless;
 
+import dev.dcore.kernel.cluster.Temporary;
+import dev.dcore.kernel.cluster.swim.Swim;
+import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.leaderless.Leaderless;
 import dev.dcore.kernel.leaderless.LeaderlessConfig;
 import dev.dcore.kernel.leaderless.LeaderlessTrace;
@@ -7,6 +10,7 @@ import dev.dcore.kernel.leaderless.Status;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.TraceText;
 import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.kernel.runtime.NodeConfig;
 import dev.dcore.sim.crdt.Anomaly;
 import dev.dcore.sim.crdt.ReplicaHistory;
 import dev.dcore.sim.leaderless.Data.Row;
@@ -27,6 +31,9 @@ import java.util.Set;
 /// stops on a healthy disk, drops messages or concurrent values (siblings), or discards updates
 /// without having been exposed.
 ///
+/// If the configuration names voters, the spare machines are temporary members from the start. Only
+/// the initial members then *count* in a majority.
+///
 /// Terms:
 ///
 /// - The *roster* is the replicated list of replicas. A *forgotten* member was removed from it.
@@ -40,6 +47,9 @@ final class CrdtCluster implements Observer {
   private static final int SPARES = 2;
 
   private static final long RESTART_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /// The shortest grace period, so that some runs last long enough for a write-off.
+  private static final Duration GRACE = Duration.ofSeconds(1);
 
   final Simulation simulation;
   final LeaderlessConfig config;
@@ -64,6 +74,14 @@ final class CrdtCluster implements Observer {
   /// not count as a change of the roster.
   private final Set<String> departed = new LinkedHashSet<>();
 
+  /// The members that have ever handed over.
+  private final Set<String> handedOver = new LinkedHashSet<>();
+
+  private final Set<Replica> lostDisks = new LinkedHashSet<>();
+
+  /// The members that the operator has asked to forget.
+  private final Set<String> dismissed = new LinkedHashSet<>();
+
   private boolean lineageFounderLost;
   private boolean memberAdded;
   private int reportedAnomalies;
@@ -79,6 +97,11 @@ final class CrdtCluster implements Observer {
       Replica replica = new Replica(process, machines, history, expiries);
       replica.member = replicas.size() < founders;
       replicas.add(replica);
+      if (!counts(replica)) {
+        markAsTemporary(process);
+        replica.member = true;
+        memberAdded = true;
+      }
     }
     List.of(
             "writers_retired",
@@ -87,6 +110,36 @@ final class CrdtCluster implements Observer {
             "replica_departed",
             "replica_caught_up")
         .forEach(event -> eventCounts.put(event, 0));
+  }
+
+  private static void markAsTemporary(SimProcess process) {
+    NodeConfig old = process.config();
+    Swim.Settings it = old.settings();
+    var tags = Temporary.mark(it.metadata(), GRACE);
+    process.configure(
+        new NodeConfig(
+            old.cluster(),
+            old.swim(),
+            new Swim.Settings(it.name(), it.address(), tags, it.seeds(), false, it.protocol())));
+  }
+
+  boolean hasTemporaries() {
+    return config.voters() > 0;
+  }
+
+  boolean counts(Replica replica) {
+    return !hasTemporaries() || replica.process.index() < founders;
+  }
+
+  /// Returns whether every majority has a member that was never exposed and never lost its disk.
+  /// Nothing that a majority acknowledged may then be discarded, whoever wrote it.
+  boolean majoritiesAreIntact() {
+    long harmed =
+        replicas.stream()
+            .filter(it -> counts(it) && (exposure.wasEverExposed(it) || lostDisks.contains(it)))
+            .count();
+    return (hasTemporaries() || rosterIsFixed())
+        && harmed < Consistency.MAJORITY.required(founders);
   }
 
   List<Replica> all() {
@@ -167,6 +220,7 @@ final class CrdtCluster implements Observer {
   /// @param mark a logical timestamp from [CrdtSafetyChecker#mark], or 0 if all data is lost
   void onDiskLost(Replica replica, int mark) {
     lineageFounderLost |= lineageFounders.contains(replica);
+    lostDisks.add(replica);
     exposure.onLost(replica);
     departed.remove(replica.name());
     discards.onDiskLost(replica);
@@ -177,6 +231,10 @@ final class CrdtCluster implements Observer {
   /// Records that the replica was restored from a backup taken at the logical time `mark`.
   void onRestored(Replica replica, int mark) {
     exposure.onRestored(replica, mark);
+  }
+
+  void onForgetting(Replica replica) {
+    dismissed.add(replica.name());
   }
 
   private void onExposed(Replica member) {
@@ -229,16 +287,16 @@ final class CrdtCluster implements Observer {
       case LeaderlessTrace.ReplicaDeparted(String member) -> {
         count("replica_departed");
         departed.add(member);
+        handedOver.add(member);
         if (!rosterIsFixed()) {
           safety.endWriteAllSession();
         }
       }
+      case LeaderlessTrace.ReplicaWrittenOff _ -> safety.endWriteAllSession();
       case LeaderlessTrace.ReplicaCaughtUp _ -> count("replica_caught_up");
       case LeaderlessTrace.ReplicaForgotten(String member) -> {
         count("replica_forgotten");
-        exposure.onForgotten(replicaNamed(member));
-        departed.remove(member);
-        onRosterChanged();
+        onForgotten(replicaNamed(member));
       }
       case LeaderlessTrace.WritersRetired _ -> {
         count("writers_retired");
@@ -269,8 +327,23 @@ final class CrdtCluster implements Observer {
     }
   }
 
+  /// Without a command, a member may be forgotten only after a hand-over, or if its directory has
+  /// moved to another member.
+  private void onForgotten(Replica member) {
+    if (member.member
+        && !dismissed.contains(member.name())
+        && !handedOver.contains(member.name())) {
+      violate(member.name() + " is forgotten without a command or a hand-over");
+    }
+    exposure.onForgotten(member);
+    departed.remove(member.name());
+    onRosterChanged();
+  }
+
   private void onRosterChanged() {
-    if (!rosterIsFixed()) {
+    if (hasTemporaries()) {
+      safety.endWriteAllSession();
+    } else if (!rosterIsFixed()) {
       safety.endQuorumSessions();
     }
   }

@@ -320,6 +320,7 @@ final class CrdtNemesis implements Nemesis {
 
   private void forget(Replica removed, Replica via) {
     if (via.process.running()) {
+      cluster.onForgetting(removed);
       via.ask(new Questions.Forget(removed.name()), _ -> {});
     }
   }
@@ -373,7 +374,8 @@ final class CrdtNemesis implements Nemesis {
     if (cluster.members().size() == cluster.founders()) {
       spare().ifPresent(this::join);
     }
-    if (cluster.members().size() == cluster.founders()) {
+    if (cluster.members().size() == cluster.founders()
+        || (cluster.hasTemporaries() && cluster.counts(victim))) {
       return;
     }
     SimProcess process = victim.process;

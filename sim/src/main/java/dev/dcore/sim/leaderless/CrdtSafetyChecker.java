@@ -10,16 +10,18 @@ import dev.dcore.sim.crdt.Session;
 import dev.dcore.sim.crdt.Update;
 import dev.dcore.sim.leaderless.Data.Row;
 import java.util.ArrayList;
-import java.util.BitSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Tells the history checker of [CrdtScenario] which updates must survive, and which reads must see
 /// them.
 ///
 /// *Durability.* An update that `n` replicas acknowledged must survive. This *obligation* is
 /// released only after `n` replicas have lost their data, including the replica that made the
-/// update.
+/// update. For a majority, only the replicas that count are among these `n`.
 ///
 /// *Visibility.* Calls whose quorums intersect are recorded in one *session*, as if one client had
 /// made them. They must therefore satisfy session guarantees such as read-your-writes. There are
@@ -33,25 +35,32 @@ final class CrdtSafetyChecker {
   private static final class Obligation {
     final Replica origin;
     final int copiesMin;
+    final Predicate<Replica> holders;
     final List<Update<Long>> updates;
 
-    /// The indexes of the replicas that have lost their data since the call.
-    final BitSet lost = new BitSet();
+    /// The replicas that have lost their data since the call.
+    final Set<Replica> lost = new LinkedHashSet<>();
 
     int copies;
 
     /// The value of [#answerCount] when the call was acknowledged, or `MAX_VALUE` until then.
     int acknowledgedAt = Integer.MAX_VALUE;
 
-    Obligation(Replica origin, int copiesMin, int copies, List<Update<Long>> updates) {
+    Obligation(
+        Replica origin,
+        int copiesMin,
+        int copies,
+        Predicate<Replica> holders,
+        List<Update<Long>> updates) {
       this.origin = origin;
+      this.holders = holders;
       this.copiesMin = copiesMin;
       this.copies = copies;
       this.updates = updates;
     }
 
     boolean isReleased() {
-      return lost.get(origin.process.index()) && lost.cardinality() >= copies;
+      return lost.contains(origin) && lost.stream().filter(holders).count() >= copies;
     }
   }
 
@@ -104,9 +113,15 @@ final class CrdtSafetyChecker {
   ///
   /// @param copiesMin the smallest possible quorum size, which applies if rosters are incomplete
   /// @param copies the quorum size if every roster lists all members
-  Consumer<Answer<?>> begin(Replica origin, int copiesMin, int copies, List<Update<Long>> updates) {
+  /// @param holders which replicas can make up the quorum
+  Consumer<Answer<?>> begin(
+      Replica origin,
+      int copiesMin,
+      int copies,
+      Predicate<Replica> holders,
+      List<Update<Long>> updates) {
     Obligation obligation =
-        new Obligation(origin, copiesMin, quorumsOverlap ? copies : copiesMin, updates);
+        new Obligation(origin, copiesMin, quorumsOverlap ? copies : copiesMin, holders, updates);
     inFlight.add(obligation);
     return answer -> {
       answerCount++;
@@ -144,10 +159,10 @@ final class CrdtSafetyChecker {
   void onDataLost(Replica replica, int mark) {
     replica.onDataLost();
     endQuorumSessions();
-    inFlight.forEach(obligation -> obligation.lost.set(replica.process.index()));
+    inFlight.forEach(obligation -> obligation.lost.add(replica));
     for (Obligation obligation : mustSurvive) {
       if (obligation.acknowledgedAt > mark) {
-        obligation.lost.set(replica.process.index());
+        obligation.lost.add(replica);
       }
       if (obligation.isReleased()) {
         obligation.updates.forEach(Update::indeterminate);

@@ -70,16 +70,17 @@ public final class CrdtScenario {
   /// run.
   private LeaderlessConfig config() {
     Choices choices = simulation.choices("world").of("replicas");
+    boolean withTemporaries = choices.choice("has-temporaries").chance(0.2);
     return new LeaderlessConfig(
         // "expects-none" means that a replica expects no peers: with a minimum replica count of 1,
         // quorum sizes depend only on the replicas that have registered.
-        choices.choice("expects-none").chance(0.3) ? 1 : settings.nodes,
+        choices.choice("expects-none").chance(0.3) && !withTemporaries ? 1 : settings.nodes,
         LeaderlessConfig.DEFAULT.bytesMax(),
         Duration.ofMillis(choices.choice("repairs-often").chance(0.3) ? 300 : 1_000),
         Duration.ofSeconds(1),
         Duration.ofMillis(choices.choice("writer-age").between(0, 4_000)),
         choices.choice("forgets-soon").chance(0.5) ? Duration.ofSeconds(2) : Duration.ofDays(1),
-        0);
+        withTemporaries ? settings.nodes : 0);
   }
 
   private FaultPlan plan() {

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /// Makes random calls on any replica and at every consistency level, and records each in the
@@ -279,7 +280,7 @@ final class CrdtWorkload {
   void add(Replica replica, ObjectId counter, Consistency level) {
     int addition = additions.merge(counter, 1, Integer::sum) - 1;
     Update<Long> update = session(replica, level).add(new Row(counter, ""), (long) addition);
-    cluster.discards.onWriting(replica, new Row(counter, ""), addition);
+    cluster.discards.onWriting(replica, new Row(counter, ""), addition, update);
     if (counter.equals(Data.QUOTA.object())) {
       cluster.resets.onAdding(replica, addition);
     }
@@ -310,7 +311,7 @@ final class CrdtWorkload {
   /// Allocates the next unique value, and records its write in the history.
   private Update<Long> write(Session<Row, Long> session, Replica replica, Row key) {
     Update<Long> update = session.write(key, ++lastValue);
-    cluster.discards.onWriting(replica, key, lastValue);
+    cluster.discards.onWriting(replica, key, lastValue, update);
     return update;
   }
 
@@ -370,14 +371,19 @@ final class CrdtWorkload {
       return;
     }
     int copiesMin = level.required(cluster.config.replicasMin());
-    var outcome =
-        safety.begin(replica, copiesMin, level.required(cluster.members().size()), updates);
+    boolean isMajority = level.equals(Consistency.MAJORITY);
+    Predicate<Replica> holders = each -> !isMajority || cluster.counts(each);
+    int copies = level.required((int) cluster.members().stream().filter(holders).count());
+    var outcome = safety.begin(replica, copiesMin, copies, holders, updates);
     replica.process.ask(
         new Questions.Update(
             object, changes, level, TIMEOUT_NANOS, Questions.Update.ANYONE, ttlMillis),
         answer -> {
           outcome.accept(answer);
           if (answer.ok()) {
+            if (isMajority) {
+              cluster.discards.onAcknowledgedByMajority(updates);
+            }
             onAcknowledged.accept(replica);
             onAcknowledged = _ -> {};
             onSuccess.run();

@@ -13,7 +13,8 @@ import java.util.List;
 /// member's updates. A member is *exposed* if the others do not wait for its updates, for example
 /// because they have removed it from the list of replicas (see [Exposure]). Losing a disk does not
 /// in itself make a member exposed. If an exposed member's entry is retired, its unreplicated
-/// writes may be discarded. All other writes must survive.
+/// writes may be discarded. All other writes must survive. So must a write that a majority has
+/// acknowledged, unless that whole majority may have been exposed or have lost its disks.
 ///
 /// A discard must never be silent. This class therefore adds only a provisional discard operation
 /// to the history. It withdraws the operation at the end of the run, unless the write's author has
@@ -32,6 +33,7 @@ final class Discards {
     final Replica author;
     final Row row;
     final long value;
+    final Update<Long> update;
     final List<Update<Long>> discards = new ArrayList<>();
 
     /// Whether the author has been exposed or has lost its disk since the replicas last converged.
@@ -44,8 +46,10 @@ final class Discards {
     boolean authorLostDisk;
 
     boolean reported;
+    boolean onMajority;
 
-    Write(Replica author, Row row, long value) {
+    Write(Replica author, Row row, long value, Update<Long> update) {
+      this.update = update;
       this.author = author;
       this.row = row;
       this.value = value;
@@ -63,14 +67,18 @@ final class Discards {
     this.exposure = exposure;
   }
 
-  void onWriting(Replica author, Row row, long value) {
-    Write write = new Write(author, row, value);
+  void onWriting(Replica author, Row row, long value, Update<Long> update) {
+    Write write = new Write(author, row, value, update);
     writes.add(write);
     write.atRisk = exposure.isExposed(author);
     write.reported = exposure.hasReportedRemoval(author);
     if (anyRetired && write.atRisk) {
       allowDiscard(write);
     }
+  }
+
+  void onAcknowledgedByMajority(List<Update<Long>> updates) {
+    writes.forEach(each -> each.onMajority |= updates.contains(each.update));
   }
 
   void onExposed(Replica member) {
@@ -118,10 +126,12 @@ final class Discards {
     retiredOnBothSides = false;
   }
 
-  /// Withdraws the provisional discards that no member has reported.
-  void rejectUnreported() {
+  /// Withdraws the provisional discards that no member has reported, or that no exception covers.
+  ///
+  /// @param majoritiesAreIntact see [CrdtCluster#majoritiesAreIntact]
+  void rejectUnexcused(boolean majoritiesAreIntact) {
     writes.stream()
-        .filter(each -> !each.reported)
+        .filter(each -> !each.reported || (each.onMajority && majoritiesAreIntact))
         .forEach(each -> each.discards.forEach(Update::rejected));
     writes.clear();
   }

@@ -21,6 +21,7 @@ import dev.dcore.kernel.leaderless.LeaderlessConfig;
 import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.sim.runtime.SimProcess;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -189,6 +190,52 @@ class WhoCountsTest {
     trio.cluster.runFor(WRITE_OFF);
 
     assertTrue(trio.ask(trio.n1, new Questions.Identify("n4")).isEmpty());
+  }
+
+  @Test
+  void anUpdateIsNotAcknowledgedIfItsWriterWasRetiredOnTheWay() {
+    Trio trio = enrolled(THREE_VOTERS, "---T");
+    SimProcess n4 = trio.cluster.nodes().getLast();
+    List<Refusal> answers = new ArrayList<>();
+    n4.disk().hang();
+    n4.ask(
+        new Questions.Update(
+            MAP, List.of(put("k", "v")), MAJORITY, Duration.ofSeconds(100).toNanos()),
+        answer -> answers.add(answer.refusal()));
+    trio.cluster.runFor(Duration.ofMillis(50));
+    cutOff(trio, 3);
+    trio.await("n4 is forgotten", () -> trio.ask(trio.n1, new Questions.Forget("n4")).ok());
+    trio.addWriters();
+    trio.cluster.runFor(Duration.ofSeconds(15));
+
+    n4.disk().answer();
+    trio.heal();
+    trio.await("the update ends", () -> !answers.isEmpty());
+    trio.settle();
+    assertEquals(List.of(), trio.values(trio.n1, "k"));
+    assertEquals(ErrorCode.INDETERMINATE, answers.getFirst().code());
+  }
+
+  @Test
+  void aRetirementThatCollectsAnUpdateInFlightDoesNotFailIt() {
+    Trio trio = enrolled(THREE_VOTERS, "---T");
+    List<Refusal> answers = new ArrayList<>();
+    trio.n1.pause();
+    trio.addWriters();
+    trio.n1.resume();
+    trio.cluster.runFor(Duration.ofMillis(100));
+    for (int i = 0; i < 2_000; i++) {
+      for (SimProcess node : List.of(trio.n1, trio.cluster.nodes().getLast())) {
+        node.ask(
+            new Questions.Update(MAP, List.of(put("k", "v")), MAJORITY, Trio.TIMEOUT_NANOS),
+            answer -> answers.add(answer.refusal()));
+      }
+      trio.cluster.runFor(Duration.ofMillis(2));
+    }
+    trio.await("all are answered", () -> answers.size() == 4_000);
+
+    assertTrue(trio.status(trio.n1).writers() <= 4, "no writer was retired");
+    assertEquals(List.of(Refusal.NONE), answers.stream().distinct().toList());
   }
 
   @ParameterizedTest
