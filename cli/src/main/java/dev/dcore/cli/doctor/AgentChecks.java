@@ -10,9 +10,10 @@ import dev.dcore.cli.cluster.CoordinatorStatus;
 import dev.dcore.cli.cluster.Readiness;
 import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.base.TypedSpan;
-import dev.dcore.kernel.cluster.Temporary;
+import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.kernel.consensus.QuorumPolicy;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AdminClient;
@@ -315,7 +316,8 @@ final class AgentChecks {
     reportInjectedFaults(caller);
     checkStableView(caller);
     compareOptions(client);
-    crdts.ask(caller, !members.isEmpty() && members.getFirst().tags().containsKey(Temporary.TAG));
+    crdts.ask(
+        caller, members.isEmpty() ? Mark.NONE : Mark.of(Metadata.of(members.getFirst().tags())));
     alerts.ask(check, agentLabel, client);
     if (replicated || startedByHand) {
       checkReplica(check, agentLabel, caller);

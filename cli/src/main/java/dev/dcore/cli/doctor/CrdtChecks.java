@@ -1,6 +1,7 @@
 package dev.dcore.cli.doctor;
 
 import dev.dcore.cli.command.Output;
+import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.node.crdt.CrdtApi;
 import dev.dcore.node.crdt.CrdtApi.ReplicaInfo;
 import dev.dcore.node.crdt.CrdtApi.ReplicaStatus;
@@ -19,12 +20,12 @@ final class CrdtChecks {
   private static final String CHECK = "crdt";
 
   private final List<ReplicaStatus> replicas = new ArrayList<>();
-  private int lastingAgents;
+  private final List<Mark> marks = new ArrayList<>();
 
-  void ask(Caller agent, boolean temporary) {
+  void ask(Caller agent, Mark mark) {
     try {
       replicas.add(Output.shown(agent.call(CrdtApi.STATUS)));
-      lastingAgents += temporary ? 0 : 1;
+      marks.add(mark);
     } catch (IOException _) {
       // Skip this agent. Either it runs release 0.2, which has no CRDTs, or its replica has
       // stopped, which [AlertChecks] reports.
@@ -32,7 +33,7 @@ final class CrdtChecks {
   }
 
   List<Finding> findings() {
-    return findings(replicas, lastingAgents);
+    return findings(replicas, marks);
   }
 
   /// Whether the findings report a member that no agent can reach.
@@ -40,7 +41,7 @@ final class CrdtChecks {
     return replicas.stream().anyMatch(ReplicaStatus::active) && !unreachable(replicas).isEmpty();
   }
 
-  static List<Finding> findings(List<ReplicaStatus> replicas, int lastingAgents) {
+  static List<Finding> findings(List<ReplicaStatus> replicas, List<Mark> marks) {
     if (replicas.stream().noneMatch(ReplicaStatus::active)) {
       return List.of();
     }
@@ -53,19 +54,21 @@ final class CrdtChecks {
                       + "write-off %s` if it is permanently lost")
                   .formatted(member, Output.quoted(member))));
     }
-    found.addAll(checkMinimum(replicas, lastingAgents));
+    found.addAll(checkMinimum(replicas, marks));
     return found;
   }
 
   /// Checks that `--crdt-replicas` is at most the number of members, and at least the number of
-  /// lasting agents. Members also include nodes embedded in programs. Those may be short-lived, so
-  /// they do not count towards the lower bound.
-  private static List<Finding> checkMinimum(List<ReplicaStatus> replicas, int lastingAgents) {
+  /// agents that count. Members also include nodes embedded in programs. Those may be short-lived,
+  /// so they do not count towards the lower bound.
+  private static List<Finding> checkMinimum(List<ReplicaStatus> replicas, List<Mark> marks) {
     Set<String> members = new TreeSet<>();
     replicas.forEach(each -> each.replicas().forEach(replica -> members.add(replica.member())));
     replicas.forEach(each -> members.add(each.agent()));
     for (ReplicaStatus each : replicas) {
       Integer minimum = each.minimum();
+      Mark weakest = Mark.weakestCounted(marks, minimum == null ? 1 : minimum);
+      long counting = marks.stream().filter(it -> it.mayVote() && it.isAtLeast(weakest)).count();
       if (minimum != null && minimum > members.size()) {
         return List.of(
             Finding.note(
@@ -75,15 +78,14 @@ final class CrdtChecks {
                         + "cleaned up: start the missing agents, or restart the agents with a "
                         + "lower number")
                     .formatted(each.agent(), minimum, Output.count(members.size(), "replica"))));
-      } else if (minimum != null && minimum < lastingAgents) {
+      } else if (minimum != null && minimum < counting) {
         return List.of(
             Finding.note(
                 CHECK,
-                ("%s has --crdt-replicas %d, but %d agents hold replicas. If its "
+                ("%s has --crdt-replicas %d, but %d agents count in a majority. If its "
                         + "directory is emptied or restored, it can mistake a minority for a "
-                        + "majority: restart it with --crdt-replicas set to the number of "
-                        + "permanent members")
-                    .formatted(each.agent(), minimum, lastingAgents)));
+                        + "majority: restart it with --crdt-replicas set to that number")
+                    .formatted(each.agent(), minimum, counting)));
       }
     }
     return List.of();

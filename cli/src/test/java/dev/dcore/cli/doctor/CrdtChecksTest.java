@@ -3,9 +3,11 @@ package dev.dcore.cli.doctor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.node.crdt.CrdtApi.ReplicaInfo;
 import dev.dcore.node.crdt.CrdtApi.ReplicaStatus;
 import dev.dcore.node.diagnostics.Finding;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +39,16 @@ class CrdtChecksTest {
     assertTrue(withMinimum(3).getLast().sentence().contains("3, but the cluster has 2 replicas"));
   }
 
+  @Test
+  void theMinimumNeedNotCoverAgentsThatDoNotCount() {
+    var first = new ReplicaStatus("n1", true, 1, 1, 200, "a", 2, List.of(), 1);
+    List<ReplicaStatus> both = List.of(first, replica("n2", "a"));
+
+    assertEquals(1, CrdtChecks.findings(both, List.of(Mark.LASTING, Mark.NONE)).size());
+    assertEquals(1, CrdtChecks.findings(both, List.of(Mark.NONE, Mark.WITHOUT_REPLICA)).size());
+    assertEquals(2, CrdtChecks.findings(both, List.of(Mark.LASTING, Mark.LASTING)).size());
+  }
+
   private static List<Finding> withMinimum(int minimum) {
     var first = new ReplicaStatus("n1", true, 1, 1, 200, "a", 2, List.of(), minimum);
     return findings(List.of(first, replica("n2", "a")));
@@ -54,6 +66,6 @@ class CrdtChecksTest {
   }
 
   private static List<Finding> findings(List<ReplicaStatus> replicas) {
-    return CrdtChecks.findings(replicas, replicas.size());
+    return CrdtChecks.findings(replicas, Collections.nCopies(replicas.size(), Mark.NONE));
   }
 }

@@ -217,7 +217,7 @@ final class Quorums {
             level,
             shortage.required(),
             shortage.configured(),
-            shortage.countingOnly() ? " on lasting members" : "",
+            shortage.countingOnly() ? " that count" : "",
             shortage.found(),
             outcome,
             hint());

@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.kernel.crdt.Dot;
 import dev.dcore.kernel.crdt.VersionVector;
 import dev.dcore.kernel.crdt.Writer;
+import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.kernel.wire.Golden;
 import java.util.List;
@@ -47,6 +49,22 @@ class LeaderlessBytesTest {
     var envelope = new Message.Envelope(SEEN, 2, 3, delta, true, true);
     Golden.check("crdt-abridged", Messages.ENVELOPE.encode(envelope));
     assertEquals(envelope, Messages.ENVELOPE.decode(Golden.read("crdt-abridged")));
+  }
+
+  @Test
+  void theMarksOfMembersArePinned() throws Exception {
+    NodeId id = new NodeId(1, 2);
+    var rows =
+        new Message.Rows(
+            List.of(), List.of(new Message.CountedMember("n1", Roster.code(Mark.NONE))));
+    Golden.check(
+        "crdt-marks",
+        Bytes.joined(
+            Roster.marking(id, Mark.LASTING),
+            Roster.marking(id, Mark.WITHOUT_REPLICA),
+            Roster.marking(id, Mark.TEMPORARY),
+            Roster.writeOff(id),
+            LeaderlessSamples.encode(rows)));
   }
 
   @Test

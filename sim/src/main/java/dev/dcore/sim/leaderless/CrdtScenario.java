@@ -70,7 +70,7 @@ public final class CrdtScenario {
   /// run.
   private LeaderlessConfig config() {
     Choices choices = simulation.choices("world").of("replicas");
-    boolean withTemporaries = choices.choice("has-temporaries").chance(0.2);
+    boolean withTemporaries = choices.choice("adds-light-members").chance(0.2);
     return new LeaderlessConfig(
         // "expects-none" means that a replica expects no peers: with a minimum replica count of 1,
         // quorum sizes depend only on the replicas that have registered.

@@ -49,7 +49,7 @@ class WhoCountsTest {
     trio.stop(trio.n3);
 
     assertEquals(
-        "consistency majority needs 2 of 3 replicas on lasting members, but only 0 can be reached"
+        "consistency majority needs 2 of 3 replicas that count, but only 0 can be reached"
             + " (`dcore write-off` stops counting a member that is permanently lost);"
             + " nothing was written",
         write(trio, 3, MAJORITY).sentence());
@@ -87,7 +87,7 @@ class WhoCountsTest {
     Trio trio = enrolled(THREE_VOTERS, "LLL----");
     restartWithoutMemberLists(trio, 3);
 
-    assertTrue(write(trio, 3, MAJORITY).sentence().contains("2 of 3 replicas on lasting members"));
+    assertTrue(write(trio, 3, MAJORITY).sentence().contains("2 of 3 replicas that count"));
   }
 
   @Test
@@ -102,7 +102,7 @@ class WhoCountsTest {
     trio.await("n3 is forgotten", () -> trio.status(trio.n1).writers() < 20);
     restartWithoutMemberLists(trio, 3);
 
-    assertTrue(write(trio, 3, MAJORITY).sentence().contains("2 of 3 replicas on lasting members"));
+    assertTrue(write(trio, 3, MAJORITY).sentence().contains("2 of 3 replicas that count"));
   }
 
   @Test

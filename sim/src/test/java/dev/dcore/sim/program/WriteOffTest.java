@@ -116,6 +116,21 @@ class WriteOffTest {
     assertEquals(ErrorCode.NOT_FOUND, refusal(a, "web"));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void temporaryMembersAreAMajorityAloneOnlyIfNoStoreIsExpected(boolean gossip) throws Exception {
+    Node a = up(stored(member("a"), gossip).expect(2).temporary());
+    up(stored(member("b", a), gossip).expect(2).temporary());
+    await(() -> states(a, "b").contains(MemberState.ALIVE));
+    Callable<Long> visit = () -> a.crdts().counter("visits").add(1, Consistency.MAJORITY);
+
+    if (gossip) {
+      assertEquals(1, visit.call());
+    } else {
+      assertEquals(ErrorCode.UNAVAILABLE, ErrorCode.of(assertThrows(Exception.class, visit::call)));
+    }
+  }
+
   @Test
   void aLastingMemberKeepsItsPlaceUntilTheCommandHoweverLate() throws Exception {
     Node a = up(member("a").expect(1));

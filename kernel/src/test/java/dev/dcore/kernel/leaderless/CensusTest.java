@@ -1,0 +1,58 @@
+package dev.dcore.kernel.leaderless;
+
+import static dev.dcore.kernel.crdt.Consistency.MAJORITY;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import dev.dcore.kernel.cluster.marks.Mark;
+import dev.dcore.kernel.leaderless.Message.CountedMember;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class CensusTest {
+  private static final LeaderlessConfig THREE_VOTERS =
+      LeaderlessConfig.DEFAULT.withReplicasMin(3).withVoters(3);
+
+  @Test
+  void aMajorityOfAllMeetsTheMajoritiesOfOlderReleases() {
+    Census census = census(THREE_VOTERS, "s1", "s2", "s3", "t1", "t2", "t3", "t4");
+
+    assertNull(census.shortage(MAJORITY, List.of("s1", "s2"), 7, false));
+    assertNotNull(census.shortage(MAJORITY, List.of("s1", "s2", "t1"), 7, true));
+    assertNotNull(census.shortage(MAJORITY, List.of("s1", "t1", "t2", "t3"), 7, true));
+    assertNull(census.shortage(MAJORITY, List.of("s1", "s2", "t1", "t2"), 7, true));
+  }
+
+  @Test
+  void aRespondentTellsWhichOfItsMembersCount() {
+    Census census =
+        census(LeaderlessConfig.DEFAULT, "t1", "t2")
+            .with(List.of(new CountedMember("s1", Roster.code(Mark.NONE))))
+            .with(List.of(new CountedMember("t3", Roster.code(Mark.TEMPORARY))));
+
+    assertNotNull(census.shortage(MAJORITY, List.of("t1", "t2", "t3"), 0, false));
+    assertNull(census.shortage(MAJORITY, List.of("s1"), 0, false));
+  }
+
+  @Test
+  void theMinimumAppliesUntilAMajorityOfItIsKnown() {
+    LeaderlessConfig seven = THREE_VOTERS.withReplicasMin(7);
+
+    assertEquals(7, census(seven, "s1", "s2", "s3", "s4").countingMin());
+    assertEquals(7, census(seven, "s1", "s2", "t1").countingMin());
+    assertEquals(3, census(seven, "s1", "s2", "s3", "t1").countingMin());
+    assertEquals(1, census(seven.withVoters(0), "s1", "t1", "t2", "t3").countingMin());
+  }
+
+  /// The names of temporary members begin with `t`.
+  private static Census census(LeaderlessConfig config, String... names) {
+    Map<String, Mark> marks = new TreeMap<>();
+    for (String name : names) {
+      marks.put(name, name.startsWith("t") ? Mark.TEMPORARY : Mark.NONE);
+    }
+    return new Census(config, marks.keySet(), marks);
+  }
+}
