@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.properties.Misconfigured;
 import dev.dcore.node.properties.StartProperties;
 import io.vertx.core.Future;
@@ -71,6 +74,32 @@ class DiscoveryTest {
       assertEquals("v", second.sharedData().getAsyncMap("m").await().get("k").await());
     } finally {
       second.close().await();
+    }
+  }
+
+  @Test
+  void aPropertyMakesTheMemberLasting() throws Exception {
+    NodeBuilder builder = Node.builder().name("seed").bind("127.0.0.1:0").expect(1);
+    try (Node seed = builder.dataDirectory(directory.resolve("seed")).start()) {
+      Vertx vertx =
+          buildClustered(
+                  "dcore.lasting=true",
+                  "dcore.name=app",
+                  "dcore.expect=1",
+                  "dcore.seeds=" + seed.address(),
+                  "dcore.bind=127.0.0.1:0",
+                  "dcore.data-directory=" + directory.resolve("data"))
+              .await();
+      try {
+        assertEquals(
+            List.of("app"),
+            seed.members().stream()
+                .filter(member -> member.metadata().value("dcore.lasting").equals("true"))
+                .map(Member::name)
+                .toList());
+      } finally {
+        vertx.close().await();
+      }
     }
   }
 
