@@ -8,8 +8,14 @@ metadata:
 spec:
   replicas: 3
   serviceName: dcore-peers
-  # No agent is ready without a majority, so all start at once. Updates still go one by one.
+  # No agent is ready without a majority, so all start at once.
   podManagementPolicy: Parallel
+  # With Parallel, a rolling update would stop a second agent while one is down. To apply a change,
+  # evict the pods: see docs/operation/install.md#upgrade-or-change-the-agents.
+  updateStrategy:
+    type: OnDelete
+    # Clears the default that an existing StatefulSet has, which OnDelete does not allow.
+    rollingUpdate: null
   minReadySeconds: 10
   selector:
     matchLabels:
@@ -68,6 +74,8 @@ spec:
             - {name: DCORE_ETCD, value: "0.0.0.0:2379"}
             - {name: DCORE_JOIN_DNS, value: "dcore-peers:7000"}
             - {name: DCORE_EXPECT, value: "3"}
+            # Each pod keeps its volume.
+            - {name: DCORE_LASTING, value: "true"}
             - {name: DCORE_AUTHORITY_DIR, value: /authority}
             - name: DCORE_CERTIFICATE_HOST
               value: |-

@@ -29,6 +29,24 @@ class DeployFilesTest {
     assertFalse(said.contains("agent.conf"), said);
   }
 
+  /// An upgrade replaces the unit but keeps the operator's configuration, which may contradict the
+  /// mark.
+  @Test
+  void theConfigurationsMarkTheAgentsAsLastingButTheUnitDoesNot() throws IOException {
+    assertEquals(1, all("(?m)^(lasting)$", Manifest.DEPLOY.resolve("systemd/agent.conf")).size());
+    assertTrue(Manifest.ofKind("StatefulSet").yaml().contains("DCORE_LASTING, value: \"true\""));
+    assertEquals(List.of(), all("(?i)(lasting)", Manifest.DEPLOY.resolve("systemd/dcore.service")));
+  }
+
+  /// [PodUpgradeIT] shows why, with the real controllers.
+  @Test
+  void onlyAnEvictionWithinTheBudgetUpdatesAPod() throws IOException {
+    String set = Manifest.ofKind("StatefulSet").yaml();
+
+    assertTrue(set.contains("\n  updateStrategy:\n    type: OnDelete\n"), set);
+    assertTrue(Manifest.ofKind("PodDisruptionBudget").yaml().contains("\n  maxUnavailable: 1\n"));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"statefulset.yaml", "backup.yaml", "restore/job.yaml", "../Dockerfile"})
   void theImageHasTheVersionOfTheProject(String file) throws IOException {

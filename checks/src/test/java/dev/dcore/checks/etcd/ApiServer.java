@@ -50,6 +50,7 @@ public final class ApiServer implements AutoCloseable {
 
   private final String token = UUID.randomUUID().toString();
   private final int port;
+  private final Path certificates;
   private final Child process;
   private final HttpClient http;
 
@@ -61,7 +62,7 @@ public final class ApiServer implements AutoCloseable {
     this.process =
         Child.start(
             "kube-apiserver", command(directory, endpoints), directory.resolve("apiserver.out"));
-    Path certificates = directory.resolve("certificates/apiserver.crt");
+    this.certificates = directory.resolve("certificates/apiserver.crt");
     this.http = Child.await("the start", PATIENCE, List.of(process), () -> client(certificates));
     Child.await("readiness", PATIENCE, List.of(process), () -> found("/readyz"));
     Child.await(
@@ -120,6 +121,21 @@ public final class ApiServer implements AutoCloseable {
     } catch (IOException e) {
       throw new TestbedFailed(e.toString(), e);
     }
+  }
+
+  /// Writes the configuration with which `kubectl` and the controllers reach this server.
+  public Path writeKubeconfig(Path file) throws IOException {
+    return Files.writeString(
+        file,
+        """
+        apiVersion: v1
+        kind: Config
+        current-context: test
+        contexts: [{name: test, context: {cluster: test, user: test}}]
+        clusters: [{name: test, cluster: {server: "https://127.0.0.1:%d", certificate-authority: "%s"}}]
+        users: [{name: test, user: {token: "%s"}}]
+        """
+            .formatted(port, certificates, token));
   }
 
   static String collection(String resource) {
