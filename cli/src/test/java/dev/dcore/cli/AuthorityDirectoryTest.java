@@ -35,11 +35,13 @@ import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,6 +54,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
+import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -295,6 +305,50 @@ class AuthorityDirectoryTest {
     Dcore.Ended doctor = run("a", "doctor");
     assertNotEquals(0, doctor.exitCode());
     assertTrue(doctor.out().contains("is about to expire"), doctor.out());
+  }
+
+  @Test
+  void expiredAuthorityIsAnErrorUntilItIsReplaced() throws Exception {
+    expire(authority);
+    signing("a", authority).awaitUp(PATIENCE);
+
+    Dcore.Ended doctor = run("a", "doctor");
+    assertEquals(1, doctor.exitCode(), doctor::out);
+    assertTrue(doctor.out().contains("certificate has expired"), doctor::out);
+    assertFalse(doctor.out().contains("90 days"), doctor::out);
+    await("a is listed", () -> run("a", "certs", "show").out().contains("CA expired"));
+    run("a", "certs", "show").says(1, "certs replace-authority");
+    assertEquals(1, run("a", "certs", "show", "--json").exitCode());
+    String warning = run("a", "certs", "client", "billing").succeeded().err();
+    assertTrue(warning.contains("has expired"), warning);
+
+    replace(init("next")).succeeded();
+    assertTrue(run("a", "certs", "show").succeeded().out().contains("good"));
+    assertFalse(fires("a", Alert.AUTHORITY_EXPIRED));
+  }
+
+  /// Signs a CA's certificate again, with a period that ended yesterday.
+  @SuppressWarnings("JavaUtilDate") // Bouncy Castle takes dates.
+  private static void expire(Path authority) throws Exception {
+    var valid = new JcaX509CertificateHolder(certificateOf(authority));
+    Instant end = Instant.now().minus(Duration.ofDays(1));
+    var copy =
+        new X509v3CertificateBuilder(
+            valid.getIssuer(),
+            valid.getSerialNumber(),
+            Date.from(end.minus(Authority.VALID)),
+            Date.from(end),
+            valid.getSubject(),
+            valid.getSubjectPublicKeyInfo());
+    for (ASN1ObjectIdentifier id : valid.getExtensions().getExtensionOIDs()) {
+      copy.addExtension(valid.getExtension(id));
+    }
+    try (var in = new PEMParser(Files.newBufferedReader(authority.resolve(Authority.KEY)));
+        var out =
+            new JcaPEMWriter(Files.newBufferedWriter(authority.resolve(Authority.CERTIFICATE)))) {
+      PrivateKey key = new JcaPEMKeyConverter().getPrivateKey((PrivateKeyInfo) in.readObject());
+      out.writeObject(copy.build(new JcaContentSignerBuilder("SHA256withECDSA").build(key)));
+    }
   }
 
   /// Sends requests until it is closed. `close` throws if any request failed.

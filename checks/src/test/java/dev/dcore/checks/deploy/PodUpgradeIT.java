@@ -100,7 +100,8 @@ class PodUpgradeIT {
             .matcher(Files.readString(root.resolve("docs/operation/install.md")));
     assertTrue(block.find(), "the manual has the procedure");
     String script = "cd '%s'\n%secho '%s'".formatted(root, block.group(1), FINISHED);
-    return Child.start("the procedure", withKubeconfig("bash", "-ec", script), Files.createFile(output()));
+    return Child.start(
+        "the procedure", withKubeconfig("bash", "-ec", script), Files.createFile(output()));
   }
 
   /// Waits for two more refused evictions. The controller could have acted in the pause between

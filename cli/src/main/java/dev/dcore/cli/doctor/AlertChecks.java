@@ -46,7 +46,8 @@ final class AlertChecks {
   private static final Map<Alert, Alert> SUPPRESSED_BY =
       Map.of(
           Alert.STORE_FILLS, Alert.STORE_FULL,
-          Alert.CERTIFICATE_NOT_RENEWED, Alert.CERTIFICATE_EXPIRES);
+          Alert.CERTIFICATE_NOT_RENEWED, Alert.CERTIFICATE_EXPIRES,
+          Alert.AUTHORITY_EXPIRES, Alert.AUTHORITY_EXPIRED);
 
   /// Releases 0.2 and 0.3 both report this version string.
   private static final String AMBIGUOUS_VERSION = "0.2.0";

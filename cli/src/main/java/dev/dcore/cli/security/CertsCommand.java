@@ -14,6 +14,7 @@ import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.audit.IssuedCertificates;
 import dev.dcore.node.endpoints.None;
+import dev.dcore.node.monitoring.Alert;
 import dev.dcore.node.security.IssuedNames;
 import dev.dcore.node.security.SecurityApi;
 import java.io.IOException;
@@ -49,8 +50,18 @@ import picocli.CommandLine.Parameters;
       ClientCertificateCommand.class
     })
 public final class CertsCommand extends CommandGroup {
+  private static final String AUTHORITY_EXPIRED =
+      Alert.AUTHORITY_EXPIRED.problem("", "") + ": " + Alert.AUTHORITY_EXPIRED.remedy();
+
   CertsCommand() {
     super("choose a command: show, renew, revoke, admit, replace-authority, init, issue or client");
+  }
+
+  /// Issuing with an expired CA is no error, because the agents still accept its certificates.
+  static void warnIfExpired(Authority authority) {
+    if (authority.certificate().getNotAfter().toInstant().isBefore(Instant.now())) {
+      System.err.println("warning: " + AUTHORITY_EXPIRED);
+    }
   }
 
   /// `dcore certs show`.
@@ -65,11 +76,15 @@ public final class CertsCommand extends CommandGroup {
   static final class Show extends AskingCommand {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
-      return output.lines(
-          AgentCalls.callVerbatim(agents.any(), SecurityApi.CERTIFICATES, None.NONE), Show::text);
+      var answer = AgentCalls.callVerbatim(agents.any(), SecurityApi.CERTIFICATES, None.NONE);
+      int code = output.lines(answer, Show::text);
+      if (answer.authorityExpired()) {
+        throw new CommandFailed(AUTHORITY_EXPIRED);
+      }
+      return code;
     }
 
-    private static String text(SecurityApi.CertificateList answer) {
+    static String text(SecurityApi.CertificateList answer) {
       List<List<String>> rows = new ArrayList<>();
       rows.add(List.of("MEMBER", "EXPIRES", "STATE", "ISSUES", "SERIAL"));
       for (SecurityApi.Certificate each : answer.certificates()) {
@@ -77,12 +92,22 @@ public final class CertsCommand extends CommandGroup {
             List.of(
                 each.member(),
                 each.ends().toString(),
-                each.revoked() ? "revoked" : "good",
+                state(each, answer.authorityExpired()),
                 issues(each),
                 each.serial()));
       }
       String warning = answer.warning();
       return Output.table(rows) + (warning == null ? "" : "\n" + warning + "\n");
+    }
+
+    private static String state(SecurityApi.Certificate certificate, boolean authorityExpired) {
+      if (certificate.revoked()) {
+        return "revoked";
+      }
+      if (certificate.ends().isBefore(Instant.now())) {
+        return "expired";
+      }
+      return authorityExpired ? "CA expired" : "good";
     }
 
     private static String issues(SecurityApi.Certificate certificate) {
@@ -277,6 +302,7 @@ public final class CertsCommand extends CommandGroup {
         names.addAgent(name);
         X509Certificate issued = Credentials.load(to).chain().getFirst();
         IssuedCertificates.record(List.of(authority), "agent", name, issued, Instant.now());
+        warnIfExpired(Authority.load(authority));
       } catch (IOException e) {
         throw new CommandFailed(String.valueOf(e.getMessage()), e);
       }

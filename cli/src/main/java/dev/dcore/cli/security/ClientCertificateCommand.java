@@ -83,13 +83,15 @@ final class ClientCertificateCommand implements Callable<Integer> {
               + " marks as an issuer, or name the directory with --authority");
     }
     try {
-      Client client = new Client(Authority.load(issuer).cluster(), name);
+      Authority signer = Authority.load(issuer);
+      Client client = new Client(signer.cluster(), name);
       Path to = out == null ? defaultClientDirectory() : out;
       List<Path> copies = authorityDirectories(issuer);
       reserveName(copies);
       X509Certificate issued = client.issue(issuer, ttl, to);
       IssuedCertificates.record(copies, "client", name, issued, Instant.now());
       Instant expiry = issued.getNotAfter().toInstant();
+      CertsCommand.warnIfExpired(signer);
       return output.line(
           new JsonObject()
               .with("name", name)

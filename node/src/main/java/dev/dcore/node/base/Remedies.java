@@ -7,5 +7,9 @@ public final class Remedies {
       "start an agent with the saved CA as `--authority-dir`, or, if the key is lost, run `dcore"
           + " certs replace-authority`";
 
+  /// What to do when the CA's certificate expires.
+  public static final String NEW_AUTHORITY =
+      "replace the CA with `dcore certs replace-authority`, or renew it if you run your own CA";
+
   private Remedies() {}
 }

@@ -172,7 +172,13 @@ public enum Alert {
       0,
       of(Metric.AUTHORITY_REMAINING).below(90 * 24 * 60 * 60),
       "the CA's certificate has less than 90 days left",
-      "replace the CA with `dcore certs replace-authority`, or renew it if you run your own CA"),
+      Remedies.NEW_AUTHORITY),
+  AUTHORITY_EXPIRED(
+      CRITICAL,
+      0,
+      of(Metric.AUTHORITY_REMAINING).below(0),
+      "the CA's certificate has expired, so clients such as curl refuse the agents",
+      Remedies.NEW_AUTHORITY),
   AUTHORITY_KEY_MISSING(
       WARNING,
       300,
@@ -227,7 +233,7 @@ public enum Alert {
       WARNING,
       0,
       of(Metric.CREDENTIAL_REMAINING).per(Metric.CREDENTIAL_LIFETIME).below(0.1),
-      "the {kind} of {holder} has less than a tenth of its lifetime left",
+      "the {kind} of {holder} has expired, or is in the last tenth of its lifetime",
       "replace a token with `dcore access grant`, or a certificate with `dcore certs client`");
 
   /// How urgent an alert is.

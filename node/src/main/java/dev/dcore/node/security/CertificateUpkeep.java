@@ -174,7 +174,8 @@ public final class CertificateUpkeep {
       Instant now = context.scheduler().now();
       if (now.isAfter(expiry.minus(WARNING_THRESHOLD)) && !now.isBefore(nextWarning)) {
         nextWarning = now.plus(CHECK_PERIOD);
-        LOG.warn("The certificate of this node expires at {}, and {}", expiry, e.getMessage());
+        String verb = now.isAfter(expiry) ? "expired" : "expires";
+        LOG.warn("The certificate of this node {} at {}, and {}", verb, expiry, e.getMessage());
       }
     }
   }

@@ -161,7 +161,9 @@ public final class SecurityApi {
               value = "A warning, present only if no live member can sign certificates.",
               optional = true,
               since = "0.4")
-          @Nullable String warning) {}
+          @Nullable String warning,
+      @Field(value = "Whether the certificate of this agent's CA has expired.", since = "0.7")
+          boolean authorityExpired) {}
 
   public record Certificate(
       String member,

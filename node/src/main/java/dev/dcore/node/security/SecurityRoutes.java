@@ -190,7 +190,8 @@ final class SecurityRoutes {
 
   private CertificateList certificates() throws NodeFailed {
     Set<String> liveMemberIds = feature.secured().certificates().liveMemberIds();
-    Integer issuers = feature.secured().upkeep().status().issuers();
+    CertificateStatus status = feature.secured().upkeep().status();
+    Integer issuers = status.issuers();
     return new CertificateList(
         security().certificates().stream()
             .map(
@@ -203,7 +204,8 @@ final class SecurityRoutes {
                         each.revoked(),
                         !liveMemberIds.contains(each.id())))
             .toList(),
-        issuers != null && issuers == 0 ? Certificates.NO_ISSUER : null);
+        issuers != null && issuers == 0 ? Certificates.NO_ISSUER : null,
+        status.authorityRemaining().isNegative());
   }
 
   private NewAuthority setAuthority(GivenAuthority request) throws NodeFailed, RequestRefused {
