@@ -63,7 +63,7 @@ class AlertsIT {
   /// cluster or a fault that it lacks. `AlertChecksTest` fires them with synthetic samples.
   private static final Pattern BY_SAMPLES =
       Pattern.compile(
-          "Dcore(MixedVersions|TwoStores|BackupOverdue|(Certificate|Credential|Authority|Crdt)\\w+)");
+          "Dcore(MixedVersions|TwoStores|BackupOverdue|NoSuccessor|(Certificate|Credential|Authority|Crdt)\\w+)");
 
   /// In total, the writers exceed the 10,000 entries by which a replica may lag.
   private static final int WRITERS = 32;
@@ -118,6 +118,7 @@ class AlertsIT {
       fillSmallDisk();
     }
     fillQuotas();
+    gatherInOneZone();
     cutOffAndLeaveBehind(followers.get(0));
     try (ScheduledExecutorService load = Executors.newScheduledThreadPool(2)) {
       slowDisks(load, followers.get(1), followers.get(2));
@@ -186,6 +187,13 @@ class AlertsIT {
       leader.send("PUT", "/v1/quota", new byte[0], "prefix", "team/" + i + "/", "bytes", "1000");
     }
     expect(leader.name(), Alert.QUOTA_FULL, Alert.TABLE_FILLS);
+  }
+
+  private void gatherInOneZone() throws Exception {
+    for (String name : NAMES) {
+      dcore.client(name).post("/v1/tags", "set", name.equals("n1") ? "zone=a" : "zone=b");
+    }
+    expect(leader.name(), Alert.ZONE_HOLDS_MAJORITY);
   }
 
   private void cutOffAndLeaveBehind(String follower) throws Exception {

@@ -395,7 +395,7 @@ final class ClusterScenario {
     n1.ask("POST /v1/store/checkpoint");
     n1.ask("POST /v1/store/compact");
     n1.ask("GET /v1/store");
-    n1.ask("GET /v1/group", ".followers[].lag number");
+    n1.ask("GET /v1/group", ".followers[].lag number", ".risks[] string");
     n1.ask("GET /v1/store/backup");
     n1.ask("POST /v1/store/backup");
     dcore.run("backup store.dcb");

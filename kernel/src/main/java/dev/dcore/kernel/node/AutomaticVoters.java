@@ -151,7 +151,7 @@ final class AutomaticVoters {
 
   private List<Risk> risks() {
     RaftStatus raft = group.runningRaft();
-    if (autopilot == null || raft == null || raft.configuration().joint()) {
+    if (raft == null || raft.configuration().joint() || raft.configuration().voters().isEmpty()) {
       return List.of();
     }
     Observation seen = resignations.observe(raft);
@@ -160,7 +160,12 @@ final class AutomaticVoters {
             .filter(member -> raft.role() != Role.LEADER && !WithoutReplica.marks(member))
             .map(Member::id)
             .toList();
-    return Risk.of(autopilot.roster(seen, learners), seen::nameOf);
+    Autopilot pilot =
+        autopilot != null ? autopilot : new Autopilot(raft.configuration().voters(), List.of());
+    // Where the operator chooses the voters, nobody expects a successor.
+    return Risk.of(pilot.roster(seen, learners), seen::nameOf).stream()
+        .filter(risk -> autopilot != null || risk.kind() == Risk.Kind.ZONE)
+        .toList();
   }
 
   private void log(Risk risk) {
