@@ -215,6 +215,18 @@ class DoctorTest {
   }
 
   @Test
+  void aRiskIsNotedOnceHoweverManyAgentsSeeIt() throws Exception {
+    List<Finding> found = new ArrayList<>();
+    StoreChecks checks = new StoreChecks(found);
+    for (String name : List.of("n1", "n2")) {
+      String status = "{\"name\": \"%s\", \"risks\": [\"losing the zone b\"]}".formatted(name);
+      checks.replica(name, GroupStatuses.of(status), false);
+    }
+
+    assertEquals(List.of(Finding.note("store", "losing the zone b")), found);
+  }
+
+  @Test
   void aLeaderlessStoreIsReported() throws Exception {
     assertEquals(List.of(), leader("\"n2\""));
     assertTrue(leader("null").getFirst().sentence().contains("the store has no leader"));

@@ -206,7 +206,7 @@ final class AutomaticVoters {
     share(pilot.seniority(), raft);
     if (change.isPresent()) {
       propose(change.get(), () -> answer.accept(mayLeaveNow(from) ? OK : ASK_AGAIN));
-    } else if (awaitsSuccessor(roster, from.equals(raft.leader()), unseen)) {
+    } else if (awaitsSuccessor(roster, from.equals(raft.leader()))) {
       answer.accept(ASK_AGAIN);
     } else {
       answer.accept(letLeaveWithVote(from, pilot, raft, unseen));
@@ -221,13 +221,14 @@ final class AutomaticVoters {
     return demoted;
   }
 
-  /// Whether a resigning voter should wait for a learner that is catching up. It should if the
-  /// majority depends on it. So should the leader, because an election restarts the catch-up.
-  private static boolean awaitsSuccessor(Roster roster, boolean leads, List<NodeId> unseen) {
+  /// Whether a resigning voter should wait for a learner that is catching up. An unmarked one is
+  /// worth the wait only if the majority depends on it, or if an election would restart its
+  /// catch-up.
+  private static boolean awaitsSuccessor(Roster roster, boolean leads) {
     boolean patient = leads || roster.isUrgent();
     Roster later =
         roster.assuming(
-            it -> it.state() == State.LAGGING && (patient || unseen.contains(it.id())),
+            it -> it.state() == State.LAGGING && (patient || it.mark() == Mark.LASTING),
             State.READY);
     return Rule.next(later).isPresent();
   }

@@ -345,7 +345,7 @@ final class HandOverTest {
   }
 
   @Test
-  void theMajorityWaitsForSuccessorsThatLag() {
+  void votersWaitForLastingSuccessorsThatLag() {
     List<SimProcess> old = begin(3);
     List<SimProcess> successors = join(3, 2);
     successors.forEach(each -> each.disk().hang());
@@ -354,7 +354,7 @@ final class HandOverTest {
     }
     old.forEach(each -> each.command(new Command.Leave()));
     group.runFor(12);
-    assertEquals(2, old.stream().filter(SimProcess::running).count());
+    assertEquals(3, old.stream().filter(SimProcess::running).count());
     successors.forEach(each -> each.disk().answer());
     group.runFor(45);
 

@@ -7,13 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.kernel.voters.Risk;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,6 +82,27 @@ class LastingVotersTest {
     Thread.sleep(Duration.ofSeconds(10));
 
     assertEquals(3, voters(nodes.getLast()).size());
+  }
+
+  @Test
+  void aLearnerThatCouldNotSucceedAVoterIsReportedInTime() throws Exception {
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    Node a =
+        up(
+            member("a")
+                .lasting()
+                .stateMachine("unused", new KvMachine(StoreLimits.DEFAULT))
+                .tracer((_, event) -> warnings.add(event.name())));
+    var _ = up(member("b", a).lasting());
+    Thread.sleep(Duration.ofMinutes(1));
+
+    assertTrue(a.ask(new Risk.Ask()).get().getFirst().message().startsWith("b cannot replace"));
+    assertTrue(warnings.contains("majority-at-risk"));
+  }
+
+  @Test
+  void aMemberCannotBeBothLastingAndTemporary() {
+    assertThrows(IllegalArgumentException.class, member("a").lasting().temporary()::start);
   }
 
   @Test
