@@ -160,11 +160,11 @@ public final class Roster {
   /// Returns the learners that could vote now, in the order in which they should join these voters:
   /// by whether they meet the quorum policy together, by rank, and by how few voters their zone
   /// has.
-  Stream<Replica> candidates(List<Replica> others) {
+  Stream<Replica> candidates(Predicate<Replica> which, List<Replica> others) {
     Comparator<Replica> byPolicy =
         Comparator.comparing(it -> !canWrite(Stream.concat(others.stream(), Stream.of(it))));
     return learners.stream()
-        .filter(this::isCandidate)
+        .filter(learner -> isCandidate(learner) && which.test(learner))
         .sorted(
             byPolicy
                 .thenComparing(it -> it.state() == State.DRAINED)

@@ -95,8 +95,9 @@ public enum Rule {
         .flatMap(
             voter ->
                 roster
-                    .candidates(voters.stream().filter(other -> !other.equals(voter)).toList())
-                    .filter(learner -> takes.test(learner, voter))
+                    .candidates(
+                        learner -> takes.test(learner, voter),
+                        voters.stream().filter(other -> !other.equals(voter)).toList())
                     .map(learner -> new Change(this, List.of(learner.id()), List.of(voter.id()))));
   }
 
@@ -131,8 +132,7 @@ public enum Rule {
     do {
       Optional<Replica> best =
           roster
-              .candidates(voters)
-              .filter(learner -> roster.isSettled(learner) && !voters.contains(learner))
+              .candidates(learner -> roster.isSettled(learner) && !voters.contains(learner), voters)
               .findFirst();
       if (best.isEmpty() || voters.size() >= roster.seniority().votersMax()) {
         return Stream.empty();
