@@ -77,7 +77,7 @@ public final class VotersCommand extends AskingCommand {
       names = "--take-over",
       description =
           "Lets the running agents continue the store after a majority of its voters has stopped "
-              + "for good. If those stopped gracefully, no write is lost.")
+              + "for good. No write is lost if those stopped gracefully while these ran.")
   private boolean takeOver;
 
   /// One replica that the leader knows.

@@ -366,8 +366,8 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
     return replica.log.waitingBytes();
   }
 
-  /// Returns a committed entry. The index must be after the [#boundary], and must already have been
-  /// announced by [RaftEffect.Committed].
+  /// Returns an entry after the [#boundary]. It is committed only if [RaftEffect.Committed] has
+  /// announced it.
   public Entry entry(long index) {
     return replica.log.get(index);
   }

@@ -44,6 +44,8 @@ public final class FormerMembers {
   public interface Followers {
     void forceLeave(NodeId id);
 
+    boolean isVoter(NodeId id);
+
     /// @param byOperator whether the command was given on this node
     void onWrittenOff(Fate.Notice notice, boolean byOperator);
 
@@ -120,6 +122,12 @@ public final class FormerMembers {
     return departure != null && departure.isWrittenOff() && isGone(departure);
   }
 
+  /// Returns whether the member is known to have left, or is written off, even if it is not listed.
+  public boolean hasLeft(NodeId id) {
+    Departure departure = departures.get(id);
+    return departure != null && departure.stage() != Departure.Stage.DEAD && isGone(departure);
+  }
+
   public void onMember(MemberEvent event) {
     relay.onMember(event);
     observe(event.member());
@@ -164,7 +172,9 @@ public final class FormerMembers {
     if (listed != null) {
       observe(listed);
     }
-    NodeId id = command.id();
+    // A node that has restarted may know a voter only by its id.
+    NodeId typed = NodeId.parse(member);
+    NodeId id = typed != null && followers.isVoter(typed) ? typed : command.id();
     if (id != null && swim.member(id) == null) {
       departures.merge(new Departure(id, member, 0, Departure.Stage.DEAD, 0, 0));
     }

@@ -114,7 +114,8 @@ final class Census {
   @SuppressWarnings("ReferenceEquality") // A fast path that skips containsAll.
   Census join(Census later) {
     if (later == this
-        || (names.containsAll(later.names)
+        || (config.equals(later.config)
+            && names.containsAll(later.names)
             && marks.entrySet().containsAll(later.marks.entrySet()))) {
       return this;
     }
@@ -122,7 +123,7 @@ final class Census {
     allNames.addAll(later.names);
     Map<String, Mark> allMarks = new LinkedHashMap<>(marks);
     allMarks.putAll(later.marks);
-    return new Census(config, allNames, allMarks);
+    return new Census(later.config, allNames, allMarks);
   }
 
   /// Returns a census that also has these replicas. Marks that are already known take precedence.

@@ -2,6 +2,7 @@ package dev.dcore.kernel.leaderless;
 
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
@@ -19,11 +20,14 @@ import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.store.StateReader;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +67,7 @@ public final class Leaderless implements Service {
 
   private final Host host;
   private final LeaderlessConfig config;
+  private BooleanSupplier lacksVoters = () -> false;
   private final LongConsumer onSize;
   private final DurableKeys keys;
   private final Storage storage;
@@ -124,7 +129,7 @@ public final class Leaderless implements Service {
     host.answer(Questions.Collect.class, this::onCollect);
     host.answer(Questions.Snapshot.class, this::onSnapshot);
     host.answer(Questions.AwaitStop.class, this::onAwaitStop);
-    host.answer(Questions.AskWhoCounts.class, (_, answer) -> answer.accept(config::weakestCounted));
+    host.answer(Questions.AskWhoCounts.class, this::onAskWhoCounts);
     host.answer(
         Questions.Unsubscribe.class,
         (question, answer) -> answer.accept(parts().catalog.unsubscribe(question.subscription())));
@@ -264,6 +269,12 @@ public final class Leaderless implements Service {
               Optional.empty(),
               call -> call.accept(Answer.of(Optional.of(keys.snapshot()))));
     }
+  }
+
+  private void onAskWhoCounts(
+      Questions.AskWhoCounts question, Consumer<Function<Collection<Mark>, Mark>> answer) {
+    lacksVoters = question.lacksVoters();
+    answer.accept(marks -> config.given(marks, lacksVoters).weakestCounted(marks));
   }
 
   /// Answers once the initial sync is complete and durable. It must be durable because a later scan
@@ -469,7 +480,12 @@ public final class Leaderless implements Service {
   private Parts parts() {
     if (parts == null) {
       parts =
-          new Parts(host, Invariant.present(self, "the service has not started"), config, storage);
+          new Parts(
+              host,
+              Invariant.present(self, "the service has not started"),
+              config,
+              storage,
+              () -> lacksVoters.getAsBoolean());
       parts.replica.reportSizeTo(onSize);
     }
     return parts;

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /// The settings of one member's leaderless replica.
 ///
@@ -61,6 +62,14 @@ public record LeaderlessConfig(
       marks.add(Mark.NONE);
     }
     return Mark.weakestCounted(marks, expected());
+  }
+
+  /// Returns the settings that apply among these members. A cluster of only temporary members never
+  /// gets the voters that it expects, and must not wait for them.
+  LeaderlessConfig given(Collection<Mark> known, BooleanSupplier lacksVoters) {
+    return voters > 0 && known.stream().noneMatch(Mark::mayVote) && lacksVoters.getAsBoolean()
+        ? withVoters(0)
+        : this;
   }
 
   public LeaderlessConfig withVoters(int count) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// Wires up the components of one member's [Leaderless] replica, and dispatches timers, membership
@@ -58,7 +59,12 @@ final class Parts {
   private final CatchUp catchUp;
   final Operations operations;
 
-  Parts(Host host, NodeIdentity identity, LeaderlessConfig config, Storage storage) {
+  Parts(
+      Host host,
+      NodeIdentity identity,
+      LeaderlessConfig config,
+      Storage storage,
+      BooleanSupplier lacksVoters) {
     HybridClock clock = new HybridClock(host::wallMillis, config.skewMax());
     this.host = host;
     this.storage = storage;
@@ -85,7 +91,8 @@ final class Parts {
     digests = new Digests(host, storage, replica, peers, repair);
     fence = new Fence(self, storage, roster);
     enrolment = new Enrolment(host, self, replica, roster, localWriter, peers, fence, config);
-    quorums = new Quorums(host, self, replica, roster, peers, fence, enrolment, config);
+    quorums =
+        new Quorums(host, self, replica, roster, peers, fence, enrolment, config, lacksVoters);
     retirement = new Retirement(host, self.id(), replica, roster, peers, repair, quorums, config);
     transfer = new Transfer(replica, peers, repair, fence);
     handOver =

@@ -9,6 +9,7 @@ import dev.dcore.kernel.store.StateReader;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -126,7 +127,10 @@ public final class Questions {
 
   /// Asks for the rule that picks the weakest counting mark among some members' marks. Write-offs
   /// use it too.
-  public record AskWhoCounts() implements Question<Function<Collection<Mark>, Mark>> {}
+  ///
+  /// @param lacksVoters tells whether the cluster runs without the voters that it expects
+  public record AskWhoCounts(BooleanSupplier lacksVoters)
+      implements Question<Function<Collection<Mark>, Mark>> {}
 
   /// Waits until the replica stops, and answers with the reason. Subscribers receive no changes
   /// after that.

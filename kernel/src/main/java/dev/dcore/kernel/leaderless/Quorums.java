@@ -23,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,7 @@ final class Quorums {
   private final Fence fence;
   private final Enrolment enrolment;
   private final LeaderlessConfig config;
+  private final BooleanSupplier lacksVoters;
   private final Timers<Phase> deadlines;
   private final Timers<Phase> restarts;
   private final Timers<Link> retries;
@@ -73,6 +75,11 @@ final class Quorums {
   private long cachedRosterChanges;
   private @Nullable Census census;
 
+  /// Whether the census depends on [#lacksVoters], and what that was when it was taken.
+  private boolean knowsNoVoter;
+
+  private boolean cachedLacksVoters;
+
   Quorums(
       Host host,
       Member self,
@@ -81,7 +88,9 @@ final class Quorums {
       Peers peers,
       Fence fence,
       Enrolment enrolment,
-      LeaderlessConfig config) {
+      LeaderlessConfig config,
+      BooleanSupplier lacksVoters) {
+    this.lacksVoters = lacksVoters;
     this.host = host;
     this.self = self;
     this.replica = replica;
@@ -104,7 +113,8 @@ final class Quorums {
   Census census() {
     if (census == null
         || cachedLiveMembers != peers.live()
-        || cachedRosterChanges != roster.changes()) {
+        || cachedRosterChanges != roster.changes()
+        || (knowsNoVoter && cachedLacksVoters != lacksVoters.getAsBoolean())) {
       cachedLiveMembers = peers.live();
       cachedRosterChanges = roster.changes();
       census = takeCensus();
@@ -134,7 +144,9 @@ final class Quorums {
         names.add(member.name());
       }
     }
-    return new Census(config, names, marks);
+    knowsNoVoter = config.voters() > 0 && marks.values().stream().noneMatch(Mark::mayVote);
+    cachedLacksVoters = knowsNoVoter && lacksVoters.getAsBoolean();
+    return new Census(config.given(marks.values(), lacksVoters), names, marks);
   }
 
   private List<Member> running() {

@@ -247,8 +247,7 @@ final class AutomaticVoters {
     }
     boolean lags =
         raft.followers().stream()
-            .anyMatch(
-                it -> seen.stays(it.id()) && !seen.isSilent(it) && it.match() < raft.lastIndex());
+            .anyMatch(it -> seen.stays(it.id()) && it.match() < raft.lastIndex());
     return lags || unseen.stream().anyMatch(seen::stays)
         ? Resignations.CATCHING_UP
         : Resignations.MAJORITY_ENDS;

@@ -479,7 +479,7 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   }
 
   /// Whether the replica still waits for its first voters.
-  private boolean awaitsBootstrap() {
+  boolean awaitsBootstrap() {
     GroupConfig group = config.group();
     return group != null && group.replica() && group.awaitsVoters() && replica == null;
   }

@@ -27,6 +27,7 @@ import dev.dcore.kernel.persistence.SharedDisk;
 import dev.dcore.kernel.replica.EraExchange;
 import dev.dcore.kernel.replica.Steps;
 import dev.dcore.kernel.restore.Era;
+import dev.dcore.kernel.restore.TakeOver;
 import dev.dcore.kernel.runtime.AskOccupancy;
 import dev.dcore.kernel.runtime.AskTransfers;
 import dev.dcore.kernel.runtime.Command;
@@ -96,6 +97,9 @@ public final class NodeRuntime implements Loop {
   private @Nullable SavedIdentity identity;
   private @Nullable MembersSnapshot savedMembers;
   private boolean started;
+
+  /// Whether this node has reached all its seeds while it awaits the bootstrap.
+  private boolean reachedSeeds;
 
   /// Whether the node has been asked to leave, but is still closing its session or resigning as a
   /// voter.
@@ -393,7 +397,8 @@ public final class NodeRuntime implements Loop {
       parts.forEach(part -> part.start(nodeIdentity));
       membership.start(savedIdentity, snapshot);
       former.start();
-      services.ask(new Questions.AskWhoCounts(), former::countBy);
+      services.ask(new Questions.AskWhoCounts(this::lacksVoters), former::countBy);
+      services.ask(new TakeOver.Attach(former::hasLeft), _ -> {});
       services.ask(new MemberKind.Ask(), resignations.kinds()::declare);
       seeds.remember(snapshot);
       services.ask(
@@ -410,6 +415,12 @@ public final class NodeRuntime implements Loop {
           });
       router.open(() -> halted);
     }
+  }
+
+  /// Whether the cluster has never had a store, as far as all of this node's seeds know.
+  private boolean lacksVoters() {
+    reachedSeeds = group.awaitsBootstrap() && (reachedSeeds || seeds.unreachedSeeds().isEmpty());
+    return reachedSeeds;
   }
 
   private void onMemberChanged(MemberEvent event) {
@@ -443,6 +454,11 @@ public final class NodeRuntime implements Loop {
     @Override
     public void forceLeave(NodeId id) {
       membership.toSwim(new SwimInput.ForceLeave(id));
+    }
+
+    @Override
+    public boolean isVoter(NodeId id) {
+      return group.isVoter(id);
     }
 
     @Override

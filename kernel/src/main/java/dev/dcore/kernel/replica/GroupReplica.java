@@ -524,9 +524,10 @@ public final class GroupReplica {
     Progress progress = installer.advance(nowNanos);
     switch (progress) {
       case Progress.Idle _, Progress.Advanced _ -> {
-        // If checkpoints keep failing while the replica is still opening, stop it. It cannot finish
-        // opening without a checkpoint.
-        ReplicaFailure failure = phase.hasOpened() ? null : disk.repeatedCheckpointFailure();
+        // If checkpoints keep failing while the replica is opening or taking over, stop it. It
+        // cannot finish either without a checkpoint.
+        boolean needsCheckpoint = !phase.hasOpened() || succession.isBeginning();
+        ReplicaFailure failure = needsCheckpoint ? disk.repeatedCheckpointFailure() : null;
         if (failure == null) {
           return progress instanceof Progress.Advanced;
         }

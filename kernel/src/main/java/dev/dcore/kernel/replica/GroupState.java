@@ -283,7 +283,10 @@ final class GroupState {
           next.restore(
               voters, new Boundary(raft.lastIndex(), raft.term(), Configuration.NONE), era);
           SortedMap<String, byte[]> records = new TreeMap<>();
-          records.put(Era.LINEAGE, Bytes.ofLong(Lineage.of(state.latest(), group)));
+          long lineage = Lineage.of(state.latest(), group);
+          if (lineage != Lineage.UNKNOWN) {
+            records.put(Era.LINEAGE, Bytes.ofLong(lineage));
+          }
           records.put(TAKEN_OVER, Bytes.ofLong(next.position() + 1));
           next.state.putSystem(next.position() + 1, records);
         });

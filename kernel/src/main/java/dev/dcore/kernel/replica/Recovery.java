@@ -142,7 +142,8 @@ final class Recovery {
       GroupOrigin origin = originOfTakeOver(first);
       if (saved.group() != origin.group()) {
         identity.setOrigin(origin);
-        return new Next.InstallFirst(first, origin);
+        ReplicaFailure diskFull = disk.readOnly();
+        return diskFull == null ? new Next.InstallFirst(first, origin) : new Next.Fail(diskFull);
       }
     }
     return resume(nowNanos, entries, saved);

@@ -3,6 +3,7 @@ package dev.dcore.kernel.replica;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.consensus.Boundary;
 import dev.dcore.kernel.consensus.Configuration;
+import dev.dcore.kernel.consensus.LogEnd;
 import dev.dcore.kernel.consensus.Raft;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -160,10 +161,10 @@ final class Succession {
   }
 
   /// Returns where the log ends, or null unless the replica runs in its group with a settled state.
-  Survivors.@Nullable LogEnd logEnd() {
+  @Nullable LogEnd logEnd() {
     long last = driver.raft().lastIndex();
     return stage == Stage.CURRENT && owner.phase().hasOpened() && installer.isIdle()
-        ? new Survivors.LogEnd(disk.terms().term(last), last)
+        ? new LogEnd(disk.terms().term(last), last)
         : null;
   }
 
@@ -172,6 +173,12 @@ final class Succession {
     Raft raft = driver.raft();
     if (!disk.checkpointsIdle()) {
       return new Refusal(ErrorCode.UNAVAILABLE, "a checkpoint is being written: try again");
+    }
+    ReplicaFailure failing = disk.checkpointFailure();
+    if (failing != null) {
+      return new Refusal(
+          ErrorCode.FAILED_PRECONDITION,
+          "the most advanced replica cannot write a checkpoint: " + failing.reason());
     }
     if (!raft.whole()) {
       return new Refusal(

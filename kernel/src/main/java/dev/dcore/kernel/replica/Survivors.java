@@ -4,7 +4,9 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.kernel.cluster.marks.WithoutReplica;
+import dev.dcore.kernel.cluster.topology.Zone;
 import dev.dcore.kernel.consensus.Configuration;
+import dev.dcore.kernel.consensus.LogEnd;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
@@ -18,6 +20,7 @@ import dev.dcore.kernel.transport.RecordCodec;
 import dev.dcore.kernel.voters.MemberKind;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +28,6 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out a [TakeOver]. The replica with the most advanced log begins a new era from it, and
@@ -50,8 +52,6 @@ final class Survivors {
   /// How much longer the answer waits for the other survivors, so that a call to them succeeds.
   private static final long FOLLOW_NANOS = Duration.ofSeconds(20).toNanos();
 
-  record LogEnd(long term, long index) {}
-
   /// @param preferred the survivors that are most likely to be servers
   private record Begin(List<NodeId> survivors, List<NodeId> preferred) {}
 
@@ -71,11 +71,13 @@ final class Survivors {
   private final Host host;
   private final Timers<Runnable> timers;
   private @Nullable Succession succession;
+  private Predicate<NodeId> hasLeft = _ -> false;
 
   Survivors(Host host) {
     this.host = host;
     this.timers = host.timers(Runnable::run);
     host.answer(TakeOver.class, (_, answer) -> survey(answer));
+    host.answer(TakeOver.Attach.class, (attach, _) -> hasLeft = attach.hasLeft());
     host.serve(LOG_END, (_, _, answer) -> answer.accept(logEnd()));
     host.serve(BEGIN, (_, body, answer) -> onBegin(body, answer));
   }
@@ -84,8 +86,7 @@ final class Survivors {
     succession = replica;
   }
 
-  // --------------------------------------------------------------------------- the node that is
-  // asked
+  // ------------------------------------------------------------------------------------ the survey
 
   private void survey(Consumer<Refusal> answer) {
     List<Member> asked =
@@ -118,11 +119,8 @@ final class Survivors {
   }
 
   private void onSurveyed(List<Answer> answers, Consumer<Refusal> answer) {
-    NodeId self = host.members().getFirst().id();
-    answers.sort(
-        Comparator.comparingInt(Answer::rank)
-            .thenComparing(it -> !it.member().id().equals(self))
-            .thenComparing(it -> it.member().id()));
+    // Every node must choose alike, or concurrent calls would begin two eras.
+    answers.sort(Comparator.comparingInt(Answer::rank).thenComparing(it -> it.member().id()));
     Map<NodeId, LogEnd> ends = new LinkedHashMap<>();
     List<NodeId> unknown = new ArrayList<>();
     for (Answer each : answers) {
@@ -140,17 +138,13 @@ final class Survivors {
       answer.accept(
           new Refusal(
               ErrorCode.UNAVAILABLE,
-              names(unknown) + " may have later writes, but cannot say so now: try again"));
+              names(unknown)
+                  + " may have later writes, but cannot say so now: try again, and if this lasts,"
+                  + " see `dcore doctor` there"));
       return;
     }
-    Comparator<LogEnd> order =
-        Comparator.comparingLong(LogEnd::term).thenComparingLong(LogEnd::index);
-    Map.Entry<NodeId, LogEnd> best =
-        ends.entrySet().stream()
-            .sorted(Map.Entry.comparingByValue(order.reversed()))
-            .findFirst()
-            .orElse(null);
-    if (best == null || best.getValue().index() == 0) {
+    LogEnd furthest = ends.values().stream().reduce(new LogEnd(0, 0), LogEnd::furthest);
+    if (furthest.index() == 0) {
       answer.accept(NO_REPLICA);
       return;
     }
@@ -162,7 +156,10 @@ final class Survivors {
             .toList();
     byte[] body = BEGINS.encode(new Begin(List.copyOf(ends.keySet()), preferred));
     host.call(
-        best.getKey(),
+        ends.keySet().stream()
+            .filter(id -> furthest.equals(ends.get(id)))
+            .findFirst()
+            .orElseThrow(),
         BEGIN,
         body,
         BEGIN_NANOS + 2 * FOLLOW_NANOS,
@@ -179,12 +176,14 @@ final class Survivors {
       case Outcome.Ok _ -> Refusal.NONE;
       case Outcome.Rejected rejected -> rejected.refusal();
       case Outcome.Indeterminate(String reason) ->
-          new Refusal(ErrorCode.INDETERMINATE, reason + "; see `dcore voters` for the outcome");
+          new Refusal(
+              ErrorCode.INDETERMINATE,
+              reason
+                  + "; the takeover may still complete, even after a restart: do not start the old voters");
     };
   }
 
-  // ------------------------------------------------------------------------------------ each
-  // replica
+  // ---------------------------------------------------------------------------------- each replica
 
   private Outcome logEnd() {
     Succession replica = succession;
@@ -213,10 +212,11 @@ final class Survivors {
       return;
     }
     Configuration voters = replica.status().configuration();
-    Refusal refusal = check(voters, survivors);
+    List<Member> chosen = choose(voters, request);
+    Refusal refusal = check(voters, survivors, chosen);
     if (refusal.isEmpty()) {
-      refusal =
-          replica.beginEra(host.nowNanos(), host.wallMillis(), choose(voters, request.preferred()));
+      List<NodeId> ids = chosen.stream().map(Member::id).toList();
+      refusal = replica.beginEra(host.nowNanos(), host.wallMillis(), ids);
     }
     if (refusal.isEmpty()) {
       awaitFollowers(replica, survivors, host.nowNanos() + BEGIN_NANOS, answer);
@@ -227,9 +227,10 @@ final class Survivors {
     }
   }
 
-  private Refusal check(Configuration voters, List<NodeId> survivors) {
+  private Refusal check(Configuration voters, List<NodeId> survivors, List<Member> chosen) {
     Predicate<NodeId> runs = id -> is(id, member -> member.state().participates());
-    Predicate<NodeId> crashed = id -> is(id, member -> member.state() == MemberState.DEAD);
+    Predicate<NodeId> crashed =
+        id -> !runs.test(id) && !hasLeft.test(id) && !is(id, it -> it.state() == MemberState.LEFT);
     List<NodeId> unasked =
         voters.all().stream().filter(id -> runs.test(id) && !survivors.contains(id)).toList();
     String reason = null;
@@ -238,27 +239,63 @@ final class Survivors {
     } else if (voters.decides(runs.or(crashed))) {
       reason =
           names(voters.all().stream().filter(crashed).toList())
-              + " did not stop gracefully, and may still serve the store or have later writes:"
+              + " may not have stopped gracefully, and may still serve the store or have later writes:"
               + " start them, or run `dcore write-off NAME` for those that are gone for good";
     } else if (!unasked.isEmpty()) {
       reason =
           names(unasked)
               + " may have later writes, but cannot take over: upgrade or repair them, or stop them";
+    } else if (!unmet(voters, chosen).isEmpty()) {
+      reason =
+          "the survivors could not write under the quorum policy ("
+              + unmet(voters, chosen)
+              + "): change their tags with `dcore tags`, and try again";
     }
     return reason == null ? Refusal.NONE : new Refusal(ErrorCode.FAILED_PRECONDITION, reason);
   }
 
-  /// Chooses this node and preferred survivors: no more than there were, and three rather than
-  /// four.
-  private List<NodeId> choose(Configuration before, List<NodeId> preferred) {
-    List<NodeId> chosen =
-        Stream.concat(Stream.of(host.members().getFirst().id()), preferred.stream())
-            .filter(id -> host.member(id) != null)
-            .distinct()
-            .limit(before.voters().size())
-            .toList();
-    int size = chosen.size();
-    return size > 2 && size % 2 == 0 ? chosen.subList(0, size - 1) : chosen;
+  /// Chooses this node and preferred survivors from as many zones as possible: no more than there
+  /// were, and three rather than four. Others are added while the quorum policy is not met.
+  private List<Member> choose(Configuration before, Begin request) {
+    List<Member> chosen = new ArrayList<>(List.of(host.members().getFirst()));
+    List<Member> preferred = others(request.preferred(), chosen);
+    int count = Math.min(before.voters().size(), 1 + preferred.size());
+    while (chosen.size() < (count > 2 && count % 2 == 0 ? count - 1 : count)) {
+      chosen.add(next(preferred, chosen));
+    }
+    List<Member> rest = others(request.survivors(), chosen);
+    while (!unmet(before, chosen).isEmpty()
+        && !rest.isEmpty()
+        && chosen.size() < Configuration.VOTERS_MAX) {
+      chosen.add(next(rest, chosen));
+    }
+    return chosen;
+  }
+
+  private List<Member> others(List<NodeId> ids, List<Member> chosen) {
+    List<Member> others = new ArrayList<>();
+    for (NodeId id : ids.stream().distinct().toList()) {
+      Member member = host.member(id);
+      if (member != null && chosen.stream().noneMatch(it -> it.id().equals(id))) {
+        others.add(member);
+      }
+    }
+    return others;
+  }
+
+  /// Removes and returns the first candidate among those whose zone has the fewest voters.
+  private static Member next(List<Member> candidates, List<Member> chosen) {
+    Member best =
+        Collections.min(
+            candidates,
+            Comparator.comparingLong(
+                it -> chosen.stream().filter(other -> Zone.of(other).equals(Zone.of(it))).count()));
+    candidates.remove(best);
+    return best;
+  }
+
+  private static String unmet(Configuration before, List<Member> chosen) {
+    return before.policy().unmet(chosen.stream().map(Member::metadata).toList());
   }
 
   private void awaitFollowers(
@@ -275,8 +312,7 @@ final class Survivors {
       answer.accept(new Outcome.Ok(new byte[0]));
     } else if (late || replica.isReplicaStopped()) {
       answer.accept(
-          new Outcome.Indeterminate(
-              "the survivors have begun to take over, but have no leader yet"));
+          new Outcome.Indeterminate("the survivors have begun to take over, but cannot write yet"));
     } else {
       long next = serves ? Math.min(deadlineNanos, host.nowNanos() + FOLLOW_NANOS) : deadlineNanos;
       timers.set(() -> awaitFollowers(replica, survivors, next, answer), POLL_NANOS);

@@ -32,7 +32,7 @@ public record Observation(
     return is(id, it -> it.state().participates()) && !stopping.test(id) && !leaving.test(id);
   }
 
-  public boolean isSilent(RaftStatus.Follower follower) {
+  boolean isSilent(RaftStatus.Follower follower) {
     return follower.heardAgoNanos() >= silenceNanos;
   }
 

@@ -64,11 +64,13 @@ public record Risk(Kind kind, String message) {
     Predicate<Replica> bystander = hasUnmarked ? unmarked : it -> !it.votes() && !it.isLasting();
     boolean isShort = !roster.voters().stream().allMatch(Replica::runs);
     // Members beside lasting voters are meant as clients, unless a voter is missing.
-    if (roster.replicas().anyMatch(bystander) && (isShort || (hasUnmarked && !roster.isMarked()))) {
-      boolean imminent = dependsOnOneVoter(roster);
-      if (imminent || (hasUnmarked && !roster.isMarked())) {
-        risks.add(ofReplacement(imminent, list.apply(bystander)));
-      }
+    boolean mayBeSuccessors = hasUnmarked && !roster.isMarked();
+    boolean imminent =
+        roster.replicas().anyMatch(bystander)
+            && (isShort || mayBeSuccessors)
+            && dependsOnOneVoter(roster);
+    if (imminent || mayBeSuccessors) {
+      risks.add(ofReplacement(imminent, list.apply(bystander)));
     }
     return risks;
   }

@@ -268,11 +268,59 @@ final class HandOverTest {
     assertTrue(takeOver(survivor).sentence().contains("nothing to take over"));
     old.forEach(SimProcess::kill);
     group.runFor(60);
-    assertTrue(takeOver(survivor).sentence().startsWith("n1, n2, n3 did not stop gracefully"));
+    assertTrue(takeOver(survivor).sentence().startsWith("n1, n2, n3 may not have stopped"));
     List.of("n1", "n2").forEach(name -> survivor.ask(new WriteOff(name, null), _ -> {}));
 
     assertEquals(Refusal.NONE, takeOver(survivor));
     assertVoters(List.of(survivor));
+  }
+
+  @Test
+  void aSurvivorThatRestartsAloneDoesNotTakeUnlistedVotersForGone() {
+    tags = Metadata.EMPTY;
+    List<SimProcess> old = begin(3);
+    SimProcess survivor = join(1, 2).getFirst();
+    survivor.kill();
+    old.forEach(SimProcess::kill);
+    start(List.of(survivor));
+    assertTrue(takeOver(survivor).sentence().contains("may not have stopped gracefully"));
+    for (NodeId voter : ids(old.subList(0, 2))) {
+      assertEquals(WriteOff.Result.DONE, ask(survivor, new WriteOff(voter.toString(), null)));
+    }
+
+    assertEquals(Refusal.NONE, takeOver(survivor));
+  }
+
+  @Test
+  void concurrentTakeOversBeginOneEra() {
+    tags = Metadata.EMPTY;
+    List<SimProcess> old = begin(1);
+    List<SimProcess> survivors = join(3, 2);
+    leave(old);
+    survivors.forEach(each -> each.ask(new TakeOver(), _ -> {}));
+    group.runFor(10);
+    group.put(survivors.getFirst(), "one", "store");
+
+    survivors.forEach(it -> assertEquals("store", group.get(it, "one", ReadLevel.FOLLOWER)));
+  }
+
+  @Test
+  void theSurvivorsThatTakeOverMeetTheQuorumPolicy() {
+    tags = Metadata.EMPTY;
+    List<SimProcess> old = begin(3);
+    old.forEach(each -> each.command(new Command.SetMetadata(tagged("zone", each.name()))));
+    group.runFor(2);
+    change(new GroupRequest.SetPolicy(new QuorumPolicy(3, List.of(), 0), false));
+    List<SimProcess> survivors =
+        Stream.of("a", "a", "b", "b").map(zone -> group.learner(tagged("zone", zone))).toList();
+    group.runFor(2);
+    leave(old);
+    assertTrue(takeOver(survivors.getFirst()).sentence().contains("quorum policy"));
+    survivors.getLast().command(new Command.SetMetadata(tagged("zone", "c")));
+    group.runFor(2);
+
+    assertEquals(Refusal.NONE, takeOver(survivors.getFirst()));
+    assertVoters(List.of(survivors.get(0), survivors.get(2), survivors.get(3)));
   }
 
   @Test

@@ -12,6 +12,7 @@ import dev.dcore.kernel.cluster.Temporary;
 import dev.dcore.kernel.cluster.swim.LifecycleConfig;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.former.Fate;
 import dev.dcore.kernel.leaderless.Questions;
@@ -69,6 +70,17 @@ class WriteOffTest {
     assertEquals(List.of(1.0, 2.0), deadAndUnreachable(a));
   }
 
+  @Test
+  void aTemporaryMemberWaitsForVotersThatMayRunAtASilentSeed() throws Exception {
+    Node a = up(member("a").expect(3).temporary());
+    Node b = up(member("b", a).expect(3).temporary());
+    Node early = up(member("c", a).seeds("127.0.0.1:1").expect(3).temporary());
+
+    b.crdts().counter("visits").add(1, Consistency.MAJORITY);
+    assertThrows(
+        DcoreException.class, () -> early.crdts().counter("visits").add(1, Consistency.MAJORITY));
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void replicasAndServicesFollowTheCommandAndAReturnUndoesIt(boolean gossip) throws Exception {
@@ -118,17 +130,12 @@ class WriteOffTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void temporaryMembersAreAMajorityAloneOnlyIfNoStoreIsExpected(boolean gossip) throws Exception {
+  void aClusterOfOnlyTemporaryMembersHasAMajority(boolean gossip) throws Exception {
     Node a = up(stored(member("a"), gossip).expect(2).temporary());
     up(stored(member("b", a), gossip).expect(2).temporary());
     await(() -> states(a, "b").contains(MemberState.ALIVE));
-    Callable<Long> visit = () -> a.crdts().counter("visits").add(1, Consistency.MAJORITY);
 
-    if (gossip) {
-      assertEquals(1, visit.call());
-    } else {
-      assertEquals(ErrorCode.UNAVAILABLE, ErrorCode.of(assertThrows(Exception.class, visit::call)));
-    }
+    assertEquals(1, a.crdts().counter("visits").add(1, Consistency.MAJORITY));
   }
 
   @Test

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A join request carries the node's *claim*, which is SWIM's Alive message. A seed answers with a
 /// *welcome*, which carries a sample of the members. A join can also move this node to the seed's
-/// cluster (a *merge*), at an operator's request because two clusters formed from the same seeds,
+/// cluster (a *merge*), at an operator's request, because two clusters formed from the same seeds,
 /// or because a seed has lost its directory. The node's `ClusterIdGuard` stops the merges that
 /// would be accidents.
 ///
