@@ -313,9 +313,15 @@ public final class FormerMembers {
         members.stream()
             .filter(each -> each.state() != MemberState.LEFT && Mark.of(each).isAtLeast(weakest))
             .toList();
+    // A partition may outlast the listing of the members behind it.
+    long reaped =
+        departures.all().stream()
+            .filter(each -> weakest == Mark.TEMPORARY && each.stage() == Departure.Stage.DEAD)
+            .filter(each -> swim.member(each.id()) == null && swim.member(each.name()) == null)
+            .count();
     return swim.phase() != Phase.JOINING
         && 2 * counted.stream().filter(each -> each.state().participates()).count()
-            > counted.size();
+            > counted.size() + reaped;
   }
 
   private boolean isGone(Departure departure) {

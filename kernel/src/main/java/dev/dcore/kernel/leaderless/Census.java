@@ -70,13 +70,15 @@ final class Census {
 
   /// Returns the lower bound on the number of counting replicas. The configured minimum may include
   /// members that do not count. Once such members are known, it therefore only requires that a
-  /// majority of it be known, and the number of voters is the bound.
+  /// majority of it be known. The bound is then the number of voters, or without voters that of the
+  /// present and former members that count.
   int countingMin() {
     int configured = config.replicasMin();
     if (allCount || marks.size() < MAJORITY.required(configured)) {
       return configured;
     }
-    return Math.clamp(weakest == Mark.LASTING ? config.expected() : config.voters(), 1, configured);
+    int bound = config.voters() > 0 ? config.voters() : countAmong(marks.keySet());
+    return Math.clamp(bound, 1, configured);
   }
 
   /// Returns the size of a majority once this replica has departed.

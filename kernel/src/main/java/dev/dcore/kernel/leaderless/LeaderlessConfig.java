@@ -49,9 +49,13 @@ public record LeaderlessConfig(
     }
   }
 
-  /// Returns how many members must be marked as lasting before only they count.
+  /// Returns how many members must be marked as lasting before only they count. If no size is
+  /// configured, the first member to be marked must not become the only one that counts.
   int expected() {
-    return voters > 0 ? voters : replicasMin;
+    if (voters > 0) {
+      return voters;
+    }
+    return replicasMin > 1 ? replicasMin : Integer.MAX_VALUE;
   }
 
   /// Applies [Mark#weakestCounted]. If the cluster has voters, then some members may vote, even if

@@ -232,14 +232,14 @@ final class Quorums {
             shortage.countingOnly() ? " that count" : "",
             shortage.found(),
             outcome,
-            hint());
+            hint(shortage));
   }
 
-  private String hint() {
+  private String hint(Shortage shortage) {
     if (fence.excludesFromQuorums()) {
       return " (this member is stopping, or has yet to catch up with a majority)";
     }
-    return 1 + peers.live().size() < census().names().size()
+    return shortage.countingOnly() || 1 + peers.live().size() < census().names().size()
         ? " (`dcore write-off` stops counting a member that is permanently lost)"
         : "";
   }

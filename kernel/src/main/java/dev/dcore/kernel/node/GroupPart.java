@@ -478,8 +478,13 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
     return replica != null && replica.voters().contains(id);
   }
 
+  /// Whether this node expects a store, and has neither a replica of it nor an answer from one.
+  boolean awaitsStore() {
+    return awaitsBootstrap() || (upstream != null && servingGroup == GroupOrigin.UNKNOWN);
+  }
+
   /// Whether the replica still waits for its first voters.
-  boolean awaitsBootstrap() {
+  private boolean awaitsBootstrap() {
     GroupConfig group = config.group();
     return group != null && group.replica() && group.awaitsVoters() && replica == null;
   }

@@ -419,7 +419,7 @@ public final class NodeRuntime implements Loop {
 
   /// Whether the cluster has never had a store, as far as all of this node's seeds know.
   private boolean lacksVoters() {
-    reachedSeeds = group.awaitsBootstrap() && (reachedSeeds || seeds.unreachedSeeds().isEmpty());
+    reachedSeeds = group.awaitsStore() && (reachedSeeds || seeds.unreachedSeeds().isEmpty());
     return reachedSeeds;
   }
 

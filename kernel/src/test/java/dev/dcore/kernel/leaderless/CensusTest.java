@@ -10,6 +10,7 @@ import dev.dcore.kernel.leaderless.Message.CountedMember;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class CensusTest {
@@ -45,6 +46,24 @@ class CensusTest {
     assertEquals(7, census(seven, "s1", "s2", "t1").countingMin());
     assertEquals(3, census(seven, "s1", "s2", "s3", "t1").countingMin());
     assertEquals(1, census(seven.withVoters(0), "s1", "t1", "t2", "t3").countingMin());
+  }
+
+  @Test
+  void aTemporaryMemberDoesNotLowerTheMinimumOfServersThatHaveHandedOver() {
+    Map<String, Mark> marks = new TreeMap<>(Map.of("t1", Mark.TEMPORARY));
+    List.of("s1", "s2", "s3").forEach(name -> marks.put(name, Mark.NONE));
+    Census census =
+        new Census(THREE_VOTERS.withVoters(0), new TreeSet<>(List.of("s1", "s2")), marks);
+
+    assertEquals(2, census.majorityWithout("s2"));
+  }
+
+  @Test
+  void theFirstLastingMemberDoesNotCountAloneIfNoSizeIsConfigured() {
+    Map<String, Mark> marks = new TreeMap<>(Map.of("s1", Mark.LASTING, "s2", Mark.NONE));
+    Census census = new Census(LeaderlessConfig.DEFAULT, marks.keySet(), marks);
+
+    assertNotNull(census.shortage(MAJORITY, List.of("s1"), 0, false));
   }
 
   /// The names of temporary members begin with `t`.

@@ -139,6 +139,31 @@ class WriteOffTest {
   }
 
   @Test
+  void aTemporaryMemberWithoutAReplicaHasAMajorityAmongItsLikes() throws Exception {
+    Node a = up(member("a").expect(2).temporary());
+    Node b = up(member("b", a).expect(2).temporary().withoutReplica());
+
+    assertEquals(1, b.crdts().counter("visits").add(1, Consistency.MAJORITY));
+  }
+
+  @Test
+  void aMinorityOfTemporaryMembersWritesNobodyOffEvenAfterReapingThem() throws Exception {
+    Node a = up(stored(member("a"), true).temporary(GRACE).swim(SCALED));
+    List<Node> others = new ArrayList<>();
+    for (String name : List.of("b", "c")) {
+      others.add(up(stored(member(name, a), true).temporary(GRACE).swim(SCALED)));
+    }
+    await(() -> a.members().size() == 3);
+    a.crdts().counter("visits").add(1, Consistency.ALL);
+    await(() -> replicas(a).size() == 3);
+    others.forEach(Node::halt);
+    Thread.sleep(LISTED.multipliedBy(4));
+
+    assertThrows(
+        DcoreException.class, () -> a.crdts().counter("visits").add(1, Consistency.MAJORITY));
+  }
+
+  @Test
   void aLastingMemberKeepsItsPlaceUntilTheCommandHoweverLate() throws Exception {
     Node a = up(member("a").expect(1));
     a.services().services();
