@@ -9,6 +9,8 @@ record Complaint(Kind kind, int steps, boolean certain, String text) {
   enum Kind {
     /// No member can write, although all servers run.
     NO_STORE,
+    /// The same, after a graceful stop beside unmarked members, and with a warning.
+    NEEDS_TAKE_OVER,
     LOST_WRITE,
     /// The other zones cannot write without one.
     ZONE_NEEDED,
@@ -27,7 +29,10 @@ record Complaint(Kind kind, int steps, boolean certain, String text) {
 
     /// Whether the rest of the plan would tell nothing more.
     boolean endsRun() {
-      return this != ZONE_NEEDED && this != LOST_UPDATE && this != NO_QUORUM;
+      return switch (this) {
+        case NEEDS_TAKE_OVER, ZONE_NEEDED, LOST_UPDATE, NO_QUORUM -> false;
+        case NO_STORE, LOST_WRITE, LEFT_OUT, TWO_STORES, TWO_HOLDERS, NO_WARNING, FAILURE -> true;
+      };
     }
   }
 

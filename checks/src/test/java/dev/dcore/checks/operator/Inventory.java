@@ -23,6 +23,9 @@ final class Inventory {
   /// An absent voter is replaced after five minutes, by a learner that has kept up for 30 seconds.
   static final int RECOVERY_SECONDS = 360;
 
+  /// How long a ready successor may take to get its vote, if no graceful stop hurries it.
+  private static final int SUCCESSION_SECONDS = 45;
+
   private enum State {
     RUNNING,
     /// It crashed, or it stopped while the others may not have listened.
@@ -41,6 +44,9 @@ final class Inventory {
 
   private int vacancies;
   private int successions;
+
+  /// Whether a successor is ready, but has not had [#SUCCESSION_SECONDS].
+  private boolean succeeding;
 
   /// The servers that have left since the last check, with nothing else happening.
   private final Set<String> leavers = new TreeSet<>();
@@ -61,6 +67,9 @@ final class Inventory {
   private boolean marked;
   private boolean certain = true;
 
+  /// Whether an unmarked member has gone down, and may still have a vote.
+  private boolean unmarkedWentDown;
+
   Inventory(Layout layout) {
     this.layout = layout;
     layout.founders().forEach(this::put);
@@ -76,6 +85,11 @@ final class Inventory {
   /// releases did.
   boolean isCertain() {
     return certain;
+  }
+
+  /// Whether the majority may depend on a server that would not be needed among servers alone.
+  boolean mayLackVotes() {
+    return !certain && unmarkedWentDown;
   }
 
   Machine machine(String name) {
@@ -110,11 +124,10 @@ final class Inventory {
 
   Optional<Step> allowed(Step wish) {
     List<String> names = new ArrayList<>();
-    int lossesLeft = layout.minority() - losses;
     for (String name : wish.namesMachines() ? wish.words() : List.<String>of()) {
       if (machines.containsKey(name)
           && appliesTo(wish.verb(), machine(name))
-          && (wish.verb() != Step.Verb.DELETE || !isLoss(name) || lossesLeft-- > 0)) {
+          && (wish.verb() != Step.Verb.DELETE || mayDelete(name, names))) {
         names.add(name);
       }
     }
@@ -141,6 +154,13 @@ final class Inventory {
     }
     return verb == Step.Verb.CUT
         || runs(machine) == (verb == Step.Verb.STOP || verb == Step.Verb.CRASH);
+  }
+
+  /// @param others the machines that are deleted with it
+  private boolean mayDelete(String name, List<String> others) {
+    return !isLoss(name)
+        || (losses + others.stream().filter(this::isLoss).count() < layout.minority()
+            && (!succeeding || states.get(name) == State.LEFT));
   }
 
   private boolean isLoss(String name) {
@@ -186,6 +206,9 @@ final class Inventory {
   }
 
   private void apply(Step step) {
+    if (step.verb() == Step.Verb.STOP || step.verb() == Step.Verb.CRASH) {
+      unmarkedWentDown |= step.words().stream().anyMatch(it -> machine(it).kind() == Kind.UNMARKED);
+    }
     switch (step.verb()) {
       case ADD -> onAdd(step.machine());
       case START -> change(step.words(), State.RUNNING);
@@ -243,8 +266,10 @@ final class Inventory {
 
   private void onWait(int seconds) {
     calmSeconds += isWhole() ? seconds : 0;
+    succeeding &= calmSeconds < SUCCESSION_SECONDS;
     if (calmSeconds >= RECOVERY_SECONDS && counted().size() >= layout.expect()) {
       recover();
+      unmarkedWentDown = false;
     }
   }
 
@@ -259,6 +284,7 @@ final class Inventory {
     // A rolling replacement waits only until each successor is ready.
     if (losses > 0 && successions == losses) {
       recover();
+      succeeding = true;
     }
   }
 

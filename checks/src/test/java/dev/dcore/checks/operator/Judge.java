@@ -41,7 +41,8 @@ final class Judge implements AutoCloseable {
         return Optional.of(new Failure(done, schedule, complaint, "against a promise"));
       }
       for (String version : earlier) {
-        if (canRun(version, done) && survives(version, done, schedule, complaint.kind())) {
+        if (isComparable(version, done, complaint.kind())
+            && survives(version, done, schedule, complaint.kind())) {
           return Optional.of(new Failure(done, schedule, complaint, version + " survives this"));
         }
       }
@@ -61,9 +62,13 @@ final class Judge implements AutoCloseable {
   }
 
   /// Release 0.5 would give votes to members that must not have any, which is another cluster.
-  private static boolean canRun(String version, Plan plan) {
-    return !version.equals("0.5")
-        || !(plan.adds(Kind.TEMPORARY) || plan.adds(Kind.WITHOUT_REPLICA));
+  /// Release 0.6 needs no take-over only because it guesses that unmarked disks last.
+  private static boolean isComparable(String version, Plan plan, Complaint.Kind kind) {
+    return switch (version) {
+      case "0.5" -> !plan.adds(Kind.TEMPORARY) && !plan.adds(Kind.WITHOUT_REPLICA);
+      case "0.6" -> kind != Complaint.Kind.NEEDS_TAKE_OVER;
+      default -> true;
+    };
   }
 
   private boolean survives(String version, Plan plan, long schedule, Complaint.Kind kind)

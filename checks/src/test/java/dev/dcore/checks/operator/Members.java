@@ -65,6 +65,10 @@ final class Members {
     return home.resolve("backup");
   }
 
+  static NodeId idOf(Node node) {
+    return node.members().getFirst().id();
+  }
+
   String nameOf(NodeId id) {
     return names.getOrDefault(id, id.toString());
   }
@@ -87,7 +91,7 @@ final class Members {
     mark(builder, machine);
     Node node = builder.start();
     running.put(name, node);
-    names.put(node.members().getFirst().id(), name);
+    names.put(idOf(node), name);
     users.onStarted(node);
   }
 

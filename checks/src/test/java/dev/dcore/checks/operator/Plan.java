@@ -30,10 +30,6 @@ record Plan(Layout layout, List<Step> steps) {
     return new Plan(layout, steps.subList(0, count));
   }
 
-  boolean has(Step.Verb verb) {
-    return steps.stream().anyMatch(step -> step.verb() == verb);
-  }
-
   boolean adds(Machine.Kind kind) {
     return steps.stream()
         .anyMatch(step -> step.verb() == Step.Verb.ADD && step.machine().kind() == kind);

@@ -16,7 +16,7 @@ final class Planner {
   private static final int MEMBERS_MAX = 9;
 
   /// One partition in this many lasts for over an hour.
-  private static final int LONG_PARTITION_ODDS = 8;
+  private static final int LONG_PARTITION_ODDS = 4;
 
   private final Random random;
   private final Layout layout;

@@ -1,6 +1,9 @@
 package dev.dcore.checks.operator;
 
 import dev.dcore.checks.operator.Complaint.Kind;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.node.Group;
@@ -137,20 +140,25 @@ final class Rehearsal {
   private void use() {
     for (Node node : members().running()) {
       var _ = users.write(node);
-      var _ = users.update(node);
+      if (!isOwnMajority(node)) {
+        var _ = users.update(node);
+      }
     }
+  }
+
+  /// A member that expects no other cannot know of any until it has joined, as the manual says.
+  private boolean isOwnMajority(Node node) {
+    return plan.layout().expect() == 1 && node.members().size() == 1 && node.phase() != Phase.UP;
   }
 
   // ---------------------------------------------------------------------------------------- Checks
 
   private void check() throws Exception {
-    long deadline = deadline(RETURN_MAX);
-    List<String> failures = new ArrayList<>();
-    for (Node node : members().running()) {
-      String failure = retry(deadline, () -> checkStore(node));
-      if (failure != null) {
-        failures.add(node.name() + ": " + failure);
-      }
+    List<String> failures = failuresOfStore();
+    if (failures.size() == members().running().size() && warned && inventory.mayLackVotes()) {
+      complain(Kind.NEEDS_TAKE_OVER, failures.getFirst());
+      takeOver();
+      failures = failuresOfStore();
     }
     if (!failures.isEmpty()) {
       boolean all = failures.size() == members().running().size();
@@ -162,6 +170,19 @@ final class Rehearsal {
     }
     warned = false;
     restored = false;
+  }
+
+  /// Returns a line for each member that cannot use the store.
+  private List<String> failuresOfStore() throws InterruptedException {
+    long deadline = deadline(RETURN_MAX);
+    List<String> failures = new ArrayList<>();
+    for (Node node : members().running()) {
+      String failure = retry(deadline, () -> checkStore(node));
+      if (failure != null) {
+        failures.add(node.name() + ": " + failure);
+      }
+    }
+    return failures;
   }
 
   private void checkStore(Node node) throws Exception {
@@ -225,15 +246,26 @@ final class Rehearsal {
     if (retry(deadline(FAILOVER_MAX), () -> await(users.write(survivor))) == null) {
       return;
     }
-    try {
-      var command = Group.class.getMethod("takeOver");
-      if (!warned) {
-        complain(Kind.NO_WARNING, "the store has stopped, and nobody has logged majority-ends");
-      }
-      await((CompletableFuture<?>) command.invoke(survivor.group().orElseThrow()));
-    } catch (NoSuchMethodException _) {
+    if (Stream.of(Group.class.getMethods()).noneMatch(it -> it.getName().equals("takeOver"))) {
       complain(Kind.NO_STORE, "the store has stopped, and this release cannot take it over");
+      return;
     }
+    if (!warned) {
+      complain(Kind.NO_WARNING, "the store has stopped, and nobody has logged majority-ends");
+    }
+    String failure = retry(deadline(FAILOVER_MAX), () -> takeOverOn(survivor));
+    if (failure != null) {
+      complain(Kind.NO_STORE, "the take-over fails: " + failure);
+    }
+  }
+
+  private static void takeOverOn(Node survivor) throws Exception {
+    for (Member member : survivor.members()) {
+      if (member.state() == MemberState.DEAD) {
+        await(survivor.writeOff(member.id().toString()));
+      }
+    }
+    await(survivor.group().orElseThrow().takeOver());
   }
 
   private void backUp() throws Exception {
@@ -259,7 +291,7 @@ final class Rehearsal {
             .stream()
             .filter(name -> !servers.contains(name))
             .toList();
-    List<NodeId> ids = servers().stream().map(node -> node.members().getFirst().id()).toList();
+    List<NodeId> ids = servers().stream().map(Members::idOf).toList();
     members().stop(Stream.concat(servers.stream(), others.stream()).toList());
     users.onRestore(backedUp);
     restored = true;
@@ -268,6 +300,19 @@ final class Rehearsal {
     pass(RESTORE_PAUSE);
     start(servers);
     start(others);
+    forceAbsentToLeave();
+  }
+
+  /// A restored store waits for every member that has not left, and its error says so.
+  private void forceAbsentToLeave() throws Exception {
+    List<NodeId> running = members().running().stream().map(Members::idOf).toList();
+    for (Node server : servers()) {
+      for (Member member : server.members()) {
+        if (member.state() != MemberState.LEFT && !running.contains(member.id())) {
+          var _ = await(server.forceLeave(member.id().toString()));
+        }
+      }
+    }
   }
 
   // --------------------------------------------------------------------------------------- Helpers
@@ -277,6 +322,7 @@ final class Rehearsal {
         switch (kind) {
           case NO_STORE, LOST_WRITE -> inventory.isCertain() || restored;
           case LOST_UPDATE, NO_QUORUM -> inventory.isCertain();
+          case NEEDS_TAKE_OVER -> false;
           case ZONE_NEEDED -> inventory.isMarked();
           case LEFT_OUT, TWO_STORES, TWO_HOLDERS, NO_WARNING, FAILURE -> true;
         };

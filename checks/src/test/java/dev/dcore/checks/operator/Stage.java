@@ -3,6 +3,7 @@ package dev.dcore.checks.operator;
 import static dev.dcore.kernel.testing.Patience.BUILD_PATIENCE;
 
 import dev.dcore.checks.released.Release;
+import dev.dcore.kernel.testing.Soak;
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.io.File;
@@ -33,8 +34,11 @@ final class Stage implements AutoCloseable {
                 locationOf(Child.class));
     List<String> command = new ArrayList<>(List.of(Child.ofJdk("java")));
     command.addAll(List.of("-XX:+UseSerialGC", "-Xmn200m", "-Xmx2g", "-Ddcore.races=off"));
+    if (!Soak.ON || !version.equals(THIS_BUILD)) {
+      command.add("-XX:TieredStopAtLevel=1"); // The optimizing compiler needs minutes to pay off.
+    }
     command.addAll(
-        List.of(System.getProperty("flags", "-XX:TieredStopAtLevel=1").split(" "))); // DEV
+        List.of("-XX:FreqInlineSize=100", "-XX:InlineSmallCode=600", "-XX:MaxInlineLevel=6"));
     command.addAll(List.of("-XX:+EnableDynamicAgentLoading", "-Djdk.attach.allowAttachSelf=true"));
     command.addAll(List.of("-cp", classPath, Server.class.getName()));
     child =
