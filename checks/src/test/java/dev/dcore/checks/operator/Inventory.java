@@ -111,8 +111,9 @@ final class Inventory {
 
   /// Returns the servers at the layout's seed addresses, or all servers once those are gone.
   List<Machine> seeds() {
-    List<Machine> seeds = machines(each -> each.isServer() && each.address() <= layout.seeds());
-    return seeds.stream().anyMatch(servers()::contains) ? seeds : servers();
+    List<Machine> seeds =
+        servers().stream().filter(each -> each.address() <= layout.seeds()).toList();
+    return seeds.isEmpty() ? servers() : seeds;
   }
 
   /// Takes as much of a step as is allowed, and returns that.

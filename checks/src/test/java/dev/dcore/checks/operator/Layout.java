@@ -22,7 +22,7 @@ record Layout(
 
   static Layout parse(String text) {
     Map<String, String> values = new TreeMap<>();
-    for (String pair : text.strip().split(" +")) {
+    for (String pair : text.strip().split(" +", -1)) {
       values.put(pair.substring(0, pair.indexOf('=')), pair.substring(pair.indexOf('=') + 1));
     }
     return new Layout(

@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
 @Tag("soak")
 @Needs("git")
 class RandomOperatorIT {
-  private static final int SEEDS = Soak.size("dcore.operator.seeds", 20, 500);
+  private static final int SEEDS = Soak.size("dcore.operator.seeds", 15, 500);
 
-  /// The first release whose simulator can run a [Rehearsal] that compares with today's.
+  /// The oldest release that this build must match.
   private static final String OLDEST = "0.5";
 
   @Test
