@@ -2,8 +2,8 @@ package dev.dcore.kernel.node;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.marks.Flag;
 import dev.dcore.kernel.cluster.marks.Mark;
-import dev.dcore.kernel.cluster.marks.WithoutReplica;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.consensus.Role;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -157,7 +157,7 @@ final class AutomaticVoters {
     Observation seen = resignations.observe(raft);
     List<NodeId> learners =
         host.members().stream()
-            .filter(member -> raft.role() != Role.LEADER && !WithoutReplica.marks(member))
+            .filter(member -> raft.role() != Role.LEADER && !Flag.WITHOUT_REPLICA.marks(member))
             .map(Member::id)
             .toList();
     Autopilot pilot =

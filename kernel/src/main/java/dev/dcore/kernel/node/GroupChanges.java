@@ -1,7 +1,7 @@
 package dev.dcore.kernel.node;
 
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.cluster.marks.WithoutReplica;
+import dev.dcore.kernel.cluster.marks.Flag;
 import dev.dcore.kernel.consensus.QuorumPolicy;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.consensus.Role;
@@ -163,7 +163,7 @@ final class GroupChanges {
     for (NodeId id : change.kind() == TRANSFER ? List.<NodeId>of() : change.add()) {
       Member member = host.member(id);
       if (member != null
-          && (member.temporary() || WithoutReplica.marks(member))
+          && (member.temporary() || Flag.WITHOUT_REPLICA.marks(member))
           && !raft.configuration().votes(id)) {
         return member;
       }

@@ -6,7 +6,7 @@ import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
-import dev.dcore.kernel.cluster.marks.WithoutReplica;
+import dev.dcore.kernel.cluster.marks.Flag;
 import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.consensus.DroppedMessages;
 import dev.dcore.kernel.consensus.RaftConfig;
@@ -748,7 +748,7 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
     }
     List<NodeId> others =
         byId.keySet().stream()
-            .filter(id -> !id.equals(self) && !WithoutReplica.marks(tagsOf(id)))
+            .filter(id -> !id.equals(self) && !Flag.WITHOUT_REPLICA.marks(tagsOf(id)))
             .toList();
     return others.isEmpty()
         ? NodeId.NONE

@@ -3,8 +3,8 @@ package dev.dcore.kernel.node;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.marks.Flag;
 import dev.dcore.kernel.cluster.marks.Mark;
-import dev.dcore.kernel.cluster.marks.WithoutReplica;
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.consensus.Role;
@@ -257,7 +257,7 @@ final class Resignations {
     }
     List<Member> learners =
         host.members().reversed().stream()
-            .filter(member -> voters.votes(self) && !WithoutReplica.marks(member))
+            .filter(member -> voters.votes(self) && !Flag.WITHOUT_REPLICA.marks(member))
             .filter(member -> stays(member.id()) && !voters.votes(member.id()))
             .sorted(Comparator.<Member, Mark>comparing(Mark::of))
             .limit(ASKED_MAX)
@@ -288,7 +288,8 @@ final class Resignations {
   }
 
   private boolean othersStay() {
-    return host.members().stream().anyMatch(it -> stays(it.id()) && !WithoutReplica.marks(it));
+    return host.members().stream()
+        .anyMatch(it -> stays(it.id()) && !Flag.WITHOUT_REPLICA.marks(it));
   }
 
   private void awaitOthers() {

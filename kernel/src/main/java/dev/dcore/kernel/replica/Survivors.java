@@ -2,8 +2,8 @@ package dev.dcore.kernel.replica;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.kernel.cluster.marks.Flag;
 import dev.dcore.kernel.cluster.marks.Mark;
-import dev.dcore.kernel.cluster.marks.WithoutReplica;
 import dev.dcore.kernel.cluster.topology.Zone;
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.consensus.LogEnd;
@@ -25,6 +25,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -55,12 +56,12 @@ final class Survivors {
   /// @param preferred the survivors that are most likely to be servers
   private record Begin(List<NodeId> survivors, List<NodeId> preferred) {}
 
-  private record Answer(Member member, MemberKind kind, Outcome logEnd) {
-    /// Lasting members come first, and then unmarked agents.
-    int rank() {
-      return 2 * Mark.of(member).ordinal() + (kind == MemberKind.AGENT ? 0 : 1);
-    }
-  }
+  private record Answer(Member member, MemberKind kind, Outcome logEnd) {}
+
+  /// Lasting members come first, and then unmarked agents.
+  private static final Comparator<Answer> BY_DURABILITY =
+      Comparator.comparing((Answer it) -> Mark.of(it.member()))
+          .thenComparing(it -> it.kind() != MemberKind.AGENT);
 
   private static final RecordCodec<LogEnd> LOG_ENDS = RecordCodec.plain("log end", LogEnd.class);
   private static final RecordCodec<Begin> BEGINS = RecordCodec.plain("take-over", Begin.class);
@@ -91,7 +92,7 @@ final class Survivors {
   private void survey(Consumer<Refusal> answer) {
     List<Member> asked =
         host.members().stream()
-            .filter(member -> member.state().participates() && !WithoutReplica.marks(member))
+            .filter(member -> member.state().participates() && !Flag.WITHOUT_REPLICA.marks(member))
             .toList();
     List<Answer> answers = new ArrayList<>();
     for (Member member : asked) {
@@ -120,7 +121,7 @@ final class Survivors {
 
   private void onSurveyed(List<Answer> answers, Consumer<Refusal> answer) {
     // Every node must choose alike, or concurrent calls would begin two eras.
-    answers.sort(Comparator.comparingInt(Answer::rank).thenComparing(it -> it.member().id()));
+    answers.sort(BY_DURABILITY.thenComparing(it -> it.member().id()));
     Map<NodeId, LogEnd> ends = new LinkedHashMap<>();
     List<NodeId> unknown = new ArrayList<>();
     for (Answer each : answers) {
@@ -151,7 +152,7 @@ final class Survivors {
     answers.removeIf(it -> !ends.containsKey(it.member().id()));
     List<NodeId> preferred =
         answers.stream()
-            .filter(it -> it.rank() == answers.getFirst().rank())
+            .filter(it -> BY_DURABILITY.compare(it, answers.getFirst()) == 0)
             .map(it -> it.member().id())
             .toList();
     byte[] body = BEGINS.encode(new Begin(List.copyOf(ends.keySet()), preferred));
@@ -326,7 +327,7 @@ final class Survivors {
 
   private String names(List<NodeId> ids) {
     return ids.stream()
-        .map(id -> host.member(id) instanceof Member member ? member.name() : id.toString())
+        .map(id -> Optional.ofNullable(host.member(id)).map(Member::name).orElse(id.toString()))
         .sorted()
         .collect(Collectors.joining(", "));
   }

@@ -3,7 +3,7 @@ package dev.dcore.kernel.upstream;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Mix;
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.cluster.marks.WithoutReplica;
+import dev.dcore.kernel.cluster.marks.Flag;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
@@ -163,7 +163,7 @@ final class ReplicaSearch {
     long self = members.getFirst().id().low();
     return members.stream()
         .skip(1)
-        .filter(each -> each.state().participates() && !WithoutReplica.marks(each))
+        .filter(each -> each.state().participates() && !Flag.WITHOUT_REPLICA.marks(each))
         .sorted(
             Comparator.comparing((Member each) -> !each.alive())
                 .thenComparing(Member::temporary)

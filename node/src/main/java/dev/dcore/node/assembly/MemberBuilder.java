@@ -12,8 +12,7 @@ import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.kernel.applications.Supervisor;
 import dev.dcore.kernel.cluster.MemberName;
 import dev.dcore.kernel.cluster.Temporary;
-import dev.dcore.kernel.cluster.marks.Lasting;
-import dev.dcore.kernel.cluster.marks.WithoutReplica;
+import dev.dcore.kernel.cluster.marks.Flag;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.identity.Metadata;
@@ -232,9 +231,10 @@ public final class MemberBuilder extends NodeBuilder {
               + " too: remove one of the two options");
     }
     if (lasting) {
-      return Lasting.mark(Metadata.of(tags));
+      return Flag.LASTING.mark(Metadata.of(tags));
     }
-    Metadata given = withoutReplica ? WithoutReplica.mark(Metadata.of(tags)) : Metadata.of(tags);
+    Metadata given =
+        withoutReplica ? Flag.WITHOUT_REPLICA.mark(Metadata.of(tags)) : Metadata.of(tags);
     return temporaryGrace == null ? given : Temporary.mark(given, temporaryGrace);
   }
 

@@ -5,8 +5,7 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.ProtocolRange;
 import dev.dcore.kernel.cluster.Temporary;
-import dev.dcore.kernel.cluster.marks.Lasting;
-import dev.dcore.kernel.cluster.marks.WithoutReplica;
+import dev.dcore.kernel.cluster.marks.Flag;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.former.WriteOff;
@@ -33,8 +32,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 
 /// A node's membership operations: changing its own tags and phase, joining, sending events, and
 /// querying other members. The public methods with the same names in `Node` and `Cluster` document
@@ -105,27 +102,21 @@ public final class MembersFeature implements Feature, Served {
   /// The tags that say what kind of member this is last for its whole run.
   private Metadata keepingKind(Map<String, String> tags) {
     Metadata given = Metadata.of(tags);
-    given = keeping(given, Lasting.TAG, Lasting::marks, Lasting::mark);
-    Metadata wanted =
-        keeping(given, WithoutReplica.TAG, WithoutReplica::marks, WithoutReplica::mark);
+    for (Flag flag : Flag.values()) {
+      if (flag.marks(configuredTags)) {
+        given = flag.mark(given);
+      } else if (flag.marks(given)) {
+        throw new IllegalArgumentException(
+            "the tag " + flag.tag() + " changes only with its option, at a restart");
+      }
+    }
+    Metadata wanted = given;
     var grace = Temporary.grace(configuredTags);
     if (Temporary.grace(wanted).isPresent() && !Temporary.grace(wanted).equals(grace)) {
       throw new IllegalArgumentException(
           "the tag " + Temporary.TAG + " changes only with the option temporary, at a restart");
     }
     return grace.map(time -> Temporary.mark(wanted, time)).orElse(wanted);
-  }
-
-  private Metadata keeping(
-      Metadata given, String tag, Predicate<Metadata> isMarked, UnaryOperator<Metadata> mark) {
-    if (isMarked.test(configuredTags)) {
-      return mark.apply(given);
-    }
-    if (isMarked.test(given)) {
-      throw new IllegalArgumentException(
-          "the tag " + tag + " changes only with its option, at a restart");
-    }
-    return given;
   }
 
   public Map<String, String> changeTags(Map<String, String> set, Collection<String> delete) {

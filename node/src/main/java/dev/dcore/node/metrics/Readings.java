@@ -7,7 +7,7 @@ import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
-import dev.dcore.kernel.cluster.marks.WithoutReplica;
+import dev.dcore.kernel.cluster.marks.Flag;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.consensus.Role;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -120,7 +120,7 @@ final class Readings {
     readings.crdts(awaitOrNull(node.ask(new Questions.AskStatus())), node.name(), members);
     readings.aggregates(awaitOrNull(node.ask(new Aggregation.Read())));
     node.replica()
-        .filter(_ -> members.stream().limit(1).noneMatch(WithoutReplica::marks))
+        .filter(_ -> members.stream().limit(1).noneMatch(Flag.WITHOUT_REPLICA::marks))
         .ifPresent(
             group -> {
               readings.store(group, members);

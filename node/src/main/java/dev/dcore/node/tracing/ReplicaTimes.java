@@ -1,7 +1,7 @@
 package dev.dcore.node.tracing;
 
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.cluster.marks.WithoutReplica;
+import dev.dcore.kernel.cluster.marks.Flag;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.upstream.Upstream;
 import dev.dcore.node.Group;
@@ -113,7 +113,7 @@ final class ReplicaTimes {
     Set<String> names = new TreeSet<>(Set.of(context.name()));
     try {
       List<Member> members = context.members();
-      if (!members.isEmpty() && WithoutReplica.marks(members.getFirst())) {
+      if (!members.isEmpty() && Flag.WITHOUT_REPLICA.marks(members.getFirst())) {
         context.ask(new Upstream.Ask()).join().ifPresent(upstream -> names.add(upstream.name()));
         return names;
       }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Temporary;
-import dev.dcore.kernel.cluster.marks.Lasting;
+import dev.dcore.kernel.cluster.marks.Flag;
 import dev.dcore.kernel.consensus.QuorumPolicy;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.former.WriteOff;
@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class HandOverTest {
   private static final Metadata TEMPORARY = Temporary.mark(Metadata.EMPTY, Temporary.GRACE);
 
-  private static final Metadata LASTING = Lasting.mark(Metadata.EMPTY);
+  private static final Metadata LASTING = Flag.LASTING.mark(Metadata.EMPTY);
 
   private SimulatedGroup group = new SimulatedGroup(1, 3, 3);
 

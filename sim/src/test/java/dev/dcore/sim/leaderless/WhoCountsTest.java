@@ -10,8 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.cluster.Temporary;
-import dev.dcore.kernel.cluster.marks.Lasting;
-import dev.dcore.kernel.cluster.marks.WithoutReplica;
+import dev.dcore.kernel.cluster.marks.Flag;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
@@ -275,9 +274,9 @@ class WhoCountsTest {
   private static Metadata tags(char letter) {
     Metadata none = Metadata.of(Map.of());
     return switch (letter) {
-      case 'L' -> Lasting.mark(none);
+      case 'L' -> Flag.LASTING.mark(none);
       case 'T' -> Temporary.mark(none, GRACE);
-      case 'W' -> WithoutReplica.mark(none);
+      case 'W' -> Flag.WITHOUT_REPLICA.mark(none);
       default -> none;
     };
   }

@@ -26,10 +26,10 @@ public enum Mark {
     if (Temporary.grace(tags).isPresent()) {
       return TEMPORARY;
     }
-    if (WithoutReplica.marks(tags)) {
+    if (Flag.WITHOUT_REPLICA.marks(tags)) {
       return WITHOUT_REPLICA;
     }
-    return Lasting.marks(tags) ? LASTING : NONE;
+    return Flag.LASTING.marks(tags) ? LASTING : NONE;
   }
 
   public boolean isAtLeast(Mark other) {
