@@ -208,6 +208,14 @@ public final class Roster {
         && countInZone(learner.zone(), voters) + 1 < countInZone(voter.zone(), voters);
   }
 
+  /// Whether the other voters tolerate as many failures, and the loss of any zone too.
+  boolean isSpreadWithout(Replica voter) {
+    List<Replica> others = voters.stream().filter(it -> !it.equals(voter)).toList();
+    return others.size() % 2 == 1
+        && others.size() >= founderCount
+        && others.stream().allMatch(it -> 2 * countInZone(it.zone(), others) < others.size());
+  }
+
   private static long countInZone(String zone, List<Replica> replicas) {
     return replicas.stream().filter(it -> isUp(it) && it.zone().equals(zone)).count();
   }

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /// REMOVE     is overdue, or leaves and is not a founder       nobody
 /// GROW       -                                                steady learners, up to five voters
 /// OUTRANK    ranks below a learner that lasts or has voted    that learner
-/// SPREAD     is in a zone whose loss would end the majority   a steady learner in another zone
+/// SPREAD     is in a zone whose loss would end the majority   a steady learner elsewhere, or nobody
 /// ```
 ///
 /// The *founders* are the most senior voters, as many as the store began with. Unless they are
@@ -74,11 +74,7 @@ public enum Rule {
       case REMOVE -> removals(roster);
       case GROW -> routine && !roster.isRolling() ? promotions(roster) : Stream.empty();
       case OUTRANK -> swaps(roster, _ -> true, roster::outranks);
-      case SPREAD ->
-          swaps(
-              roster,
-              voter -> routine && roster.crowdsItsZone(voter),
-              (learner, voter) -> roster.isSettled(learner) && roster.spreads(learner, voter));
+      case SPREAD -> routine ? spreads(roster) : Stream.empty();
     };
   }
 
@@ -122,6 +118,18 @@ public enum Rule {
     return IntStream.iterate(most, count -> count > 0, count -> count - 1)
         .filter(count -> forGood || (voters.size() - count) % 2 == 1)
         .mapToObj(count -> new Change(this, List.of(), ids(removed.subList(0, count))));
+  }
+
+  /// Without a learner, an even number of voters can do without one from the crowded zone.
+  private Stream<Change> spreads(Roster roster) {
+    return Stream.concat(
+        swaps(
+            roster,
+            roster::crowdsItsZone,
+            (learner, voter) -> roster.isSettled(learner) && roster.spreads(learner, voter)),
+        roster.voters().reversed().stream()
+            .filter(voter -> roster.crowdsItsZone(voter) && roster.isSpreadWithout(voter))
+            .map(voter -> new Change(this, List.of(), List.of(voter.id()))));
   }
 
   /// Promotes learners to reach the next odd number of voters, because an even number tolerates no

@@ -133,7 +133,7 @@ final class RuleTest {
   /// @param lead by how many the starts are ahead of the stops
   private Steps rolling(int machinesBefore, int lead) {
     return (site, step) -> {
-      long started = site.machines().size() - machinesBefore;
+      int started = site.machines().size() - machinesBefore;
       long stopped = site.count(it -> !it.runs());
       if (started < stopped + lead) {
         if (started < site.founderCount()) {
@@ -172,12 +172,21 @@ final class RuleTest {
           long voters = later.count(Machine::votes);
           if (later.count(it -> it.votes() && !it.runs()) == 0
               && running.size() == 3
-              && (voters == 3 || (voters == 5 && spreadOfFive >= 5))) {
+              && (voters == 3 || voters == 4 || (voters == 5 && spreadOfFive >= 5))) {
             assertEquals(List.of(), later.roster().crowdedZones());
           }
         });
 
     assertTrue(applied.contains(Rule.SPREAD));
+  }
+
+  @Test
+  void fourVotersDoWithoutTheOneThatCrowdsAZone() {
+    Site site =
+        Site.of(Mark.NONE, List.of("a", "b", "c")).join(Mark.NONE, "b").join(Mark.NONE, "a");
+    site = site.afterHalfAMinute().settle(applied).with(5, Run.CRASHED).afterFiveMinutes();
+
+    assertEquals(List.of(), site.settle(applied).roster().crowdedZones());
   }
 
   // ---------------------------------------------------------------------------------------- search
