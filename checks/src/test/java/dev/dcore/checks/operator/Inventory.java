@@ -38,6 +38,9 @@ final class Inventory {
   private final Map<String, Machine> machines = new LinkedHashMap<>();
   private final Map<String, State> states = new TreeMap<>();
 
+  /// How many servers the cluster needs: as many as it expects, or as were restored.
+  private int founders;
+
   /// The losses from which the cluster has not recovered, and how many of them were servers that
   /// had left and have no successor yet, or have one.
   private int losses;
@@ -72,6 +75,7 @@ final class Inventory {
 
   Inventory(Layout layout) {
     this.layout = layout;
+    this.founders = layout.expect();
     layout.founders().forEach(this::put);
     marked = layout.servers() == Kind.LASTING;
   }
@@ -193,7 +197,7 @@ final class Inventory {
   private boolean maySurviveAnyZone() {
     List<Machine> counted = counted();
     return layout.zones()
-        && layout.expect() % 2 == 1
+        && founders % 2 == 1
         && isWhole()
         && losses == 0
         && calmSeconds >= RECOVERY_SECONDS
@@ -203,7 +207,7 @@ final class Inventory {
   }
 
   private boolean mayTakeOver() {
-    return !leavers.isEmpty() && losses == 0 && counted().size() >= layout.expect();
+    return !leavers.isEmpty() && losses == 0 && counted().size() >= founders;
   }
 
   private void apply(Step step) {
@@ -225,7 +229,10 @@ final class Inventory {
       case CHECK -> onCheck();
       case TAKE_OVER -> change(List.copyOf(leavers), State.RELIEVED);
       case BACKUP -> backedUp = true;
-      case RESTORE -> disturb();
+      case RESTORE -> {
+        founders = Math.max(founders, servers().size());
+        disturb();
+      }
       case OUTAGE -> ready = false;
     }
   }
@@ -246,7 +253,7 @@ final class Inventory {
     names.forEach(name -> states.put(name, ready ? State.LEFT : State.DOWN));
     calmSeconds = 0;
     List<String> servers = names.stream().filter(name -> machine(name).isServer()).toList();
-    if (ready && wasWhole && losses == 0 && lastingCount() >= layout.expect()) {
+    if (ready && wasWhole && losses == 0 && lastingCount() >= founders) {
       servers.forEach(name -> states.put(name, State.RELIEVED));
     } else if (ready) {
       leavers.addAll(servers);
@@ -268,7 +275,7 @@ final class Inventory {
   private void onWait(int seconds) {
     calmSeconds += isWhole() ? seconds : 0;
     succeeding &= calmSeconds < SUCCESSION_SECONDS;
-    if (calmSeconds >= RECOVERY_SECONDS && counted().size() >= layout.expect()) {
+    if (calmSeconds >= RECOVERY_SECONDS && counted().size() >= founders) {
       recover();
       unmarkedWentDown = false;
     }
@@ -278,7 +285,7 @@ final class Inventory {
     ready = true;
     seedIsNew = false;
     leavers.clear();
-    if (lastingCount() >= layout.expect()) {
+    if (lastingCount() >= founders) {
       marked = true;
       certain = true;
     }
