@@ -190,7 +190,7 @@ final class AutomaticVoters {
     }
     Observation seen = resignations.observe(raft);
     List<NodeId> unseen =
-        Resignations.standbysIn(body).stream()
+        resignations.standbysIn(body).stream()
             .filter(id -> raft.followers().stream().noneMatch(it -> it.id().equals(id)))
             .toList();
     Roster roster =

@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
 /// Invariants: a leaving node waits at most [#HAND_OVER_NANOS]. While the majority is leaving and
 /// other members stay, no voter accepts a write, so that those members can get the whole log.
 final class Resignations {
-  /// The request lists the ids of the standbys that the leader should wait for. A leader of release
-  /// 0.6 only tests whether the body is empty.
+  /// The request lists the ids of the standbys that the leader should wait for. In release 0.6, a
+  /// voter sends one byte instead, and a leader only tests whether the body is empty.
   static final String RESIGN = "resign";
 
   /// The answer to a node that may leave, although the majority ends with it.
@@ -214,7 +214,10 @@ final class Resignations {
     return new Outcome.Ok(kinds.own().encode());
   }
 
-  static List<NodeId> standbysIn(byte[] request) {
+  List<NodeId> standbysIn(byte[] request) {
+    if (request.length == 1) {
+      return learners().stream().map(Member::id).toList();
+    }
     List<NodeId> ids = new ArrayList<>();
     for (ByteBuffer in = ByteBuffer.wrap(request);
         in.remaining() >= ID_BYTES && ids.size() < ASKED_MAX; ) {
@@ -255,13 +258,7 @@ final class Resignations {
       finish();
       return;
     }
-    List<Member> learners =
-        host.members().reversed().stream()
-            .filter(member -> voters.votes(self) && !Flag.WITHOUT_REPLICA.marks(member))
-            .filter(member -> stays(member.id()) && !voters.votes(member.id()))
-            .sorted(Comparator.<Member, Mark>comparing(Mark::of))
-            .limit(ASKED_MAX)
-            .toList();
+    List<Member> learners = voters.votes(self) ? learners() : List.of();
     if (!learners.isEmpty()) {
       askToStandBy(learners);
     } else if (!voters.votes(self)) {
@@ -277,6 +274,15 @@ final class Resignations {
 
   boolean resigning() {
     return resigning;
+  }
+
+  /// Returns the members that could stand by, the lasting ones first.
+  private List<Member> learners() {
+    return host.members().reversed().stream()
+        .filter(it -> stays(it.id()) && !group.isVoter(it.id()) && !Flag.WITHOUT_REPLICA.marks(it))
+        .sorted(Comparator.<Member, Mark>comparing(Mark::of))
+        .limit(ASKED_MAX)
+        .toList();
   }
 
   private Mark mark() {
