@@ -22,6 +22,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +41,8 @@ import picocli.CommandLine.Option;
           + "replace the old voter with it."
     })
 public final class VotersCommand extends AskingCommand {
+  private static final long NOTE_SECONDS = 15;
+
   /// Timeout for a voter change. It is effectively unlimited, because the leader waits for as long
   /// as a new voter keeps catching up.
   private static final Duration CHANGE_TIMEOUT = Duration.ofDays(1);
@@ -100,7 +103,7 @@ public final class VotersCommand extends AskingCommand {
       List<AdminClient> localAgents = agents.known().inSameCluster(agent);
       List<String> ids = List.of();
       if (takeOver) {
-        ids = requestChange(agent, new GroupApi.ChangeVoters(add, remove, true)).voterIds();
+        ids = takeOver(agent);
       }
       agent = StoreLeader.find(agent, localAgents, hasChanges || takeOver);
       if (hasChanges) {
@@ -122,6 +125,22 @@ public final class VotersCommand extends AskingCommand {
       throw new CommandFailed(String.valueOf(e.getMessage()), e);
     } catch (IOException e) {
       throw new CommandFailed("the agent " + agent.name() + " failed: " + e.getMessage(), e);
+    }
+  }
+
+  /// A takeover may last minutes, so the command says what it is waiting for.
+  private List<String> takeOver(AdminClient agent) throws IOException, InterruptedException {
+    CompletableFuture<Void> note =
+        CompletableFuture.runAsync(
+            () ->
+                System.err.println(
+                    "waiting while the survivors save and copy the store; if this lasts, see"
+                        + " whether each has disk space for another copy"),
+            CompletableFuture.delayedExecutor(NOTE_SECONDS, TimeUnit.SECONDS));
+    try {
+      return requestChange(agent, new GroupApi.ChangeVoters(add, remove, true)).voterIds();
+    } finally {
+      note.cancel(false);
     }
   }
 

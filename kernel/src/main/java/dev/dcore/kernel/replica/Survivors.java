@@ -304,16 +304,17 @@ final class Survivors {
     RaftStatus raft = replica.status();
     boolean serves =
         !replica.isSuperseded() && raft.leader() != null && raft.commit() > raft.boundary();
-    long followers =
-        raft.followers().stream()
-            .filter(it -> it.match() > 0 && survivors.contains(it.id()))
-            .count();
+    List<NodeId> missing = new ArrayList<>(survivors);
+    missing.remove(host.members().getFirst().id());
+    raft.followers().stream().filter(it -> it.match() > 0).forEach(it -> missing.remove(it.id()));
     boolean late = host.nowNanos() >= deadlineNanos;
-    if (serves && (late || followers == survivors.size() - 1)) {
+    if (serves && (late || missing.isEmpty())) {
       answer.accept(new Outcome.Ok(new byte[0]));
     } else if (late || replica.isReplicaStopped()) {
       answer.accept(
-          new Outcome.Indeterminate("the survivors have begun to take over, but cannot write yet"));
+          new Outcome.Indeterminate(
+              "the survivors have begun to take over, but cannot write yet: see the disk space and the logs of "
+                  + names(survivors)));
     } else {
       long next = serves ? Math.min(deadlineNanos, host.nowNanos() + FOLLOW_NANOS) : deadlineNanos;
       timers.set(() -> awaitFollowers(replica, survivors, next, answer), POLL_NANOS);

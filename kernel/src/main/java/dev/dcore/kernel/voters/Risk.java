@@ -64,7 +64,7 @@ public record Risk(Kind kind, String message) {
     Predicate<Replica> bystander = hasUnmarked ? unmarked : it -> !it.votes() && !it.isLasting();
     boolean isShort = !roster.voters().stream().allMatch(Replica::runs);
     // Members beside lasting voters are meant as clients, unless a voter is missing.
-    boolean mayBeSuccessors = hasUnmarked && !roster.isMarked();
+    boolean mayBeSuccessors = hasUnmarked && !roster.isMarked() && roster.isMajority(Replica::runs);
     boolean imminent =
         roster.replicas().anyMatch(bystander)
             && (isShort || mayBeSuccessors)
@@ -79,7 +79,7 @@ public record Risk(Kind kind, String message) {
     return new Risk(
         Kind.ZONE,
         ("losing the zone %s would end the store's majority: run members with %s in three zones,"
-                + " or move votes with `dcore voters --add` and `--remove`")
+                + " or move votes with `dcore voters --add NAME --remove NAME`")
             .formatted(zone, OPTION));
   }
 
