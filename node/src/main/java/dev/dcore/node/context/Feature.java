@@ -43,6 +43,6 @@ public interface Feature {
   ///   work must not be released, but left to expire.
   default void release(boolean workEnded) throws InterruptedException {}
 
-  /// Called once, when the node has stopped. Must not block.
+  /// Called once, when the node has stopped. Must not wait, except briefly for a write to end.
   default void halt() {}
 }

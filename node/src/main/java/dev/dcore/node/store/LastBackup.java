@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +47,9 @@ public final class LastBackup implements Feature {
   /// The timeout of an exchange. An age that arrives from another member can be off by up to this
   /// much, so merging ignores smaller differences between two times.
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /// How long a stop waits for a stalled disk.
+  private static final long SAVE_SECONDS_MAX = 2;
 
   private static final Logger LOG = LoggerFactory.getLogger(LastBackup.class);
 
@@ -78,7 +83,8 @@ public final class LastBackup implements Feature {
   private final NodeContext context;
   private final Messages messages;
   private final boolean replicated;
-  private final Object saveLock = new Object();
+  private final ReentrantLock saveLock = new ReentrantLock();
+  private volatile boolean halted;
 
   // Null until first used. This field and those below are guarded by `this`.
   private @Nullable Times times;
@@ -212,7 +218,7 @@ public final class LastBackup implements Feature {
       changed = !newTimes.equals(oldTimes);
       times = newTimes;
     }
-    if (changed && !context.isStopped()) {
+    if (changed) {
       save();
     }
     return newTimes;
@@ -230,12 +236,28 @@ public final class LastBackup implements Feature {
   }
 
   private void save() {
-    synchronized (saveLock) {
-      try {
+    saveLock.lock();
+    try {
+      if (!halted && !context.isStopped()) {
         PrivateFiles.replace(file(), text());
-      } catch (IOException e) {
-        LOG.debug("Could not save the time of the last backup", e);
       }
+    } catch (IOException e) {
+      LOG.debug("Could not save the time of the last backup", e);
+    } finally {
+      saveLock.unlock();
+    }
+  }
+
+  /// Lets a save in progress finish, because the directory may be deleted or restored next.
+  @Override
+  public void halt() {
+    halted = true;
+    try {
+      if (saveLock.tryLock(SAVE_SECONDS_MAX, TimeUnit.SECONDS)) {
+        saveLock.unlock();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
   }
 
