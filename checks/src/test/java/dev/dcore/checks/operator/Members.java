@@ -39,6 +39,7 @@ final class Members {
 
   private final Map<String, Node> running = new LinkedHashMap<>();
   private final Map<NodeId, String> names = new LinkedHashMap<>();
+  private final Map<String, List<Integer>> seedAddresses = new TreeMap<>();
   private final BitSet cutOff = new BitSet();
 
   Members(Layout layout, Simulation simulation, Users users, BiConsumer<String, TraceEvent> events)
@@ -89,10 +90,16 @@ final class Members {
       builder.tags(Map.of("zone", machine.zone()));
     }
     mark(builder, machine);
+    seedAddresses.put(name, seeds.stream().map(Machine::address).toList());
     Node node = builder.start();
     running.put(name, node);
     names.put(idOf(node), name);
     users.onStarted(node);
+  }
+
+  boolean hasLostAllSeeds(String name, List<Machine> existing) {
+    List<Integer> seeds = Objects.requireNonNull(seedAddresses.get(name), name);
+    return existing.stream().map(Machine::address).noneMatch(seeds::contains);
   }
 
   /// A release that lacks a mark runs the member without it.

@@ -154,6 +154,7 @@ final class Rehearsal {
   // ---------------------------------------------------------------------------------------- Checks
 
   private void check() throws Exception {
+    restartStrays();
     List<String> failures = failuresOfStore();
     if (failures.size() == members().running().size() && warned && inventory.mayLackVotes()) {
       complain(Kind.NEEDS_TAKE_OVER, failures.getFirst());
@@ -170,6 +171,20 @@ final class Rehearsal {
     }
     warned = false;
     restored = false;
+  }
+
+  /// A new member whose seeds were deleted before it could join knows nobody, and nobody knows it.
+  /// Its error says to restart it with other seeds.
+  private void restartStrays() throws Exception {
+    List<Machine> existing = inventory.machines(_ -> true);
+    List<String> strays =
+        members().running().stream()
+            .filter(node -> node.members().size() == 1 && node.phase() != Phase.UP)
+            .map(Node::name)
+            .filter(name -> members().hasLostAllSeeds(name, existing))
+            .toList();
+    members().stop(strays);
+    start(strays);
   }
 
   /// Returns a line for each member that cannot use the store.
