@@ -70,6 +70,7 @@ final class Deployment {
   private Consumer<NodeBuilder> embeddedBootstrapSetting = _ -> {};
   private @Nullable Path authority;
   private int expectedNodes;
+  private boolean lasting;
   private int agentsCreated;
   private int startCount;
 
@@ -172,6 +173,11 @@ final class Deployment {
     return name;
   }
 
+  /// Marks every agent that starts from now on as lasting.
+  void markAgents() {
+    lasting = true;
+  }
+
   /// Removes the node from [#replicas].
   void retire(String name) {
     replicas.remove(name);
@@ -208,8 +214,10 @@ final class Deployment {
       builder.clientOf(voters());
     } else if (name.startsWith(THIN_PREFIX)) {
       builder.withoutReplica();
+    } else if (incarnation.isEmbedded()) {
+      embeddedBootstrapSetting.accept(builder);
     } else {
-      (incarnation.isEmbedded() ? embeddedBootstrapSetting : bootstrapSetting()).accept(builder);
+      bootstrapSetting().accept(lasting ? builder.lasting() : builder);
     }
     applications.accept(incarnation, builder);
     Node node = builder.start();

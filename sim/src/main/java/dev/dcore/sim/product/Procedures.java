@@ -184,10 +184,14 @@ final class Procedures {
   }
 
   /// Starts a successor for each of these agents, and then shuts them down together. If the cluster
-  /// manages its voters and no fault interferes, the store must survive that without a command.
+  /// manages its voters, the successors of a majority are lasting. Unless a fault interferes, the
+  /// store must then survive without a command.
   private void replace(List<String> old, Duration overlap)
       throws IOException, InterruptedException {
     long began = Simulated.nanos();
+    if (deployment.managesVoters() && 2 * old.size() >= deployment.replicas().size()) {
+      deployment.markAgents();
+    }
     for (String name : old) {
       String successor = deployment.add();
       deployment.start(successor);
