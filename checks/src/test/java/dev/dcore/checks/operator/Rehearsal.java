@@ -258,10 +258,15 @@ final class Rehearsal {
 
   private void takeOver() throws Exception {
     Node survivor = servers().getLast();
+    boolean hasCommand =
+        Stream.of(Group.class.getMethods()).anyMatch(it -> it.getName().equals("takeOver"));
     if (retry(deadline(FAILOVER_MAX), () -> await(users.write(survivor))) == null) {
+      if (hasCommand && !inventory.isMarked()) {
+        writeOffReplacedVoters(survivor);
+      }
       return;
     }
-    if (Stream.of(Group.class.getMethods()).noneMatch(it -> it.getName().equals("takeOver"))) {
+    if (!hasCommand) {
       complain(Kind.NO_STORE, "the store has stopped, and this release cannot take it over");
       return;
     }
@@ -271,6 +276,17 @@ final class Rehearsal {
     String failure = retry(deadline(FAILOVER_MAX), () -> takeOverOn(survivor));
     if (failure != null) {
       complain(Kind.NO_STORE, "the take-over fails: " + failure);
+    }
+  }
+
+  /// Unmarked servers keep their votes beside their successors. If the store runs on without them,
+  /// the takeover's refusal says to write them off.
+  private void writeOffReplacedVoters(Node survivor) throws Exception {
+    List<String> replaced = new ArrayList<>(voters());
+    replaced.retainAll(names(inventory.machines(Machine::isServer)));
+    replaced.removeAll(names(inventory.servers()));
+    for (String name : replaced) {
+      var _ = retry(deadline(FAILOVER_MAX), () -> await(survivor.writeOff(name)));
     }
   }
 

@@ -236,7 +236,9 @@ final class Survivors {
         voters.all().stream().filter(id -> runs.test(id) && !survivors.contains(id)).toList();
     String reason = null;
     if (voters.decides(runs)) {
-      reason = "a majority of the voters is running, so there is nothing to take over";
+      reason =
+          "a majority of the voters is running, so there is nothing to take over:"
+              + " run `dcore write-off NAME` for a voter that is gone for good";
     } else if (voters.decides(runs.or(crashed))) {
       reason =
           names(voters.all().stream().filter(crashed).toList())
