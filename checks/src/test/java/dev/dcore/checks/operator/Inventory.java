@@ -54,6 +54,9 @@ final class Inventory {
   /// The servers that have left since the last check, with nothing else happening.
   private final Set<String> leavers = new TreeSet<>();
 
+  /// Whether a graceful stop has ended the servers' majority since the last check.
+  private boolean majorityLeft;
+
   private boolean partitioned;
   private boolean backedUp;
 
@@ -257,6 +260,7 @@ final class Inventory {
       servers.forEach(name -> states.put(name, State.RELIEVED));
     } else if (ready) {
       leavers.addAll(servers);
+      majorityLeft |= leavers.size() > layout.minority();
     }
   }
 
@@ -264,7 +268,7 @@ final class Inventory {
     if (isLoss(name)) {
       losses++;
       // Without a majority, the departure may not have been recorded.
-      vacancies += states.get(name) == State.LEFT && leavers.size() <= layout.minority() ? 1 : 0;
+      vacancies += states.get(name) == State.LEFT && !majorityLeft ? 1 : 0;
       calmSeconds = 0;
     }
     leavers.remove(name);
@@ -284,6 +288,7 @@ final class Inventory {
   private void onCheck() {
     ready = true;
     seedIsNew = false;
+    majorityLeft = false;
     leavers.clear();
     if (lastingCount() >= founders) {
       marked = true;
