@@ -38,6 +38,18 @@ class RandomOperatorIT {
     }
   }
 
+  @Test
+  void embeddedServersRollJustAfterARestart() throws Exception {
+    Plan plan =
+        Plan.parse(
+            "expect=3 kind=server agents=false seeds=1 election=500; stop s3; stop s1 s2; start s3;"
+                + " start s2; wait 2; start s1; check; stop s2; delete s2;"
+                + " add s4 server embedded b 2; check; stop s1; delete s1; check");
+    try (Judge judge = new Judge(Stage.THIS_BUILD, List.of())) {
+      assertEquals(Optional.empty(), judge.failure(plan, 1_547_464_786, false));
+    }
+  }
+
   private static Optional<Failure> firstFailure(Judge judge) throws Exception {
     for (long seed = Soak.FRESH_SEED; seed < Soak.FRESH_SEED + SEEDS; seed++) {
       Optional<Failure> failure = judge.failure(Planner.plan(seed), seed, false);

@@ -54,6 +54,14 @@ final class MemberKinds {
     }
   }
 
+  /// A member that stops says its kind unasked, because a voter that has just started would ask too
+  /// late. Release 0.6 says nothing.
+  void onTold(NodeId id, byte[] kind) {
+    if (kind.length > 0 && host.member(id) != null) {
+      known.put(id, MemberKind.in(new Outcome.Ok(kind)));
+    }
+  }
+
   private void onAnswer(NodeId id, Outcome outcome) {
     if (asked.remove(id) && Resignations.isFinal(outcome)) {
       known.put(id, MemberKind.in(outcome));

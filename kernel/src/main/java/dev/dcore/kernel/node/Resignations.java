@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// departures that end the majority. [AutomaticVoters] is the leader's side.
 ///
 /// ```text
-///   STOPPING   to the voters       do not give this node a vote
+///   STOPPING   to the voters       do not give this node a vote; this is its kind
 ///   STANDBY    to other members    do you replicate the store? The leader may not know you yet
 ///   RESIGN     to the leader       repeated until the node may leave, with or without its vote
 ///   LEAVING    to the voters       do not count on this node
@@ -123,7 +123,12 @@ final class Resignations {
     this.group = group;
     this.kinds = new MemberKinds(host, group::isVoter);
     this.timers = host.timers(this::onTimer);
-    host.serve(STOPPING, (from, _, _) -> onStopping(from));
+    host.serve(
+        STOPPING,
+        (from, kind, _) -> {
+          kinds.onTold(from, kind);
+          onStopping(from);
+        });
     host.serve(LEAVING, (from, _, _) -> onLeaving(from));
     host.serve(STANDBY, (_, body, answer) -> answer.accept(standBy(body)));
     host.answer(
@@ -436,7 +441,7 @@ final class Resignations {
     if (raft != null && (raft.configuration().votes(self) || mark().mayVote())) {
       raft.configuration().all().stream()
           .filter(id -> !id.equals(self) && isPresent(id))
-          .forEach(id -> host.tell(id, subject, new byte[0]));
+          .forEach(id -> host.tell(id, subject, kinds.own().encode()));
     }
   }
 
