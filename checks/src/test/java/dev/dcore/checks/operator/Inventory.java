@@ -48,6 +48,9 @@ final class Inventory {
   private int vacancies;
   private int successions;
 
+  /// Whether a lost server was lasting. Only a lasting successor takes its vote at once.
+  private boolean lastingLost;
+
   /// Whether a successor is ready, but has not had [#SUCCESSION_SECONDS].
   private boolean succeeding;
 
@@ -245,7 +248,7 @@ final class Inventory {
     disturb();
     seedIsNew = seeds().equals(List.of(added));
     certain &= marked || added.kind() != Kind.UNMARKED;
-    if (added.isServer() && vacancies > 0) {
+    if (vacancies > 0 && (lastingLost ? added.kind() == Kind.LASTING : added.isServer())) {
       vacancies--;
       successions++;
     }
@@ -267,6 +270,7 @@ final class Inventory {
   private void onDelete(String name) {
     if (isLoss(name)) {
       losses++;
+      lastingLost |= machine(name).kind() == Kind.LASTING;
       // Without a majority, the departure may not have been recorded.
       vacancies += states.get(name) == State.LEFT && !majorityLeft ? 1 : 0;
       calmSeconds = 0;
@@ -303,6 +307,7 @@ final class Inventory {
 
   private void recover() {
     losses = 0;
+    lastingLost = false;
     vacancies = 0;
     successions = 0;
   }
