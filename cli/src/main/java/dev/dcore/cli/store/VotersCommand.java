@@ -101,10 +101,7 @@ public final class VotersCommand extends AskingCommand {
     AdminClient agent = agents.any();
     try {
       List<AdminClient> localAgents = agents.known().inSameCluster(agent);
-      List<String> ids = List.of();
-      if (takeOver) {
-        ids = takeOver(agent);
-      }
+      List<String> ids = takeOver ? takeOver(agent) : List.of();
       agent = StoreLeader.find(agent, localAgents, hasChanges || takeOver);
       if (hasChanges) {
         ids = change(agent);

@@ -1,7 +1,7 @@
 package dev.dcore.kernel.node;
 
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.cluster.marks.Flag;
+import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.kernel.consensus.QuorumPolicy;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.consensus.Role;
@@ -162,9 +162,7 @@ final class GroupChanges {
     ChangeMessage change = forwarded(request, 0);
     for (NodeId id : change.kind() == TRANSFER ? List.<NodeId>of() : change.add()) {
       Member member = host.member(id);
-      if (member != null
-          && (member.temporary() || Flag.WITHOUT_REPLICA.marks(member))
-          && !raft.configuration().votes(id)) {
+      if (member != null && !Mark.of(member).mayVote() && !raft.configuration().votes(id)) {
         return member;
       }
     }

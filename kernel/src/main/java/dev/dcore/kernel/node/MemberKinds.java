@@ -54,11 +54,11 @@ final class MemberKinds {
     }
   }
 
-  /// A member that stops says its kind unasked, because a voter that has just started would ask too
-  /// late. Release 0.6 says nothing.
+  /// Records the kind that a stopping member announces. A voter that has just started would ask too
+  /// late. The announcement of release 0.6 is empty.
   void onTold(NodeId id, byte[] kind) {
     if (kind.length > 0 && host.member(id) != null) {
-      known.put(id, MemberKind.in(new Outcome.Ok(kind)));
+      known.put(id, MemberKind.decode(kind));
     }
   }
 

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// departures that end the majority. [AutomaticVoters] is the leader's side.
 ///
 /// ```text
-///   STOPPING   to the voters       do not give this node a vote; this is its kind
+///   STOPPING   to the voters       do not give this node a vote; carries its kind
 ///   STANDBY    to other members    do you replicate the store? The leader may not know you yet
 ///   RESIGN     to the leader       repeated until the node may leave, with or without its vote
 ///   LEAVING    to the voters       do not count on this node

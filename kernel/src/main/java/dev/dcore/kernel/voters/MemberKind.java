@@ -37,11 +37,15 @@ public enum MemberKind {
     return this == UNKNOWN ? new byte[0] : new byte[] {(byte) (this == AGENT ? 1 : 0)};
   }
 
+  public static MemberKind decode(byte[] body) {
+    if (body.length == 0) {
+      return UNKNOWN;
+    }
+    return body[0] == 1 ? AGENT : EMBEDDED;
+  }
+
   /// Returns the kind that a member has answered with.
   public static MemberKind in(Outcome answer) {
-    if (answer instanceof Outcome.Ok(byte[] body) && body.length > 0) {
-      return body[0] == 1 ? AGENT : EMBEDDED;
-    }
-    return UNKNOWN;
+    return answer instanceof Outcome.Ok(byte[] body) ? decode(body) : UNKNOWN;
   }
 }
