@@ -1,5 +1,6 @@
 package dev.dcore.checks.operator;
 
+import static java.util.Map.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.checks.operator.Judge.Failure;
@@ -47,6 +48,24 @@ class RandomOperatorIT {
                 + " add s4 server embedded b 2; check; stop s1; delete s1; check");
     try (Judge judge = new Judge(Stage.THIS_BUILD, List.of())) {
       assertEquals(Optional.empty(), judge.failure(plan, 1_547_464_786, false));
+    }
+  }
+
+  /// An added voter stops, or crashes, while the majority has no spare; a night interrupts a
+  /// rolling replacement.
+  @Test
+  void addedVotersNeverCostUnmarkedServersTheirStore() throws Exception {
+    try (Stage stage = new Stage(Stage.THIS_BUILD)) {
+      for (var each : List.of(entry(1315, 53), entry(1191, 28), entry(1046, 31))) {
+        Plan plan = Planner.plan(each.getKey()).first(each.getValue());
+
+        // Without marks, replicated data may have been on the deleted disks alone.
+        assertEquals(
+            List.of(),
+            stage.rehearse(plan, each.getKey(), false).stream()
+                .filter(it -> it.kind() != Complaint.Kind.LOST_UPDATE)
+                .toList());
+      }
     }
   }
 

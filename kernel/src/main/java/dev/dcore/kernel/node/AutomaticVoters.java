@@ -103,7 +103,7 @@ final class AutomaticVoters {
     resignations.use(pilot);
     Consumer<Seniority> onLoaded =
         saved -> {
-          pilot.adopt(saved);
+          pilot.adopt(saved.settled()); // The node cannot tell for how long it was down.
           autopilot = pilot;
           timers.set(Timer.CHOOSE, 0);
         };

@@ -243,7 +243,10 @@ final class Survivors {
       reason =
           names(voters.all().stream().filter(crashed).toList())
               + " may not have stopped gracefully, and may still serve the store or have later writes:"
-              + " start them, or run `dcore write-off NAME` for those that are gone for good";
+              + " start them, or run `dcore write-off NAME` on "
+              // A new member may not know these voters.
+              + host.members().getFirst().name()
+              + " for those that are gone for good";
     } else if (!unasked.isEmpty()) {
       reason =
           names(unasked)

@@ -101,6 +101,18 @@ public final class Roster {
     return isFounder(voter) && !isOutgoing(voter);
   }
 
+  /// Whether any learner may take this vote. That never weakens the founders, so an added voter is
+  /// not awaited while one more failure would end the majority.
+  boolean isReplaceable(Replica voter) {
+    boolean atStake = 2 * (voters.stream().filter(Replica::runs).count() - 1) <= voters.size();
+    boolean goes =
+        voter.state() == State.LEFT
+            || (atStake
+                && !marked
+                && (voter.state() == State.RESIGNING || voter.state() == State.ABSENT));
+    return voter.isGivenUp() || (goes && !isKept(voter));
+  }
+
   boolean isUnwanted(Replica voter) {
     return voter.isGivenUp() || (marked && !voter.isLasting());
   }

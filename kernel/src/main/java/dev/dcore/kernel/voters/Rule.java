@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /// marked as lasting, nobody knows whether a founder that leaves will return, or whether the
 /// learners' disks will last. The founders therefore keep their majority until they are overdue, or
 /// until departures and new members alternate as in a rolling replacement. Once all founders are
-/// lasting, only lasting members vote.
+/// lasting, only lasting members vote. Other voters are replaced early if the majority is at stake.
 ///
 /// Invariants: no rule makes the voters fewer than the founders, or promotes a temporary member.
 public enum Rule {
@@ -69,8 +69,10 @@ public enum Rule {
       case REPLACE ->
           swaps(
               roster,
-              voter -> voter.isGivenUp() || (voter.state() == State.LEFT && !roster.isKept(voter)),
-              (learner, _) -> roster.isSettled(learner) && (routine || roster.isUrgent()));
+              roster::isReplaceable,
+              (learner, voter) ->
+                  (routine || roster.isUrgent())
+                      && (roster.isSettled(learner) || voter.state() == State.ABSENT));
       case REMOVE -> removals(roster);
       case GROW -> routine && !roster.isRolling() ? promotions(roster) : Stream.empty();
       case OUTRANK -> swaps(roster, _ -> true, roster::outranks);
