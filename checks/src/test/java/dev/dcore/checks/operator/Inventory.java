@@ -76,6 +76,10 @@ final class Inventory {
   private boolean marked;
   private boolean certain = true;
 
+  /// Whether the product may already let only lasting members vote, so that new servers need a
+  /// mark.
+  private boolean needsMarks;
+
   /// Whether an unmarked member has gone down, and may still have a vote.
   private boolean unmarkedWentDown;
 
@@ -89,6 +93,10 @@ final class Inventory {
   /// Whether as many servers are lasting as the cluster expects.
   boolean isMarked() {
     return marked;
+  }
+
+  boolean needsMarks() {
+    return marked || needsMarks;
   }
 
   /// Whether the product knows which disks last, so that its promises hold whatever earlier
@@ -180,7 +188,7 @@ final class Inventory {
 
   private boolean mayAdd(Machine added) {
     return !seedIsNew
-        && !(marked && added.kind() == Kind.SERVER)
+        && !(needsMarks() && added.kind() == Kind.SERVER)
         // A lone node that expects one member, and is its own seed, rightly begins a cluster.
         && (added.address() > layout.seeds() || (added.isServer() && layout.minority() > 0))
         && machines(each -> each.name().equals(added.name()) || each.address() == added.address())
@@ -241,6 +249,7 @@ final class Inventory {
       }
       case OUTAGE -> ready = false;
     }
+    needsMarks |= machines(each -> each.kind() == Kind.LASTING).size() >= founders;
   }
 
   private void onAdd(Machine added) {

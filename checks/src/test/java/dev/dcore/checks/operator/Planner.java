@@ -346,7 +346,7 @@ final class Planner {
   // --------------------------------------------------------------------------------------- Choices
 
   private Kind serverKind() {
-    return inventory.isMarked() ? Kind.LASTING : Kind.SERVER;
+    return inventory.needsMarks() ? Kind.LASTING : Kind.SERVER;
   }
 
   private boolean hasRoom() {

@@ -290,7 +290,17 @@ final class Rehearsal {
     }
   }
 
-  private static void takeOverOn(Node survivor) throws Exception {
+  /// The takeover's refusal says to write off the voters that crashed, or that are no longer
+  /// listed.
+  private void takeOverOn(Node survivor) throws Exception {
+    for (Node server : servers()) {
+      for (NodeId voter :
+          await(server.group().orElseThrow().status()).raft().configuration().all()) {
+        if (server.members().stream().noneMatch(member -> member.id().equals(voter))) {
+          await(server.writeOff(voter.toString()));
+        }
+      }
+    }
     for (Member member : survivor.members()) {
       if (member.state() == MemberState.DEAD) {
         await(survivor.writeOff(member.id().toString()));
