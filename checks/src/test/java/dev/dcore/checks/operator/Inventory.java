@@ -95,6 +95,10 @@ final class Inventory {
     return marked;
   }
 
+  int founders() {
+    return founders;
+  }
+
   boolean needsMarks() {
     return marked || needsMarks;
   }

@@ -52,11 +52,12 @@ class RandomOperatorIT {
   }
 
   /// An added voter stops, or crashes, while the majority has no spare; a night interrupts a
-  /// rolling replacement.
+  /// rolling replacement; a lone founder and its added servers stop for a restore.
   @Test
   void addedVotersNeverCostUnmarkedServersTheirStore() throws Exception {
     try (Stage stage = new Stage(Stage.THIS_BUILD)) {
-      for (var each : List.of(entry(1315, 53), entry(1191, 28), entry(1046, 31))) {
+      for (var each :
+          List.of(entry(1315, 53), entry(1191, 28), entry(1046, 31), entry(31103, 28))) {
         Plan plan = Planner.plan(each.getKey()).first(each.getValue());
 
         // Without marks, replicated data may have been on the deleted disks alone.

@@ -321,12 +321,15 @@ final class Rehearsal {
     }
   }
 
-  /// Restores the servers, while embedded members keep running. If the other members have most
+  /// Restores the servers, while embedded members keep running. If the other members may get most
   /// votes, they are all stopped, and start with empty directories.
   private void restore() throws Exception {
     List<String> servers = names(inventory.servers());
     List<String> voters = voters();
-    boolean outvoted = 2 * voters.stream().filter(servers::contains).count() < voters.size();
+    // Without marks, only the founders keep their votes when they stop.
+    long kept = inventory.isCertain() ? servers.size() : inventory.founders();
+    boolean outvoted =
+        2 * voters.stream().filter(servers::contains).limit(kept).count() < voters.size();
     List<String> others =
         names(inventory.machines(each -> inventory.runs(each) && (outvoted || each.agent())))
             .stream()

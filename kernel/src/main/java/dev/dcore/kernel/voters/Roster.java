@@ -101,10 +101,12 @@ public final class Roster {
     return isFounder(voter) && !isOutgoing(voter);
   }
 
-  /// Whether any learner may take this vote. That never weakens the founders, so an added voter is
-  /// not awaited while one more failure would end the majority.
+  /// Whether any learner may take this vote. An added voter is not awaited while one more failure
+  /// would end the majority, unless the store could then outlive a stop of its founders.
   boolean isReplaceable(Replica voter) {
-    boolean atStake = 2 * (voters.stream().filter(Replica::runs).count() - 1) <= voters.size();
+    boolean atStake =
+        isMajority(this::isFounder)
+            && 2 * (voters.stream().filter(Replica::runs).count() - 1) <= voters.size();
     boolean goes =
         voter.state() == State.LEFT
             || (atStake
