@@ -79,6 +79,13 @@ module dev.dcore.kernel {
       dev.dcore.cli,
       dev.dcore.io,
       dev.dcore.node;
+  exports dev.dcore.kernel.overload to
+      dev.dcore.io,
+      dev.dcore.node,
+      dev.dcore.sim;
+  exports dev.dcore.kernel.pressure to
+      dev.dcore.io,
+      dev.dcore.node;
   exports dev.dcore.kernel.upstream to
       dev.dcore.node;
   exports dev.dcore.kernel.voters to

@@ -3,6 +3,7 @@ package dev.dcore.kernel.founding;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.marks.Flag;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.founding.KnownHolders.Holder;
@@ -11,6 +12,7 @@ import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.service.Host;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,9 +42,14 @@ final class SecondStoreDetector {
   /// How long another store's leader is remembered. Longer than an election on a busy machine.
   private static final long LEADER_RETENTION_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /// Maximum number of announcements in flight, so that a new leader does not open streams to
-  /// thousands of members at once.
-  private static final int IN_FLIGHT_MAX = 64;
+  /// The bounds of [#quota]. A first announcement may cost two handshakes, on the loop that sends
+  /// the leader's heartbeats.
+  private static final int QUOTA_MIN = 2;
+
+  private static final int QUOTA_MAX = 64;
+
+  /// An answer within this time shows that the leader has CPU to spare.
+  private static final long QUICK_NANOS = PERIOD.toNanos() / 5;
 
   private record Leader(long store, long heardNanos) {}
 
@@ -62,8 +69,11 @@ final class SecondStoreDetector {
   /// The voters being announced; empty unless this node is the leader.
   private List<Holder> announced = List.of();
 
-  /// A round-robin cursor over the members that have not confirmed.
-  private int cursor;
+  /// When each member that has not confirmed was last asked. Asking it again opens no connection.
+  private final Map<NodeId, Long> askedNanos = new TreeMap<>();
+
+  /// How many members are first asked in the next period. Each quick answer adds two.
+  private int quota = QUOTA_MIN;
 
   SecondStoreDetector(Host host, Surroundings node) {
     this.host = host;
@@ -110,7 +120,10 @@ final class SecondStoreDetector {
 
   void onMember(MemberEvent event) {
     switch (event.kind()) {
-      case DIED, LEFT, RESTARTED, REAPED -> confirmed.remove(event.member().id());
+      case DIED, LEFT, RESTARTED, REAPED -> {
+        confirmed.remove(event.member().id());
+        askedNanos.remove(event.member().id());
+      }
       case JOINED, SUSPECTED, REFUTED, REVIVED, UPDATED, REPLACED -> {}
     }
   }
@@ -141,25 +154,36 @@ final class SecondStoreDetector {
     if (!voters.equals(announced)) {
       announced = voters;
       confirmed.clear();
+      askedNanos.clear();
     }
     if (voters.isEmpty()) {
       return;
     }
-    // The first member in the list is this node, and is skipped.
-    List<NodeId> unconfirmed =
+    // The first member in the list is this node. Only those with a replica can be in another store.
+    List<Member> unconfirmed =
         host.members().stream()
             .skip(1)
             .filter(Member::alive)
-            .map(Member::id)
-            .filter(id -> !confirmed.contains(id) && !inFlight.contains(id))
+            .filter(it -> !confirmed.contains(it.id()) && !inFlight.contains(it.id()))
+            .sorted(
+                Comparator.comparingLong(
+                        (Member it) -> askedNanos.getOrDefault(it.id(), Long.MIN_VALUE))
+                    .thenComparing(it -> Flag.WITHOUT_REPLICA.marks(it)))
             .toList();
-    for (int i = 0; i < unconfirmed.size() && inFlight.size() < IN_FLIGHT_MAX; i++) {
-      announce(unconfirmed.get(Math.floorMod(cursor++, unconfirmed.size())));
+    int first = 0;
+    int repeated = 0;
+    for (Member member : unconfirmed) {
+      if (askedNanos.containsKey(member.id()) ? ++repeated <= QUOTA_MAX : ++first <= quota) {
+        announce(member.id());
+      }
     }
+    quota = QUOTA_MIN;
   }
 
   private void announce(NodeId member) {
     inFlight.add(member);
+    long sentNanos = host.nowNanos();
+    boolean isFirst = askedNanos.put(member, sentNanos) == null;
     List<Holder> voters = announced;
     host.call(
         member,
@@ -168,8 +192,12 @@ final class SecondStoreDetector {
         Math.max(PERIOD.toNanos(), node.electionNanos()),
         outcome -> {
           inFlight.remove(member);
+          if (isFirst && host.nowNanos() - sentNanos < QUICK_NANOS) {
+            quota = Math.min(QUOTA_MAX, quota + 2);
+          }
           if (voters.equals(announced) && agrees(outcome)) {
             confirmed.add(member);
+            askedNanos.remove(member);
           }
         });
   }

@@ -6,6 +6,7 @@ import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.overload.Handshakes;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Timers;
 import java.time.Duration;
@@ -52,7 +53,7 @@ final class FirstCopy {
   private static final int SAMPLE = 3;
 
   private static final long POLL_NANOS = Duration.ofMillis(50).toNanos();
-  private static final long QUERY_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final long QUERY_TIMEOUT_NANOS = Handshakes.TIMEOUT.toNanos();
 
   /// Maximum time to wait for unreachable former members. It is well within the 90 s that systemd
   /// allows for a start.

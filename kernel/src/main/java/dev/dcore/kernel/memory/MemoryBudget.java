@@ -100,6 +100,12 @@ public record MemoryBudget(long heapBytes) {
     return storeBytes() + historyBytes() + crdtBytes();
   }
 
+  /// The most that a program's own unanswered calls may hold. It is no share of the heap: it
+  /// refuses only a batch that would end in an `OutOfMemoryError`.
+  public long queuedCallsBytesMax() {
+    return Math.max(32 * MIB, heapBytes / 4 * 3);
+  }
+
   /// The memory that is guaranteed to clients, even when the state is at its limits.
   public long clientBytes() {
     return Math.max(12 * MIB, heapBytes / 10);

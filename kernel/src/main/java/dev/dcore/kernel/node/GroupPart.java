@@ -1,7 +1,6 @@
 package dev.dcore.kernel.node;
 
 import dev.dcore.kernel.base.Choices;
-import dev.dcore.kernel.base.EffectQueue;
 import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
@@ -23,6 +22,7 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.monitoring.TraceEvent;
+import dev.dcore.kernel.overload.RecentSum;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.SharedDisk;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
@@ -73,14 +73,6 @@ import org.jspecify.annotations.Nullable;
 /// Invariant: every group has an identifying number, and calls and replies with another group's
 /// number have no effect. They are turned into redirects, so that the client tries another node.
 final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.Outputs {
-  /// How long a leaving node waits for its client session to close. If there is no leader to close
-  /// it, the idle session expires later.
-  private static final long CLOSE_NANOS = Duration.ofMillis(500).toNanos();
-
-  /// The correlation id ("ticket") of the request that closes the session. It cannot collide with
-  /// the application's tickets, which are positive.
-  private static final long CLOSE_TICKET = 0;
-
   /// A client without a replica ignores other Raft groups for this long after the last successful
   /// reply from its own group. After that it may switch groups. This is necessary because a store
   /// gets a new group number when it is restored from a backup.
@@ -115,18 +107,16 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   /// choice, in which each member is returned twice in a row.
   private int substitutions;
 
-  private final EffectQueue<ClientEffect> fromClient = new EffectQueue<>(this::execute);
+  private final RecentSum shedCalls = new RecentSum();
   private NodeId self = NodeId.NONE;
   private @Nullable GroupReplica replica;
   private @Nullable EraExchange eras;
-  private @Nullable Client client;
+  private @Nullable StoreClients client;
   private @Nullable Upstream upstream;
 
   // Null until a member without a replica asks to use this node's.
   private @Nullable Downstreams downstreams;
   private @Nullable CallRelay relay;
-
-  private long clientWakeNanos = Long.MAX_VALUE;
 
   /// The number of the group that sent the client's last successful remote reply. [#servedNanos] is
   /// the time of that reply.
@@ -138,7 +128,6 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   private NodeId lastServer = NodeId.NONE;
 
   private @Nullable Address sharedReplyTo;
-  private boolean closed;
   private boolean isLeader;
 
   /// Until this time the replica takes no writes; see [#holdWrites].
@@ -326,9 +315,15 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
 
   private void startClient(GroupConfig group, List<NodeId> voters) {
     if (client == null) {
+      boolean hasReplica = group.replica() || upstream != null;
       client =
-          new Client(
-              group.replica() || upstream != null, choices, router::nextRequest, electionNanos());
+          new StoreClients(
+              random -> new Client(hasReplica, random, router::nextRequest, electionNanos()),
+              choices,
+              this::now,
+              steps,
+              next -> call(next.call(), next.to(), next.what()),
+              this::onCompleted);
     }
     toClient(new ClientInput.Nodes(voters));
   }
@@ -393,30 +388,30 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
     }
   }
 
-  void onCommand(Command.OfGroup command) {
+  void onCommand(Command.OfGroup command, boolean isUpkeep) {
     openPrivateStore();
-    onCommand(command, null);
+    onCommand(command, null, isUpkeep);
   }
 
-  private void onCommand(Command.OfGroup command, byte @Nullable [] guard) {
+  private void onCommand(Command.OfGroup command, byte @Nullable [] guard, boolean isUpkeep) {
     switch (command) {
-      case Command.Guarded guarded -> onCommand(guarded.request(), guarded.guard());
+      case Command.Guarded guarded -> onCommand(guarded.request(), guarded.guard(), isUpkeep);
       case Command.UseGroup(long ticket, GroupRequest request) ->
           toReplica(request, answer -> loop.deliver(new Delivery.GroupAnswered(ticket, answer)));
       case Command.Submit(long ticket, byte[] body, long timeout) ->
-          submit(ticket, guard, new ClientInput.Submit(ticket, body, timeout));
+          submit(ticket, guard, isUpkeep, new ClientInput.Submit(ticket, body, timeout));
       case Command.Ask(long ticket, byte[] query, ReadLevel level, long timeout) ->
-          submit(ticket, guard, new ClientInput.Ask(ticket, query, level, timeout));
+          submit(ticket, guard, isUpkeep, new ClientInput.Ask(ticket, query, level, timeout));
       case Command.AskLeader(long ticket, byte[] question, long timeout) ->
-          submit(ticket, guard, new ClientInput.AskLeader(ticket, question, timeout));
+          submit(ticket, guard, isUpkeep, new ClientInput.AskLeader(ticket, question, timeout));
     }
   }
 
-  private void submit(long ticket, byte @Nullable [] guard, ClientInput input) {
+  private void submit(long ticket, byte @Nullable [] guard, boolean isUpkeep, ClientInput input) {
     if (client == null) {
       loop.deliver(new Delivery.Completed(ticket, refused()));
     } else {
-      toClient(guard == null ? input : new ClientInput.Guarded(guard, input));
+      client.submit(guard == null ? input : new ClientInput.Guarded(guard, input), isUpkeep);
     }
   }
 
@@ -435,7 +430,7 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
               new ClientReply.NotLeader(code, noReplica().sentence(), lastServer)));
     } else if (now() < heldUntilNanos
         && request instanceof GroupRequest.Call(ClientCall call)
-        && isWrite(call)) {
+        && isWrite(CallRelay.unguarded(call))) {
       answer.accept(
           new GroupAnswer.Replied(
               new ClientReply.NotLeader("the majority of the voters is leaving", NodeId.NONE)));
@@ -450,9 +445,7 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   }
 
   private static boolean isWrite(ClientCall call) {
-    return call instanceof ClientCall.Guarded guarded
-        ? isWrite(guarded.call())
-        : call instanceof ClientCall.Write || call instanceof ClientCall.WriteAfter;
+    return call instanceof ClientCall.Write || call instanceof ClientCall.WriteAfter;
   }
 
   /// Returns the status of this node's replica of the shared store, or null if it has none or the
@@ -765,27 +758,28 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
     } else if (relay != null && input instanceof ClientInput.Lost(NodeId node)) {
       relay.onLost(node);
     }
-    Client local = client;
-    if (local != null) {
-      steps.input(local, input);
-      local.step(now(), input, fromClient);
-      fromClient.handleAll();
+    if (client != null) {
+      client.tell(input);
     }
   }
 
-  private void execute(ClientEffect effect) {
-    switch (effect) {
-      case ClientEffect.WakeAt(long nanos) -> clientWakeNanos = nanos;
-      case ClientEffect.Completed(long ticket, Outcome outcome) -> {
-        if (ticket == CLOSE_TICKET) {
-          closed = true;
-        } else {
-          steps.effect(effect, "Outlet.deliver");
-          loop.deliver(new Delivery.Completed(ticket, explained(outcome)));
-        }
-      }
-      case ClientEffect.Call(long call, NodeId to, ClientCall what) -> call(call, to, what);
+  private void onCompleted(ClientEffect.Completed done) {
+    if (done.outcome() instanceof Outcome.Rejected it && it.code() == ErrorCode.OVERLOADED) {
+      shedCalls.add(now(), 1);
     }
+    steps.effect(done, "Outlet.deliver");
+    loop.deliver(new Delivery.Completed(done.ticket(), explained(done.outcome())));
+  }
+
+  void withdraw(long ticket) {
+    if (client != null) {
+      client.withdraw(ticket);
+    }
+  }
+
+  /// Returns how many calls were refused as overload in the last minute.
+  long shedCalls() {
+    return shedCalls.at(now());
   }
 
   /// Replaces a timeout by its cause, if the node knows why it cannot reach the store.
@@ -836,7 +830,9 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
 
   @Override
   public long deadlineNanos() {
-    long local = Math.min(clientWakeNanos, leaderExit.deadlineNanos());
+    long local =
+        Math.min(
+            client == null ? Long.MAX_VALUE : client.deadlineNanos(), leaderExit.deadlineNanos());
     return replica == null ? local : Math.min(local, replica.deadlineNanos());
   }
 
@@ -846,9 +842,8 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
     if (replica != null) {
       replica.onWoken(now());
     }
-    if (now() >= clientWakeNanos) {
-      clientWakeNanos = Long.MAX_VALUE;
-      toClient(new ClientInput.Wake());
+    if (client != null) {
+      client.onWoken();
     }
   }
 
@@ -867,12 +862,14 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
 
   /// Begins to close the client's session. The node may leave once [#closed] is true.
   void close() {
-    toClient(new ClientInput.Close(CLOSE_TICKET, CLOSE_NANOS));
+    if (client != null) {
+      client.close();
+    }
   }
 
   /// Whether the session is closed, or the attempt has timed out.
   boolean closed() {
-    return client == null || closed;
+    return client == null || client.isClosed();
   }
 
   // ------------------------------------------------------------------------ the replica's outputs

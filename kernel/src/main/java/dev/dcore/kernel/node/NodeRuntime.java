@@ -23,7 +23,10 @@ import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.messaging.RequestMessage;
 import dev.dcore.kernel.messaging.RequestMessages;
 import dev.dcore.kernel.monitoring.TraceEvent;
+import dev.dcore.kernel.overload.RecentSum;
 import dev.dcore.kernel.persistence.SharedDisk;
+import dev.dcore.kernel.pressure.CallControl;
+import dev.dcore.kernel.pressure.Pressure;
 import dev.dcore.kernel.replica.EraExchange;
 import dev.dcore.kernel.replica.Steps;
 import dev.dcore.kernel.restore.Era;
@@ -41,6 +44,7 @@ import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.TransportEvent;
 import dev.dcore.kernel.voters.MemberKind;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +64,12 @@ import org.jspecify.annotations.Nullable;
 /// ```
 @Internal
 public final class NodeRuntime implements Loop {
+  /// An alarm that is later than this shows a lack of CPU.
+  private static final long LATE_NANOS_MIN = Duration.ofMillis(10).toNanos();
+
+  /// A single pause counts for at most this much.
+  private static final long LATE_NANOS_MAX = Duration.ofSeconds(2).toNanos();
+
   private final Ports ports;
   private final SharedDisk disk;
   private final Steps steps;
@@ -90,6 +100,9 @@ public final class NodeRuntime implements Loop {
 
   /// The time for which the alarm is set.
   private long alarmNanos = Long.MAX_VALUE;
+
+  private long alarmSetNanos;
+  private final RecentSum lateNanos = new RecentSum();
 
   /// The earliest deadline of the parts. It is cached because most alarms concern only membership.
   private long partsDeadlineNanos = Long.MIN_VALUE;
@@ -223,6 +236,7 @@ public final class NodeRuntime implements Loop {
       case RuntimeInput.Network(TransportEvent event) -> onNetwork(event);
       case RuntimeInput.Storage(var event) -> disk.completed(now, event);
       case RuntimeInput.Asked(Command command) -> onCommand(command);
+      case RuntimeInput.Consulted(long _, CallControl control, var _) -> onControl(control);
       case RuntimeInput.Consulted consulted -> services.onConsulted(consulted);
       case RuntimeInput.TurnEnded _ -> {
         group.onTurnEnded();
@@ -252,6 +266,10 @@ public final class NodeRuntime implements Loop {
 
   private void onWoken() {
     steps.want(ports.tracer().wants(TraceEvent.Level.STEP)); // A log's level can change.
+    if (alarmNanos < nowNanos - LATE_NANOS_MIN && alarmSetNanos < nowNanos - LATE_NANOS_MIN) {
+      lateNanos.add(
+          nowNanos, Math.min(nowNanos - Math.max(alarmNanos, alarmSetNanos), LATE_NANOS_MAX));
+    }
     alarmNanos = Long.MAX_VALUE;
     boolean more = true;
     while (more && !halted) {
@@ -271,6 +289,7 @@ public final class NodeRuntime implements Loop {
     long next = Math.min(partsDeadlineNanos, membership.deadlineNanos());
     if (next != alarmNanos && !halted) {
       alarmNanos = next;
+      alarmSetNanos = nowNanos;
       ports.alarm().wakeAt(next);
     }
   }
@@ -297,6 +316,12 @@ public final class NodeRuntime implements Loop {
   }
 
   private void answerMonitoring(Host host) {
+    host.answer(
+        Pressure.Ask.class,
+        (_, to) ->
+            to.accept(
+                new Pressure(
+                    (double) lateNanos.at(nowNanos) / RecentSum.WINDOW_NANOS, group.shedCalls())));
     host.answer(AskTransfers.class, (_, to) -> to.accept(group.transfers()));
     host.answer(
         AskOccupancy.class,
@@ -352,9 +377,18 @@ public final class NodeRuntime implements Loop {
       case Command.UseGroup(long ticket, var request)
           when group.isShared() && GroupChanges.isChange(request) ->
           changes.submit(request, answer -> deliver(new Delivery.GroupAnswered(ticket, answer)));
-      case Command.OfGroup ofGroup -> group.onCommand(ofGroup);
+      case Command.OfGroup ofGroup -> group.onCommand(ofGroup, false);
       case Command.Explain explain -> queue.handle(() -> explanations.onExplain(explain));
       case Command.Survey survey -> queue.handle(() -> surveys.onSurvey(survey));
+    }
+  }
+
+  private void onControl(CallControl control) {
+    switch (control) {
+      case CallControl.Prioritize(Command.OfGroup call) when !(call instanceof Command.UseGroup) ->
+          group.onCommand(call, true);
+      case CallControl.Prioritize(Command other) -> onCommand(other);
+      case CallControl.Withdraw(long ticket) -> group.withdraw(ticket);
     }
   }
 

@@ -9,6 +9,7 @@ import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.messaging.RequestMessage;
 import dev.dcore.kernel.service.Handler;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.kernel.upstream.Downstreams;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,10 +28,17 @@ final class Requests implements Part {
   /// Limits the calls in flight, so that a target that hangs cannot fill the heap.
   public static final int PENDING_MAX = 10_000;
 
-  /// The subjects that a node uses when it joins. They carry little data, so they share the
-  /// protocols' stream, which saves the handshakes of a data stream.
+  /// The subjects that a node uses when it joins, and keep-alives. They carry little data, so they
+  /// share the protocols' stream, which saves the handshakes of a data stream.
   private static final List<String> CONTROL_SUBJECTS =
-      List.of("secrets", "founding", "store-number", "store-era", "dcore-kind", "dcore.crdt.copy");
+      List.of(
+          "secrets",
+          "founding",
+          "store-number",
+          "store-era",
+          "dcore-kind",
+          "dcore.crdt.copy",
+          Downstreams.KEEP_ALIVE);
 
   /// Sends a message on the stream to an address.
   @FunctionalInterface

@@ -3,9 +3,9 @@ package dev.dcore.kernel.secrets;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.overload.Handshakes;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.transport.MalformedFrame;
-import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 final class Exchange {
   private static final String SUBJECT = "secrets";
-  private static final long TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long TIMEOUT_NANOS = Handshakes.TIMEOUT.toNanos();
 
   /// What exchanges reveal about other members.
   interface Listener {

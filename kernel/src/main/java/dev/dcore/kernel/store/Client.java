@@ -9,6 +9,8 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.overload.Admission;
+import dev.dcore.kernel.overload.CongestionWindow;
 import dev.dcore.kernel.resilience.BackoffPolicy;
 import dev.dcore.kernel.store.ClientOperation.Kind;
 import java.time.Duration;
@@ -44,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 /// is refused or lost, the leader therefore rejects the later ones, and the client resends them all
 /// in order, as in go-back-N.
 ///
-/// A command that was sent and not answered in time is [Outcome.Indeterminate]. Confined to its
+/// An operation that would be answered too late is refused before it is sent ([Admission]). A
+/// command that was sent and not answered in time is [Outcome.Indeterminate]. Confined to its
 /// node's loop.
 @Internal
 public final class Client implements Protocol<ClientInput, ClientEffect> {
@@ -95,6 +98,10 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   private static final byte[] NO_BYTES = {};
 
+  private static final Outcome SHED = new Outcome.Rejected(ErrorCode.OVERLOADED, Admission.REFUSAL);
+  private static final Refusal WITHDRAWN =
+      new Refusal(ErrorCode.TIMEOUT, "the caller has stopped waiting");
+
   private final boolean hasReplica;
   private final long callTimeoutNanos;
   private final Choice entropy;
@@ -103,6 +110,11 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   /// Every operation that a caller is waiting for.
   private final TreeSet<ClientOperation> byDeadline = new TreeSet<>(BY_DEADLINE);
+
+  private final Map<Long, ClientOperation> byTicket = new LinkedHashMap<>();
+  private final CongestionWindow congestion = new CongestionWindow();
+  private final ClientBacklog commandBacklog = new ClientBacklog();
+  private final ClientBacklog queryBacklog = new ClientBacklog();
 
   /// The operations in flight by call id, in the order in which they were sent. A call does not
   /// time out before the earlier ones have.
@@ -200,6 +212,21 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     scheduleWake(effects);
   }
 
+  /// Drops an operation whose caller has left. One that is in flight keeps its place in the window
+  /// until the reply, but is not retried.
+  public void withdraw(long now, long ticket, Effects<ClientEffect> effects) {
+    nowNanos = now;
+    ClientOperation operation = byTicket.get(ticket);
+    if (operation != null) {
+      operation.leftAfterNanos = now - operation.submittedNanos;
+      if (!byCall.containsKey(operation.call)) {
+        complete(operation, failed(operation, operation.maybeExecuted, WITHDRAWN), effects);
+        sendAll(effects);
+        scheduleWake(effects);
+      }
+    }
+  }
+
   private void onInput(ClientInput input, byte @Nullable [] guard, Effects<ClientEffect> effects) {
     switch (input) {
       case ClientInput.Guarded guarded -> onInput(guarded.request(), guarded.guard(), effects);
@@ -251,12 +278,14 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     long deadline =
         timeoutNanos >= Long.MAX_VALUE - nowNanos ? Long.MAX_VALUE : nowNanos + timeoutNanos;
     ClientRoute route = routeOf(level);
-    return new ClientOperation(++lastOperationId, ticket, kind, level, route, body, deadline);
+    return new ClientOperation(
+        ++lastOperationId, ticket, kind, level, route, body, nowNanos, deadline);
   }
 
   private void onNew(
       ClientOperation operation, byte @Nullable [] guard, Effects<ClientEffect> effects) {
     operation.guard = guard;
+    ClientBacklog backlog = operation.isCommand() ? commandBacklog : queryBacklog;
     if (byDeadline.size() >= OPERATIONS_MAX) {
       String reason = OPERATIONS_MAX + " operations are in progress";
       effects.add(
@@ -265,7 +294,12 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     } else if (closed && operation.isCommand()) {
       Outcome leaving = new Outcome.Rejected(ErrorCode.UNAVAILABLE, "this node is leaving");
       effects.add(new ClientEffect.Completed(operation.ticket, leaving));
+    } else if (!backlog.admits(nowNanos, operation)) {
+      effects.add(new ClientEffect.Completed(operation.ticket, SHED));
     } else {
+      operation.backlog = backlog;
+      backlog.pending++;
+      byTicket.put(operation.ticket, operation);
       byDeadline.add(operation);
       if (operation.isCommand()) {
         unnumbered.add(operation);
@@ -291,7 +325,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   // --------------------------------------------------------------------------------------- sending
 
   private void sendAll(Effects<ClientEffect> effects) {
-    assignSequences();
+    assignSequences(effects);
     if (closeSessionRequest != null && commands.isEmpty()) {
       toLeader.add(closeSessionRequest);
       closeSessionRequest = null;
@@ -302,7 +336,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   }
 
   /// Gives waiting commands their sequence numbers, as far as the session's window allows.
-  private void assignSequences() {
+  private void assignSequences(Effects<ClientEffect> effects) {
     if (unnumbered.isEmpty()) {
       return;
     }
@@ -314,6 +348,9 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     }
     while (!unnumbered.isEmpty() && lastSequence + 1 - firstIncomplete() < WINDOW_MAX) {
       ClientOperation next = unnumbered.removeFirst();
+      if (dropIfLate(next, effects)) {
+        continue; // A number would use up a place in the window.
+      }
       next.session = session;
       next.sequence = ++lastSequence;
       commands.put(next.sequence, next);
@@ -350,11 +387,27 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
       }
       if (next == openSessionRequest && unnumbered.isEmpty()) {
         openSessionRequest = null;
+      } else if (dropIfLate(next, effects)) {
+        assignSequences(effects);
       } else {
         route.onSent(next);
         call(next, effects);
       }
     }
+  }
+
+  /// Fails a queued operation whose caller would not get the reply, and returns whether it did.
+  private boolean dropIfLate(ClientOperation operation, Effects<ClientEffect> effects) {
+    if (operation.leftAfterNanos >= 0) {
+      complete(operation, failed(operation, operation.maybeExecuted, WITHDRAWN), effects);
+    } else if (operation.deadlineNanos < nowNanos) {
+      expire(operation, effects);
+    } else if (operation.backlog != null && !operation.backlog.maySend(nowNanos, operation)) {
+      complete(operation, SHED, effects);
+    } else {
+      return false;
+    }
+    return true;
   }
 
   /// Returns whether a command can be sent now without breaking the submission order. All commands
@@ -363,7 +416,9 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   /// resent in order.
   private boolean maySendNow(ClientOperation command) {
     return sent.isEmpty()
-        || (sent.getLast().id < command.id && sent.getLast().target.equals(leader));
+        || (congestion.hasRoom(sent.size())
+            && sent.getLast().id < command.id
+            && sent.getLast().target.equals(leader));
   }
 
   private void call(ClientOperation operation, Effects<ClientEffect> effects) {
@@ -374,11 +429,15 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     operation.callBytes =
         (long) operation.body.length + (answerBytes > LARGE_ANSWER_BYTES ? answerBytes : 0);
     callsBytes += operation.callBytes;
+    if (operation.backlog != null) {
+      operation.backlog.inFlight++;
+    }
     byte[] guard = operation.guard;
     ClientCall call =
         guard == null ? callOf(operation) : new ClientCall.Guarded(guard, callOf(operation));
     effects.add(new ClientEffect.Call(operation.call, operation.target, call));
     if (operation.isCommand()) {
+      congestion.onSent(nowNanos, sent.size());
       sent.add(operation);
     }
   }
@@ -388,6 +447,9 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     if (byCall.remove(operation.call, operation)) {
       callsBytes -= operation.callBytes;
       sent.remove(operation);
+      if (operation.backlog != null) {
+        operation.backlog.inFlight--;
+      }
     }
   }
 
@@ -518,6 +580,12 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   private void onAnswered(ClientOperation operation) {
     operation.route.onAnswered();
+    if (operation.backlog != null) {
+      operation.backlog.onAnswered(nowNanos, operation);
+    }
+    if (operation.isCommand()) {
+      congestion.onAnswered(nowNanos, operation.callDeadlineNanos - callTimeoutNanos);
+    }
     // Followers also answer queries, so a reply to a query must not replace a known leader.
     boolean assumeLeader = operation.kind != Kind.QUERY || leader.equals(NodeId.NONE);
     if (operation.route == toLeader && assumeLeader) {
@@ -646,6 +714,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
       retry(each, NodeId.NONE, Refusal.NONE, 0);
     }
     if (timedOut.stream().anyMatch(ClientOperation::isCommand)) {
+      congestion.onTimedOut();
       requeueSentCommands();
     }
   }
@@ -662,6 +731,9 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   private void expire(ClientOperation operation, Effects<ClientEffect> effects) {
     ClientRoute route = operation.route;
+    if (operation.backlog != null) {
+      operation.backlog.onExpired(nowNanos, operation);
+    }
     Refusal refusal = route == toLeader ? stoppedRefusal() : route.refusal();
     boolean causeKnown = route == toLocalState || route.isReachable() || !stopped.isEmpty();
     String reason =
@@ -673,7 +745,10 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   }
 
   private void complete(ClientOperation operation, Outcome outcome, Effects<ClientEffect> effects) {
-    byDeadline.remove(operation);
+    if (byDeadline.remove(operation) && operation.backlog != null) {
+      operation.backlog.pending--;
+      byTicket.remove(operation.ticket);
+    }
     commands.remove(operation.sequence, operation);
     endCall(operation);
     operation.route.remove(operation);

@@ -29,7 +29,14 @@ final class ClientOperation {
   final Kind kind;
   final ReadLevel level;
   final byte[] body;
+  final long submittedNanos;
   final long deadlineNanos;
+
+  /// How long the caller waited before it withdrew the operation, or -1 if it still waits.
+  long leftAfterNanos = -1;
+
+  /// The backlog that counts the operation, or null if the operation is never shed.
+  @Nullable ClientBacklog backlog;
 
   /// A query that the replica runs as an access check before the operation, or null if there is
   /// none. See [ClientCall.Guarded].
@@ -72,7 +79,9 @@ final class ClientOperation {
       ReadLevel level,
       ClientRoute route,
       byte[] body,
+      long submittedNanos,
       long deadlineNanos) {
+    this.submittedNanos = submittedNanos;
     this.id = id;
     this.ticket = ticket;
     this.kind = kind;
@@ -80,6 +89,10 @@ final class ClientOperation {
     this.route = route;
     this.body = body;
     this.deadlineNanos = deadlineNanos;
+  }
+
+  long timeoutNanos() {
+    return deadlineNanos == Long.MAX_VALUE ? Long.MAX_VALUE : deadlineNanos - submittedNanos;
   }
 
   boolean isCommand() {

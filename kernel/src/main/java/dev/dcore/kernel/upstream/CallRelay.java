@@ -46,7 +46,7 @@ public final class CallRelay {
     this.sender = sender;
   }
 
-  static ClientCall unguarded(ClientCall call) {
+  public static ClientCall unguarded(ClientCall call) {
     return call instanceof ClientCall.Guarded guarded ? guarded.call() : call;
   }
 

@@ -1,5 +1,7 @@
 package dev.dcore.kernel.upstream;
 
+import static dev.dcore.kernel.upstream.LinkMessages.KEEP_ALIVE_NANOS;
+
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -37,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 public final class Downstreams {
   public static final String SUBJECT = "dcore-upstream";
 
+  /// Travels on Raft's stream. It needs no handler, because a refusal uses the return stream too.
+  public static final String KEEP_ALIVE = "dcore-keep-alive";
+
   /// The interval of the rounds that visit every link. It bounds how late members hear of a leader.
   private static final long TICK_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -50,6 +55,9 @@ public final class Downstreams {
   private static final int FLIGHT_BYTES = 16 << 20;
 
   private static final int SMALL_BYTES = 16 << 10;
+
+  /// The handshakes of fewer members delay no election.
+  private static final int CROWD = 4;
 
   private static final Refusal ENDED = new Refusal(ErrorCode.UNAVAILABLE, "the link has ended");
 
@@ -76,6 +84,8 @@ public final class Downstreams {
 
   /// The members whose links have work for the next round.
   private final Set<NodeId> due = new LinkedHashSet<>();
+
+  private long keepAliveNanos = Long.MIN_VALUE;
 
   /// @param replica sends a request to this node's replica, which reports its status at once
   /// @param servedEra returns the era of the replica's state, or null if that cannot be read now
@@ -178,6 +188,7 @@ public final class Downstreams {
     relay.update(host.nowNanos(), status.leader());
     if (timer == Timer.TICK && !links.isEmpty()) {
       timers.set(Timer.TICK, TICK_NANOS);
+      keepVotersConnected(status);
     }
     for (NodeId member : List.copyOf(timer == Timer.TICK ? links.keySet() : due)) {
       Downstream link = Invariant.present(links.get(member), "an ended link is never due");
@@ -186,6 +197,21 @@ public final class Downstreams {
       } else {
         link.takeTurn(status);
         due.remove(member);
+      }
+    }
+  }
+
+  /// When the leader fails, its members connect to the followers. Votes must not wait behind their
+  /// handshakes, so the followers keep their streams to each other from going idle.
+  private void keepVotersConnected(ReplicaStatus status) {
+    if (links.size() >= CROWD && host.nowNanos() >= keepAliveNanos) {
+      keepAliveNanos = host.nowNanos() + KEEP_ALIVE_NANOS;
+      NodeId self = host.members().getFirst().id();
+
+      for (NodeId voter : status.voters().all()) {
+        if (!voter.equals(self) && status.voters().all().contains(self)) {
+          host.call(voter, KEEP_ALIVE, new byte[0], KEEP_ALIVE_NANOS, _ -> {});
+        }
       }
     }
   }

@@ -20,6 +20,9 @@ final class LinkMessages {
   /// The longest time between two reports of an upstream's status.
   static final long HEARTBEAT_NANOS = Duration.ofSeconds(2).toNanos();
 
+  /// Half the time after which an idle stream is closed.
+  static final long KEEP_ALIVE_NANOS = Duration.ofSeconds(30).toNanos();
+
   /// The size of a full batch, which even a slow network carries within the timeout.
   static final int BATCH_BYTES_MAX = 256 << 10;
 

@@ -1,5 +1,7 @@
 package dev.dcore.kernel.upstream;
 
+import static dev.dcore.kernel.upstream.LinkMessages.KEEP_ALIVE_NANOS;
+
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Mix;
 import dev.dcore.kernel.cluster.Member;
@@ -7,6 +9,7 @@ import dev.dcore.kernel.cluster.marks.Flag;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.overload.Handshakes;
 import dev.dcore.kernel.resilience.BackoffPolicy;
 import dev.dcore.kernel.restore.StoreEra;
 import dev.dcore.kernel.service.DurableValue;
@@ -41,6 +44,12 @@ final class ReplicaSearch {
   /// too, and asking each would cost a handshake.
   private static final int BOOTSTRAP_ATTEMPTS = 16;
 
+  /// What one member's two handshakes take on a replica with a quarter of a core.
+  private static final long TURN_NANOS = Duration.ofMillis(150).toNanos();
+
+  /// In a smaller cluster, the members of a failed replica reconnect well within their leases.
+  private static final int STANDBY_MEMBERS_MIN = 64;
+
   private static final Refusal OLD_STORE_RUNS =
       new Refusal(
           ErrorCode.CONFLICT,
@@ -52,7 +61,8 @@ final class ReplicaSearch {
   }
 
   private enum Timer {
-    ASK
+    ASK,
+    STANDBY
   }
 
   private final Host host;
@@ -74,17 +84,22 @@ final class ReplicaSearch {
   private List<NodeId> voters = List.of();
 
   private NodeId current = NodeId.NONE;
+
+  /// The last leader that an upstream has reported.
+  private NodeId leader = NodeId.NONE;
+
   private boolean healthy;
   private boolean asking;
   private long lastLink;
   private int attempts;
+  private boolean standbyScheduled;
 
   ReplicaSearch(Host host, long timeoutNanos, Listener listener) {
     this.host = host;
     this.timeoutNanos = timeoutNanos;
     this.listener = listener;
     this.savedStore = host.value("dcore-upstream");
-    this.timers = host.timers(_ -> askNext());
+    this.timers = host.timers(this::onTimer);
     this.random = host.choices().choice("search");
   }
 
@@ -108,8 +123,20 @@ final class ReplicaSearch {
     }
   }
 
-  void onVoters(List<NodeId> reported) {
-    voters = reported;
+  void onStatus(ReplicaStatus reported) {
+    voters = reported.voters().all();
+    leader = reported.hasLeader() ? reported.leader() : leader;
+  }
+
+  /// Returns whether the leader has failed and the upstream has not. Handshakes with all members
+  /// would then only delay the election.
+  boolean awaitsElection() {
+    return !isAlive(leader) && isAlive(current);
+  }
+
+  private boolean isAlive(NodeId id) {
+    Member member = host.member(id);
+    return member != null && member.alive();
   }
 
   void onLost(Refusal why) {
@@ -122,6 +149,34 @@ final class ReplicaSearch {
     schedule();
   }
 
+  /// Called for each call to the leader. A member that makes them may hold leases, so it stays
+  /// connected to its next choice.
+  void keepStandby() {
+    if (!standbyScheduled) {
+      standbyScheduled = true;
+      timers.set(Timer.STANDBY, random.between(KEEP_ALIVE_NANOS / 3, KEEP_ALIVE_NANOS));
+    }
+  }
+
+  private void onTimer(Timer timer) {
+    if (timer == Timer.ASK) {
+      askNext();
+      return;
+    }
+    standbyScheduled = false;
+    if (healthy && host.members().size() >= STANDBY_MEMBERS_MIN) {
+      byte[] ping = LinkMessages.REQUESTS.encode(new LinkMessages.Confirm(0));
+      alternatives().stream()
+          .limit(1)
+          .forEach(next -> host.call(next, Downstreams.SUBJECT, ping, KEEP_ALIVE_NANOS, _ -> {}));
+    }
+  }
+
+  /// How long a replica may need for the handshakes of all members.
+  private long crowdNanos() {
+    return Math.min(host.members().size() * TURN_NANOS, Handshakes.TIMEOUT.toNanos());
+  }
+
   private long rebalanceNanos() {
     return REBALANCE_NANOS / 2 + random.between(0, REBALANCE_NANOS);
   }
@@ -132,7 +187,7 @@ final class ReplicaSearch {
   }
 
   /// Returns up to two live replicas other than the upstream: the best ranked, and then the leader.
-  List<NodeId> alternatives(NodeId leader) {
+  List<NodeId> alternatives() {
     List<NodeId> others =
         ranked().filter(Member::alive).map(Member::id).filter(id -> !id.equals(current)).toList();
     return Stream.of(
@@ -171,6 +226,11 @@ final class ReplicaSearch {
   }
 
   private void askNext() {
+    if (!healthy && attempts == 0 && awaitsElection()) {
+      attempts++;
+      timers.set(Timer.ASK, random.between(0, crowdNanos()));
+      return;
+    }
     List<Member> candidates = asking ? List.of() : candidates();
     attempts = Math.max(attempts, attempts + 1); // Saturates.
     if (candidates.isEmpty()) {
@@ -193,7 +253,7 @@ final class ReplicaSearch {
         next.id(),
         Downstreams.SUBJECT,
         LinkMessages.REQUESTS.encode(new LinkMessages.Open(link)),
-        timeoutNanos,
+        Math.max(timeoutNanos, crowdNanos() / 3),
         outcome -> {
           if (link == lastLink) {
             Link.dispatch(

@@ -1,6 +1,5 @@
 package dev.dcore.kernel.upstream;
 
-import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.service.Host;
@@ -42,9 +41,6 @@ final class StallCheck {
 
   private NodeId upstream = NodeId.NONE;
 
-  /// The last leader that an upstream has reported.
-  private NodeId leader = NodeId.NONE;
-
   /// Since when calls have waited without a reply from the leader. It identifies the stall.
   private long sinceNanos = NEVER;
 
@@ -63,9 +59,8 @@ final class StallCheck {
     this.timers = host.timers(this::onTimer);
   }
 
-  void onStatus(NodeId replica, ReplicaStatus status) {
+  void onUpstream(NodeId replica) {
     upstream = replica;
-    leader = status.hasLeader() ? status.leader() : leader;
   }
 
   /// Called when a call begins to wait for the leader.
@@ -114,18 +109,12 @@ final class StallCheck {
     if (turns == 0) {
       turns++;
       ask(upstream);
-    } else if (isAlive(leader) || !isAlive(upstream)) {
-      // Otherwise an election is due, and handshakes with all members would only delay it.
-      List<NodeId> others = search.alternatives(leader);
+    } else if (!search.awaitsElection()) {
+      List<NodeId> others = search.alternatives();
       if (!others.isEmpty()) {
         ask(others.get((turns++ - 1) % others.size()));
       }
     }
-  }
-
-  private boolean isAlive(NodeId id) {
-    Member member = host.member(id);
-    return member != null && member.alive();
   }
 
   private void ask(NodeId replica) {

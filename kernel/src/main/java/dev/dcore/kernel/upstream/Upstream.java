@@ -125,6 +125,7 @@ public final class Upstream {
         !(CallRelay.unguarded(call) instanceof ClientCall.Query query) || query.linearizable();
     if (needsLeader && link != null) {
       stalls.onWaiting();
+      search.keepStandby();
     }
     if (link == null || status == null || (needsLeader && !status.hasLeader())) {
       // The client's retries stay on this node until the upstream reports a leader.
@@ -199,8 +200,8 @@ public final class Upstream {
     }
     status = reported;
     NodeId replica = Invariant.present(link, "a status needs a link").replica.id();
-    stalls.onStatus(replica, reported);
-    search.onVoters(reported.voters().all());
+    stalls.onUpstream(replica);
+    search.onStatus(reported);
     boolean healthy = isHealthy(reported) && host.nowNanos() < cutOffNanos;
     search.use(replica, healthy);
     committed = Math.max(committed, Math.max(seenPosition, reported.commit()));

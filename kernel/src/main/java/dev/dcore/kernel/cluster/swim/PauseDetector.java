@@ -15,6 +15,12 @@ final class PauseDetector {
   /// stays isolated would extend its timeouts forever and never declare the others dead.
   private static final long ISOLATION_NANOS_MAX = Duration.ofSeconds(60).toNanos();
 
+  /// A late timer counts in [#lagNanos] for one to two of these periods.
+  private static final long LAG_PERIOD_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /// A longer delay says no more about the peers.
+  private static final long LAG_NANOS_MAX = Duration.ofSeconds(2).toNanos();
+
   private final long toleranceNanos;
   private final long silenceNanos;
 
@@ -26,6 +32,12 @@ final class PauseDetector {
 
   private long pausedNanos;
   private long isolatedNanos;
+
+  /// The number of the current period, and the worst delays of a timer in it and in the one before.
+  private long lagPeriod;
+
+  private long lagNanos;
+  private long earlierLagNanos;
 
   /// The fraction of members that are not suspected. With fewer senders, a longer silence is
   /// normal.
@@ -64,9 +76,27 @@ final class PauseDetector {
     if (nowNanos - deadlineNanos <= toleranceNanos) {
       return 0;
     }
+    advanceLag(nowNanos);
+    lagNanos = Math.clamp(nowNanos - deadlineNanos, lagNanos, LAG_NANOS_MAX);
     long addedNanos = count(deadlineNanos, nowNanos);
     pausedNanos += addedNanos;
     return addedNanos;
+  }
+
+  /// Returns the worst recent delay of a timer, or 0. What starves this node often starves its
+  /// peers too, so their answers get more time.
+  long lagNanos(long nowNanos) {
+    advanceLag(nowNanos);
+    return Math.max(lagNanos, earlierLagNanos);
+  }
+
+  private void advanceLag(long nowNanos) {
+    long period = Math.floorDiv(nowNanos, LAG_PERIOD_NANOS);
+    if (period != lagPeriod) {
+      earlierLagNanos = period == lagPeriod + 1 ? lagNanos : 0;
+      lagNanos = 0;
+      lagPeriod = period;
+    }
   }
 
   /// Returns the total time that this process was paused.

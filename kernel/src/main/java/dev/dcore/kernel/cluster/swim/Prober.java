@@ -56,6 +56,9 @@ final class Prober {
     /// Whether the direct ping has been given its [#BUSY_PERIODS].
     private boolean prolonged;
 
+    /// Whether the probe only checks another node's suspicion.
+    private boolean observes;
+
     private int relaysAsked;
     private int nacks;
 
@@ -137,7 +140,7 @@ final class Prober {
     boolean scheduled = config.probe().scheduled() && !diverged;
     int target = scheduled ? order.scheduled() : order.random();
     if (target != MemberTable.NONE) {
-      start(step, target);
+      start(step, target, false);
     }
     step.timerIn(new SwimTimer.ProbePeriod(), health.scale(config.probe().periodNanos()));
   }
@@ -160,7 +163,7 @@ final class Prober {
             view.table().incarnation(slot));
     boolean chosen = Math.unsignedMultiplyHigh(hash, view.size()) < config.suspicion().observers();
     if (chosen) {
-      start(step, slot);
+      start(step, slot, true);
     }
   }
 
@@ -202,7 +205,8 @@ final class Prober {
     log.add(probe.startedNanos, Evidence.Kind.PING_SENT, "", probe.address.toString());
     log.add(step.nowNanos(), Evidence.Kind.PING_TIMED_OUT, "", probe.address.toString());
     String names = askRelays(step, probe);
-    if (config.probe().stream()) {
+    // A TCP ping costs the target two handshakes, and the accuser has tried one already.
+    if (config.probe().stream() && !probe.observes) {
       log.add(step.nowNanos(), Evidence.Kind.STREAM_TRIED, "", probe.address.toString());
       step.stream(
           probe.address,
@@ -267,7 +271,7 @@ final class Prober {
     if (config.probe().hints() && !probed) {
       int slot = view.aliveAt(to);
       if (slot != MemberTable.NONE) {
-        start(step, slot);
+        start(step, slot, false);
       }
     }
   }
@@ -282,18 +286,20 @@ final class Prober {
     }
   }
 
-  private void start(Step step, int slot) {
+  private void start(Step step, int slot, boolean observes) {
     NodeId target = view.table().id(slot);
     if (probes.size() >= PROBES_MAX || isProbed(target)) {
       return;
     }
     Probe probe =
         new Probe(view.table(), slot, pings.nextSequence(), step.nowNanos(), pauses.pausedNanos());
+    probe.observes = observes;
     probes.add(probe);
     step.trace(new SwimTrace.ProbeStarted(probe.name, probe.sequence));
     step.datagram(probe.address, pings.ping(probe.sequence, Pings.shortened(target), slot));
     step.timerIn(
-        new SwimTimer.PingTimeout(probe.sequence), health.scale(config.probe().timeoutNanos()));
+        new SwimTimer.PingTimeout(probe.sequence),
+        health.scale(config.probe().timeoutNanos()) + 2 * pauses.lagNanos(step.nowNanos()));
   }
 
   private boolean isBusyWithJoins() {

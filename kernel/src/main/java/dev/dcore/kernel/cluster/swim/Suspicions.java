@@ -12,9 +12,22 @@ import java.util.Map;
 ///
 /// Invariant: each member here is suspect in the table, with the same incarnation.
 final class Suspicions {
+  /// For this many probe periods after a refutation, a silent member is more likely slow than dead.
+  private static final int SLOW_PERIODS = 30;
+
+  /// Such a member gets this many times the minimum timeout.
+  private static final int SLOW_FACTOR = 4;
+
+  /// A refutation passes through about this many event loops, each perhaps as late as this node's.
+  private static final int LAGS_PER_REFUTATION = 4;
+
   private final SwimConfig config;
   private final PauseDetector pauses;
   private final Map<Integer, Suspicion> bySlot = new LinkedHashMap<>();
+
+  /// Until when each member that has refuted a suspicion counts as slow, the earliest first.
+  private final LinkedHashMap<Integer, Long> slowUntilNanos = new LinkedHashMap<>();
+
   private boolean armed;
 
   Suspicions(SwimConfig config, PauseDetector pauses) {
@@ -62,6 +75,26 @@ final class Suspicions {
     return bySlot.size();
   }
 
+  /// Records that a member was suspected or declared dead, but is alive.
+  void onRefuted(Step step, int slot) {
+    slowUntilNanos.putLast(slot, step.nowNanos() + SLOW_PERIODS * config.probe().periodNanos());
+    while (slowUntilNanos.firstEntry().getValue() < step.nowNanos()) {
+      slowUntilNanos.pollFirstEntry();
+    }
+  }
+
+  /// Returns the minimum timeout, which is longer if this node or the suspect has been slow lately.
+  private long patienceNanos(Step step, int slot, long minNanos) {
+    boolean wasSlow =
+        config.suspicion().skeptical()
+            && step.nowNanos() < slowUntilNanos.getOrDefault(slot, Long.MIN_VALUE);
+    // Once another member has refuted too, the shortage is not this node's alone.
+    boolean anyWasSlow =
+        !slowUntilNanos.isEmpty() && step.nowNanos() < slowUntilNanos.lastEntry().getValue();
+    return (wasSlow ? SLOW_FACTOR : 1) * minNanos
+        + (anyWasSlow ? SLOW_FACTOR : 1) * pauses.lagNanos(step.nowNanos()) * LAGS_PER_REFUTATION;
+  }
+
   void end(int slot) {
     bySlot.remove(slot);
   }
@@ -94,7 +127,7 @@ final class Suspicions {
     bySlot.forEach(
         (slot, suspicion) -> {
           // The cheap check first: most suspicions are younger than the minimum timeout.
-          if (suspicion.waitedNanos(step.nowNanos(), stalled) >= min
+          if (suspicion.waitedNanos(step.nowNanos(), stalled) >= patienceNanos(step, slot, min)
               && dueNanos(suspicion, members, stalled) <= step.nowNanos()) {
             due.add(slot);
           }

@@ -526,6 +526,9 @@ final class View {
     } else {
       suspicions.end(slot);
     }
+    if (kind == MemberEvent.Kind.REFUTED || kind == MemberEvent.Kind.REVIVED) {
+      suspicions.onRefuted(step, slot);
+    }
     String accuserName = accuser.equals(NodeId.NONE) ? "" : nameOf(accuser);
     step.trace(
         new SwimTrace.ViewChanged(
