@@ -101,7 +101,7 @@ final class Connection extends ByteToMessageDecoder {
     if (tls != null) {
       refusal = new Status(Status.UNAUTHENTICATED, "dcore: the client presented no certificate");
       encryption = Handshake.newHandler(tls, port.options());
-      channel.pipeline().addLast(encryption);
+      channel.pipeline().addLast(port.pace().until(encryption.handshakeFuture()), encryption);
     }
     channel.pipeline().addLast(this, new CloseOnException());
   }

@@ -1,6 +1,7 @@
 package dev.dcore.etcd;
 
 import dev.dcore.io.identity.Tls;
+import dev.dcore.io.transport.HandshakePace;
 import dev.dcore.io.transport.LoopThread;
 import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.node.audit.AuditLog;
@@ -60,6 +61,7 @@ final class Port {
       new WriteBufferWaterMark(128 << 10, 256 << 10);
 
   private final LoopThread thread;
+  private final HandshakePace pace;
   private final Limits limits;
   private final Budget budget;
   private final Channel server;
@@ -81,6 +83,7 @@ final class Port {
     this.limits = limits;
     this.budget = new Budget(limits.bytesMax(), this::later);
     this.thread = LoopThread.start("etcd");
+    this.pace = HandshakePace.ofClients(thread.loop());
     // Use one arena with 1 MiB chunks. Netty's default pool holds far more than one thread needs.
     ByteBufAllocator allocator = new PooledByteBufAllocator(true, 1, 1, 8 << 10, 7, 256, 64, true);
     try {
@@ -127,6 +130,10 @@ final class Port {
 
   boolean isCatchingUp() {
     return catchingUp;
+  }
+
+  HandshakePace pace() {
+    return pace;
   }
 
   /// Runs a task on the loop after a delay.

@@ -3,6 +3,7 @@ package dev.dcore.adapters.etcd;
 import com.google.protobuf.ByteString;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.coordinators.MemoryKeys;
 import dev.dcore.kernel.coordinators.WatchResume;
@@ -248,6 +249,8 @@ final class EtcdStore implements KvStore {
   public CompletableFuture<KvAnswer> keepAlive(long lease) {
     LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
     return run(
+        Runnable::run,
+        executor.isShutdown() ? executor : Platform.current().upkeep(),
         () -> {
           LeaseKeepAliveResponse response =
               calls.read(LeaseGrpc.getLeaseKeepAliveMethod(), request);
@@ -452,15 +455,20 @@ final class EtcdStore implements KvStore {
   ///
   /// @param trigger decides when the thread starts, for example once a response has arrived
   private <T> CompletableFuture<T> run(Executor trigger, Work<T> work) {
+    return run(trigger, executor, work);
+  }
+
+  private <T> CompletableFuture<T> run(Executor trigger, Executor threads, Work<T> work) {
     long operationStart = System.nanoTime();
     CompletableFuture<T> answer = new CompletableFuture<>();
-    trigger.execute(() -> start(work, operationStart, answer));
+    trigger.execute(() -> start(threads, work, operationStart, answer));
     return answer;
   }
 
-  private <T> void start(Work<T> work, long operationStart, CompletableFuture<T> answer) {
+  private <T> void start(
+      Executor threads, Work<T> work, long operationStart, CompletableFuture<T> answer) {
     try {
-      executor.execute(
+      threads.execute(
           () -> {
             try {
               answer.complete(

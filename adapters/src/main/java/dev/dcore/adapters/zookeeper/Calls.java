@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -26,6 +27,9 @@ final class Calls implements AutoCloseable {
 
   /// Maximum number of queued operations. Any further ones could not start before their deadline.
   private static final int WAITING_MAX = 100_000;
+
+  private static final Executor VIRTUAL =
+      task -> Thread.ofVirtual().name("dcore-zookeeper").start(task);
 
   private static final Duration TIMEOUT_CHECK_PERIOD = Duration.ofSeconds(1);
 
@@ -82,7 +86,7 @@ final class Calls implements AutoCloseable {
     Consumer<Task<T>> onResponses =
         continuation -> {
           var _ = inFlight.remove(call);
-          start(call, _ -> runAndRelease(continuation, call), answer);
+          start(VIRTUAL, call, _ -> runAndRelease(continuation, call), answer);
         };
     try {
       requests.accept(client, onResponses);
@@ -121,28 +125,30 @@ final class Calls implements AutoCloseable {
 
   /// Runs a task at once, without a permit.
   <T> CompletableFuture<T> start(Task<T> task) {
+    return start(VIRTUAL, task);
+  }
+
+  <T> CompletableFuture<T> start(Executor threads, Task<T> task) {
     if (connection.isClosed()) {
       return CompletableFuture.failedFuture(new IllegalStateException("the store is closed"));
     }
     CompletableFuture<T> answer = new CompletableFuture<>();
-    start(newCall.get(), task, answer);
+    start(threads, newCall.get(), task, answer);
     return answer;
   }
 
-  private static <T> void start(Call call, Task<T> task, CompletableFuture<T> answer) {
-    var _ =
-        Thread.ofVirtual()
-            .name("dcore-zookeeper")
-            .start(
-                () -> {
-                  try {
-                    answer.complete(task.run(call));
-                  } catch (KvStoreFailed | RuntimeException e) {
-                    answer.completeExceptionally(e);
-                  } catch (InterruptedException _) {
-                    Thread.currentThread().interrupt();
-                  }
-                });
+  private static <T> void start(
+      Executor threads, Call call, Task<T> task, CompletableFuture<T> answer) {
+    threads.execute(
+        () -> {
+          try {
+            answer.complete(task.run(call));
+          } catch (KvStoreFailed | RuntimeException e) {
+            answer.completeExceptionally(e);
+          } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+          }
+        });
   }
 
   @Override

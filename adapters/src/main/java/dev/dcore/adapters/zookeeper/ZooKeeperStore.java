@@ -3,6 +3,7 @@ package dev.dcore.adapters.zookeeper;
 import dev.dcore.io.coordinators.KvServers;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.coordinators.MemoryKeys;
 import dev.dcore.kernel.errors.Refusal;
@@ -146,7 +147,8 @@ final class ZooKeeperStore implements KvStore {
 
   @Override
   public CompletableFuture<KvAnswer> keepAlive(long lease) {
-    return calls.start(call -> leases.keepAlive(lease, call)); // Bypasses admission control.
+    // Bypasses admission control.
+    return calls.start(Platform.current().upkeep(), call -> leases.keepAlive(lease, call));
   }
 
   @Override

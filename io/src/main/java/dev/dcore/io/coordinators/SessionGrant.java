@@ -80,12 +80,8 @@ final class SessionGrant extends Grant {
         ended.thenAccept(
             loss -> {
               if (loss.isPresent() && !closed) {
-                Thread _ =
-                    caller.within(
-                        () ->
-                            Thread.ofVirtual()
-                                .name("dcore-lost")
-                                .start(() -> notifyLoss(listener)));
+                // The listener may have to stop work that occupies all carriers of virtual threads.
+                caller.upkeep().execute(() -> notifyLoss(listener));
               }
             });
   }

@@ -112,7 +112,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   void begin(boolean admitted) {
     Supplier<SSLEngine> engines = port.engines();
     if (engines != null) {
-      channel.pipeline().addLast(new TlsOrPlain(engines));
+      channel.pipeline().addLast(new TlsOrPlain(engines, port.handshakes()));
     }
     channel
         .pipeline()
@@ -423,7 +423,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     bodyEnded = head instanceof LastHttpContent;
     port.onBusy(this);
     cancelTimeout();
-    if (!port.run(new Exchange(port, this, head, port.isUsingProbeReserve()))) {
+    boolean isUpkeep = port.handler().isUpkeep(head.uri());
+    if (isUpkeep && port.handler().isProbe(head.uri())) {
+      port.handshakes().onProbe(channel);
+    }
+    if (!port.run(new Exchange(port, this, head, port.isUsingProbeReserve()), isUpkeep)) {
       close();
     }
   }

@@ -201,7 +201,7 @@ final class Exchange implements Runnable {
     return client != null && (client.isLoopbackAddress() || client.equals(server));
   }
 
-  private static @Nullable InetAddress host(@Nullable SocketAddress address) {
+  static @Nullable InetAddress host(@Nullable SocketAddress address) {
     return address instanceof InetSocketAddress socketAddress ? socketAddress.getAddress() : null;
   }
 

@@ -3,6 +3,7 @@ package dev.dcore.io.http;
 import dev.dcore.io.platform.ClientMemory;
 import dev.dcore.io.platform.Platform;
 import dev.dcore.io.platform.Tcp;
+import dev.dcore.io.platform.Upkeep;
 import dev.dcore.io.retry.Uninterruptibly;
 import dev.dcore.kernel.annotations.Internal;
 import io.netty.buffer.ByteBufAllocator;
@@ -68,6 +69,11 @@ public final class HttpPort implements AutoCloseable {
   private final ResponseBudget responseBudget;
   private final ExecutorService executor;
   private final Tcp.Listener server;
+  private final ClientHandshakes handshakes = new ClientHandshakes();
+
+  /// Separate threads, so that slow clients cannot delay the process's own renewals.
+  private final Upkeep upkeep = new Upkeep(Platform.current());
+
   private volatile @Nullable RequestHandler handler;
   private volatile @Nullable Supplier<SSLEngine> engines;
 
@@ -194,8 +200,16 @@ public final class HttpPort implements AutoCloseable {
     return engines;
   }
 
-  /// Runs the handling of one request on a virtual thread, or returns false if the port is closed.
-  boolean run(Runnable exchange) {
+  ClientHandshakes handshakes() {
+    return handshakes;
+  }
+
+  /// Runs the handling of one request on its own thread, or returns false if the port is closed.
+  boolean run(Runnable exchange, boolean isUpkeep) {
+    if (isUpkeep && !executor.isShutdown()) {
+      upkeep.execute(() -> Upkeep.prioritize(exchange));
+      return true;
+    }
     try {
       executor.execute(exchange);
       return true;

@@ -28,6 +28,14 @@ public interface RequestHandler {
     return false;
   }
 
+  /// Returns whether a request is a renewal or a health probe, which must not wait for other
+  /// requests. Called on the event loop.
+  ///
+  /// @param target the request's path and query, as they were sent
+  default boolean isUpkeep(String target) {
+    return false;
+  }
+
   /// Returns the `WWW-Authenticate` header of a 401 response (RFC 9110, 11.6.1), or an empty string
   /// for none.
   default String challenge() {

@@ -15,8 +15,10 @@ final class TlsOrPlain extends ByteToMessageDecoder {
   private static final int HANDSHAKE = 22;
 
   private final Supplier<SSLEngine> engines;
+  private final ClientHandshakes handshakes;
 
-  TlsOrPlain(Supplier<SSLEngine> engines) {
+  TlsOrPlain(Supplier<SSLEngine> engines, ClientHandshakes handshakes) {
+    this.handshakes = handshakes;
     this.engines = engines;
   }
 
@@ -25,7 +27,9 @@ final class TlsOrPlain extends ByteToMessageDecoder {
     if (in.getByte(in.readerIndex()) == HANDSHAKE) {
       SslHandler tls = new SslHandler(engines.get());
       tls.setHandshakeTimeoutMillis(0);
-      ctx.pipeline().addAfter(ctx.name(), null, tls);
+      ctx.pipeline()
+          .addAfter(ctx.name(), null, tls)
+          .addAfter(ctx.name(), null, handshakes.gate(ctx.channel(), tls));
     }
     ctx.pipeline().remove(this);
   }

@@ -36,6 +36,7 @@ public class Platform {
   private static volatile @Nullable Supplier<Platform> simulator;
 
   private @Nullable ClientMemory clientMemory;
+  private @Nullable Upkeep upkeep;
 
   /// Starts a node.
   @FunctionalInterface
@@ -97,6 +98,14 @@ public class Platform {
       clientMemory = new ClientMemory(memoryBudget());
     }
     return clientMemory;
+  }
+
+  /// Returns the upkeep threads, which all nodes and clients of this process share.
+  public final synchronized Upkeep upkeep() {
+    if (upkeep == null) {
+      upkeep = new Upkeep(this);
+    }
+    return upkeep;
   }
 
   /// Translates a directory path from the program into a path on this process's file system. On a

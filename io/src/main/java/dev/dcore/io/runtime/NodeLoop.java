@@ -6,6 +6,7 @@ import dev.dcore.io.persistence.DirectoryLock;
 import dev.dcore.io.platform.ClientMemory;
 import dev.dcore.io.platform.NodeDisk;
 import dev.dcore.io.platform.Platform;
+import dev.dcore.io.platform.Upkeep;
 import dev.dcore.io.retry.LocalWait;
 import dev.dcore.io.retry.Uninterruptibly;
 import dev.dcore.io.transport.Loop;
@@ -25,6 +26,7 @@ import dev.dcore.kernel.node.NodeRuntime;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.persistence.state.StateFailed;
+import dev.dcore.kernel.pressure.CallControl;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.GroupConfig;
@@ -54,7 +56,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -140,7 +141,7 @@ public final class NodeLoop implements AutoCloseable {
   private final DirectoryLock lock;
   private final NodeRuntime runtime;
   private final ClientMemory.StateGauge storeSize = platform.clientMemory().stateGauge();
-  private final AtomicInteger commands = new AtomicInteger();
+  private final CommandQueue commands;
   private final AtomicBoolean closing = new AtomicBoolean();
   private final CountDownLatch closed = new CountDownLatch(1);
   // Confined to the loop.
@@ -168,6 +169,7 @@ public final class NodeLoop implements AutoCloseable {
     this.refused = new Refused(options.tracer());
     this.lock = lock;
     this.thread = thread;
+    this.commands = new CommandQueue(thread, this::step);
     this.faults = faults;
     this.address = options.advertise() != null ? options.advertise() : bound.local();
     this.disk = platform.disk(options.name(), options.dataDirectory(), state, this::onCompleted);
@@ -305,26 +307,22 @@ public final class NodeLoop implements AutoCloseable {
   ///
   /// @return false if the node has stopped, or [#COMMANDS_MAX] commands are waiting
   public boolean submit(Command command) {
-    return queue(new RuntimeInput.Asked(command));
+    return Upkeep.hasPriority()
+        ? consult(new RuntimeInput.Consulted(0, new CallControl.Prioritize(command), _ -> {}))
+        : queue(new RuntimeInput.Asked(command));
   }
 
   /// Queues a request to one of the node's services.
   ///
   /// @return false if the request is rejected, for the same reasons as in [#submit]
   public boolean consult(RuntimeInput.Consulted question) {
-    return queue(question);
+    return Upkeep.hasPriority()
+        ? !isStopped() && thread.later(() -> step(question))
+        : queue(question);
   }
 
   private boolean queue(RuntimeInput input) {
-    if (isStopped() || commands.incrementAndGet() > COMMANDS_MAX) {
-      commands.decrementAndGet();
-      return false;
-    }
-    return thread.later(
-        () -> {
-          commands.decrementAndGet();
-          step(input);
-        });
+    return !isStopped() && commands.size() < COMMANDS_MAX && commands.add(input);
   }
 
   /// Whether the node has permanently stopped accepting commands.

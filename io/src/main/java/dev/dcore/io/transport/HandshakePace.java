@@ -6,6 +6,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.ReferenceCountUtil;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -13,21 +15,24 @@ import java.util.LinkedHashSet;
 import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Limits inbound TLS handshakes to half of the event loop's time, so that a flood of them cannot
-/// delay probes and heartbeats. A *step* passes the bytes received on one connection to its TLS
-/// handler. After each step, all handshakes pause for as long as the step took. A waiting
-/// connection is not read, so its bytes stay in the socket. Confined to the loop.
+/// Runs the TLS handshakes of one event loop in turns, so that a flood of them cannot delay its
+/// other work, and those that have begun finish. A *step* passes the bytes received on one
+/// connection to its TLS handler. On a node's loop, all handshakes then pause for as long as the
+/// step took. A waiting connection is not read, so its bytes stay in the socket. Confined to the
+/// loop.
 ///
 /// Steps alternate between the longest-waiting handshake in progress and one that has not started.
 /// Handshakes start in order of arrival, so that later ones cannot starve them. In a flood, the
 /// newest starts first (adaptive LIFO), because the transport evicts the oldest handshake when
 /// there are more than [NettyTransport#HANDSHAKES_MAX]. Every handshake would otherwise be among
-/// the oldest by the time of its first step, and would be evicted before its second.
-final class HandshakePace {
+/// the oldest by the time of its first step, and would be evicted before its second. Clients'
+/// handshakes also count as a flood once one has waited long, since its client is about to give up.
+public final class HandshakePace {
   /// The maximum pause after a step. A step normally takes a few milliseconds, but class loading or
   /// CPU contention can make it much longer. The loop does not need an equally long pause to catch
   /// up after such a step.
@@ -36,6 +41,10 @@ final class HandshakePace {
   /// More waiting handshakes than this count as a flood.
   private static final int IN_ORDER_MAX = NettyTransport.HANDSHAKES_MAX / 4;
 
+  /// A client's handshake that has waited this long shows a flood. Few clients wait ten times as
+  /// long.
+  private static final long CLIENT_WAIT_NANOS_MAX = Duration.ofMillis(500).toNanos();
+
   /// The fatal TLS alert `internal_error`, with which a server reports a lack of resources.
   private static final byte[] OVERLOAD_ALERT = {21, 3, 3, 0, 2, 2, 80};
 
@@ -43,6 +52,8 @@ final class HandshakePace {
   private final BiConsumer<Duration, Runnable> timer;
   private final SequencedSet<Gate> notStarted = new LinkedHashSet<>();
   private final SequencedSet<Gate> inProgress = new LinkedHashSet<>();
+  private long pauseNanosMax = PAUSE_NANOS_MAX;
+  private long waitNanosMax = Long.MAX_VALUE;
   private boolean pausing;
   private boolean lastStepStartedHandshake;
 
@@ -52,9 +63,29 @@ final class HandshakePace {
     this.timer = timer;
   }
 
+  /// Returns the pace for a port that serves clients. Its loop sends no heartbeats, so it only
+  /// polls its sockets between two steps.
+  public static HandshakePace ofClients(EventLoop loop) {
+    HandshakePace pace =
+        new HandshakePace(
+            System::nanoTime,
+            (delay, task) -> {
+              var _ = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+            });
+    pace.pauseNanosMax = 0;
+    pace.waitNanosMax = CLIENT_WAIT_NANOS_MAX;
+    return pace;
+  }
+
   /// Returns a handler that throttles the input of a TLS handler until its handshake is done.
-  ChannelHandler until(Future<?> handshake) {
-    return new Gate(handshake);
+  public ChannelHandler until(Future<?> handshake) {
+    return new Gate(handshake, false);
+  }
+
+  /// As [#until], for a handshake that no flood of new ones may starve: an outbound one, or a
+  /// probe's.
+  public ChannelHandler firstUntil(Future<?> handshake) {
+    return new Gate(handshake, true);
   }
 
   /// Tells a peer that still awaits its first step that it will not be served. It would otherwise
@@ -76,13 +107,16 @@ final class HandshakePace {
         (lastStepStartedHandshake ? nextToStart() : inProgress.removeFirst()).deliverInput();
       } finally {
         long elapsedNanos = nanos.getAsLong() - startNanos;
-        timer.accept(Duration.ofNanos(Math.min(elapsedNanos, PAUSE_NANOS_MAX)), this::step);
+        timer.accept(Duration.ofNanos(Math.min(elapsedNanos, pauseNanosMax)), this::step);
       }
     }
   }
 
   private Gate nextToStart() {
-    return notStarted.size() > IN_ORDER_MAX ? notStarted.removeLast() : notStarted.removeFirst();
+    boolean flood =
+        notStarted.size() > IN_ORDER_MAX
+            || nanos.getAsLong() - notStarted.getFirst().queuedNanos > waitNanosMax;
+    return flood ? notStarted.removeLast() : notStarted.removeFirst();
   }
 
   /// Buffers one connection's input until its handshake may take the next step.
@@ -92,14 +126,36 @@ final class HandshakePace {
     private @Nullable ChannelHandlerContext context;
     private boolean started;
 
-    Gate(Future<?> handshake) {
+    private long queuedNanos;
+
+    /// Whether the TLS handler has yet to learn that it is connected, and so to send its first
+    /// message.
+    private boolean holdsConnect;
+
+    Gate(Future<?> handshake, boolean started) {
       this.handshake = handshake;
+      this.started = started;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+      holdsConnect = started && ctx.channel().parent() == null;
+      if (holdsConnect) {
+        queue(ctx);
+      } else {
+        ctx.fireChannelActive();
+      }
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-      context = ctx;
       buffered.add(message);
+      queue(ctx);
+    }
+
+    private void queue(ChannelHandlerContext ctx) {
+      context = ctx;
+      queuedNanos = nanos.getAsLong();
       ctx.channel().config().setAutoRead(false);
       (started ? inProgress : notStarted).add(this);
       if (!pausing) {
@@ -119,6 +175,10 @@ final class HandshakePace {
       // Resume reading before delivering the input. The input may fill a flow-control window and so
       // pause reading again, and that pause must not be undone.
       ctx.channel().config().setAutoRead(true);
+      if (holdsConnect) {
+        holdsConnect = false;
+        ctx.fireChannelActive();
+      }
       while (!buffered.isEmpty()) {
         ctx.fireChannelRead(buffered.remove());
       }
@@ -126,6 +186,15 @@ final class HandshakePace {
       if (handshake.isDone() && !ctx.isRemoved()) {
         ctx.pipeline().remove(this);
       }
+    }
+
+    /// A client may send its request with the end of its handshake, and then close its side.
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+      if (event instanceof ChannelInputShutdownEvent && inProgress.remove(this)) {
+        deliverInput();
+      }
+      ctx.fireUserEventTriggered(event);
     }
 
     /// Delivers held input, because a peer may send frames right after its handshake and then

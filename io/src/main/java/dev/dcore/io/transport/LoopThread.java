@@ -15,6 +15,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDatagramChannel;
@@ -48,6 +49,10 @@ import org.slf4j.LoggerFactory;
 public final class LoopThread implements Loop {
   /// How long the pending tasks may take at shutdown.
   private static final int STOP_SECONDS_MAX = 5;
+
+  /// With epoll, Netty would accept one connection per poll. A busy loop would then leave them in
+  /// the listen backlog until their clients have given up.
+  private static final int ACCEPTS_PER_POLL = 16;
 
   private static final Logger LOG = LoggerFactory.getLogger(LoopThread.class);
 
@@ -217,6 +222,11 @@ public final class LoopThread implements Loop {
         .channelFactory(sockets)
         .option(ChannelOption.ALLOCATOR, allocator)
         .option(ChannelOption.SO_REUSEADDR, true)
+        .option(
+            ChannelOption.RECVBUF_ALLOCATOR,
+            new ServerChannelRecvByteBufAllocator()
+                .respectMaybeMoreData(false)
+                .maxMessagesPerRead(ACCEPTS_PER_POLL))
         .option(ChannelOption.AUTO_READ, false)
         .childOption(ChannelOption.ALLOCATOR, allocator)
         .handler(new AcceptGate())

@@ -1,6 +1,7 @@
 package dev.dcore.io.transport;
 
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.overload.Handshakes;
 import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.TransportEvent;
@@ -53,7 +54,7 @@ public final class NettyTransport implements NodeTransport {
 
   /// The limit for a TLS handshake. Unlike connecting, a handshake waits for both nodes' CPUs, and
   /// behind other handshakes. Abandoning it wastes that work, and the retry adds to the overload.
-  static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(30);
+  static final Duration HANDSHAKE_TIMEOUT = Handshakes.TIMEOUT;
 
   /// A stream that has written nothing for this long is closed: silently if it was idle, and with
   /// an error if it had data to send. The membership protocol's periodic messages are more frequent
@@ -105,7 +106,7 @@ public final class NettyTransport implements NodeTransport {
   /// Lets the outbound streams write round-robin, so that a busy stream does not delay the others.
   private final Turns turns;
 
-  /// Limits how much of the event loop's time inbound TLS handshakes may use.
+  /// Limits how much of the event loop's time TLS handshakes may use.
   private final HandshakePace pace;
 
   private Address advertised;
@@ -522,9 +523,13 @@ public final class NettyTransport implements NodeTransport {
     ChannelPromise ready = channel.newPromise();
     Duration timeout = security == null ? connectTimeout : handshakeTimeoutOf(channel);
     if (security != null) {
+      SslHandler tls = security.caller(timeout);
       channel
           .pipeline()
-          .addLast(security.caller(timeout), new Handshake(ready, !webSockets, connectTimeout));
+          .addLast(
+              pace.firstUntil(tls.handshakeFuture()),
+              tls,
+              new Handshake(ready, !webSockets, connectTimeout));
     }
     if (webSockets) {
       WebSockets.call(channel.pipeline(), advertised, stream.to(), timeout, ready);
