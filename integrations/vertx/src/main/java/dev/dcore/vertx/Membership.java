@@ -93,7 +93,7 @@ final class Membership {
     try {
       threads.repeat("watch", watch::follow);
       threads.awaitSteps(watch.loaded(), deadlineNanos);
-      threads.repeat("lease", lease::renew);
+      threads.repeatPunctually("lease", lease::renew);
       threads.repeat("presence", presence::write);
       threads.awaitSteps(members.joined(), deadlineNanos);
     } catch (DcoreException e) {

@@ -93,7 +93,19 @@ final class Threads {
 
   /// Runs a step in a loop on its own thread until [#stop], with a backoff after failures.
   void repeat(String name, Step step) {
-    Thread thread = thread(name, () -> repeat(step));
+    startInBackground(thread(name, () -> repeat(step)));
+  }
+
+  /// Like [#repeat(String, Step)], on a platform thread, which verticles that compute cannot hold
+  /// up.
+  void repeatPunctually(String name, Step step) {
+    Thread thread =
+        Thread.ofPlatform().daemon().name("dcore-vertx-" + name).unstarted(() -> repeat(step));
+    thread.setContextClassLoader(loader);
+    startInBackground(thread);
+  }
+
+  private void startInBackground(Thread thread) {
     backgroundThreads.add(thread);
     thread.start();
   }

@@ -14,6 +14,7 @@ import dev.dcore.node.TooManyRequests;
 import dev.dcore.node.Watch;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.base.Fakes;
+import dev.dcore.node.base.HttpCaller;
 import dev.dcore.node.base.Unfinished;
 import dev.dcore.node.json.JsonLine;
 import dev.dcore.node.monitoring.AgentMetrics;
@@ -196,6 +197,7 @@ public abstract class Routes implements RequestHandler, AutoCloseable {
   /// @hidden
   @Internal
   public static <T> T await(CompletableFuture<T> future) throws RequestRefused {
+    HttpCaller.attach(future);
     try {
       return future.join();
     } catch (CompletionException e) {

@@ -40,6 +40,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Dispatches requests to the admin API: finds the route, authenticates the caller, checks the
@@ -135,6 +136,7 @@ public final class RouteTable extends Routes {
     private boolean audited;
     private boolean servedWhileLeaving;
     private boolean bodyStreamed;
+    private Predicate<String> isUpkeep = _ -> false;
 
     private Entry(List<String> parameters, int bodyBytesMax, BodyHandler handler, Role role) {
       this.parameters = parameters;
@@ -234,6 +236,7 @@ public final class RouteTable extends Routes {
     route.acceptsGrants = endpoint.need().byName() != null;
     route.openTo = endpoint.openTo();
     route.audited = endpoint.isAudited();
+    route.isUpkeep = endpoint::isUpkeep;
     route.servedWhileLeaving = endpoint.isServedWhileLeaving();
     route.bodyStreamed = endpoint.isBodyStreamed();
   }
@@ -311,6 +314,16 @@ public final class RouteTable extends Routes {
   public boolean isProbe(String path) {
     Entry route = byPath.getOrDefault(path, Map.of()).get("GET");
     return route != null && route.openTo == Endpoint.Open.STATUS;
+  }
+
+  @Override
+  public boolean isUpkeep(String target) {
+    int query = target.indexOf('?');
+    return byPath
+        .getOrDefault(query < 0 ? target : target.substring(0, query), Map.of())
+        .values()
+        .stream()
+        .anyMatch(route -> route.isUpkeep.test(target));
   }
 
   /// Returns the path under which the matching route is registered, or an empty string if no route

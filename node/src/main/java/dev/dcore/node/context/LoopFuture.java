@@ -1,8 +1,9 @@
 package dev.dcore.node.context;
 
+import dev.dcore.io.platform.Upkeep;
 import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.node.base.CallFuture;
 import dev.dcore.node.base.Failures;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// because users' dependent stages would then run on the loop. If a thread is blocked on the
 /// future, that thread is woken and completes it, which saves a thread handoff. Otherwise a
 /// [CallbackQueue] completes it.
-public final class LoopFuture<A> extends CompletableFuture<A> {
+public final class LoopFuture<A> extends CallFuture<A> {
   /// The timeout value that means "wait indefinitely". Such waits park without a timer, because
   /// setting one costs as much as handling the response.
   private static final long FOREVER = Long.MAX_VALUE;
@@ -34,8 +35,11 @@ public final class LoopFuture<A> extends CompletableFuture<A> {
   private volatile @Nullable Thread waiter;
   private boolean wakeRegistered;
 
-  /// The id that matches the loop's response to this future, or 0 before the request is sent.
-  long ticket;
+  /// The id that matches the loop's response to this future.
+  final long ticket;
+
+  /// Whether the request was made within [Upkeep#prioritized].
+  final boolean hasPriority = Upkeep.hasPriority();
 
   /// The queue that completes this future, or null for the node's default queue.
   final @Nullable CallbackQueue chosenQueue = CallbackQueue.current();
@@ -45,7 +49,14 @@ public final class LoopFuture<A> extends CompletableFuture<A> {
   /// @param reader a function that converts the response to the future's value. If it throws, the
   ///   future fails
   /// @param mapFailure a function that translates an exception before the future fails with it
-  LoopFuture(Scheduler scheduler, Reader<Delivery, A> reader, UnaryOperator<Throwable> mapFailure) {
+  LoopFuture(
+      Scheduler scheduler,
+      long ticket,
+      Runnable withdraw,
+      Reader<Delivery, A> reader,
+      UnaryOperator<Throwable> mapFailure) {
+    super(withdraw);
+    this.ticket = ticket;
     this.scheduler = scheduler;
     this.reader = reader;
     this.mapFailure = mapFailure;

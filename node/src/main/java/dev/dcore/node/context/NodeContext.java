@@ -6,6 +6,7 @@ import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.stable.StableView;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.monitoring.Tracer;
+import dev.dcore.kernel.pressure.CallControl;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.Outlet;
@@ -252,7 +253,17 @@ public final class NodeContext {
       LongFunction<Command> command,
       LoopFuture.Reader<Delivery, A> reader,
       UnaryOperator<Throwable> failure) {
-    return router.ask(loop::submit, command, new LoopFuture<>(scheduler(), reader, failure));
+    return router.ask(loop::submit, command, future(reader, failure));
+  }
+
+  private <A> LoopFuture<A> future(
+      LoopFuture.Reader<Delivery, A> reader, UnaryOperator<Throwable> failure) {
+    long ticket = router.newTicket();
+    return new LoopFuture<>(scheduler(), ticket, () -> withdraw(ticket), reader, failure);
+  }
+
+  private void withdraw(long ticket) {
+    boolean _ = router.isPending(ticket) && tell(new CallControl.Withdraw(ticket), _ -> {});
   }
 
   /// Queries a service of this node.
@@ -279,8 +290,7 @@ public final class NodeContext {
     return router.ask(
         loop::consult,
         ticket -> new RuntimeInput.Consulted(ticket, question, answer::set),
-        new LoopFuture<>(
-            scheduler(),
+        future(
             delivery -> {
               if (((Delivery.Completed) delivery).outcome() instanceof Outcome.Rejected(var why)) {
                 throw new IllegalStateException(why);
@@ -302,10 +312,7 @@ public final class NodeContext {
     return router.ask(
         request,
         ticket -> outcome -> router.deliver(new Delivery.Completed(ticket, outcome)),
-        new LoopFuture<>(
-            scheduler(),
-            delivery -> reader.apply(((Delivery.Completed) delivery).outcome()),
-            failure));
+        future(delivery -> reader.apply(((Delivery.Completed) delivery).outcome()), failure));
   }
 
   /// Like [#ask], but with a callback, which is cheaper than a future. It uses the request id 0,

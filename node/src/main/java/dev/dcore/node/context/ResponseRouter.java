@@ -50,8 +50,9 @@ final class ResponseRouter implements Outlet {
   private final Map<Long, FeedWatch<MemberChange>> snapshots = new ConcurrentHashMap<>();
   private final Feed<StableView> stableViews;
   private final CallbackQueue defaultQueue;
+  private final CallbackQueue upkeepQueue;
 
-  /// The caller-supplied callback queues that have received responses since the last [#flush].
+  /// The other callback queues that have received responses since the last [#flush].
   private final Queue<CallbackQueue> queuesToFlush = new ConcurrentLinkedQueue<>();
 
   private final AtomicLong nextTicket = new AtomicLong(1);
@@ -72,6 +73,7 @@ final class ResponseRouter implements Outlet {
     this.scheduler = scheduler;
     this.orderlyStop = new OrderlyStop(scheduler, stopTimeout);
     this.defaultQueue = new CallbackQueue(scheduler);
+    this.upkeepQueue = new CallbackQueue(task -> scheduler.upkeep().execute(task));
     this.changes =
         new Feed<>(scheduler, CHANGES_MAX, (long) CHANGES_MAX * CHANGE_BYTES, ResponseRouter::size);
     this.stableViews =
@@ -115,6 +117,14 @@ final class ResponseRouter implements Outlet {
     return down;
   }
 
+  long newTicket() {
+    return nextTicket.getAndIncrement();
+  }
+
+  boolean isPending(long ticket) {
+    return pending.containsKey(ticket);
+  }
+
   /// Sends a command that has a single response.
   ///
   /// @param loop submits the command to the event loop, and returns whether it was accepted
@@ -122,7 +132,7 @@ final class ResponseRouter implements Outlet {
   ///   or with [TooManyRequests] if too many requests are pending
   <C, A> CompletableFuture<A> ask(
       Predicate<C> loop, LongFunction<C> command, LoopFuture<A> answer) {
-    if (pending.size() >= TooManyRequests.REQUESTS_MAX) {
+    if (pending.size() >= TooManyRequests.REQUESTS_MAX && !answer.hasPriority) {
       answer.fail(new TooManyRequests());
     } else if (!send(loop, command, pending, answer)) {
       answer.fail(
@@ -273,7 +283,7 @@ final class ResponseRouter implements Outlet {
     if (waiting == null) {
       return;
     }
-    CallbackQueue chosen = waiting.chosenQueue;
+    CallbackQueue chosen = waiting.hasPriority ? upkeepQueue : waiting.chosenQueue;
     if (chosen == null) {
       waiting.answer(delivery, defaultQueue::add);
     } else {
@@ -282,15 +292,12 @@ final class ResponseRouter implements Outlet {
     }
   }
 
-  /// Sends a command with a new ticket, and registers the waiter under that ticket.
+  /// Sends a command, and registers the waiter under its ticket.
   ///
   /// @return false if the loop rejected the command or has stopped
   private <C, T> boolean send(
       Predicate<C> loop, LongFunction<C> command, Map<Long, ? super T> waiting, T waiter) {
-    long ticket = nextTicket.getAndIncrement();
-    if (waiter instanceof LoopFuture<?> answer) {
-      answer.ticket = ticket;
-    }
+    long ticket = waiter instanceof LoopFuture<?> answer ? answer.ticket : newTicket();
     waiting.put(ticket, waiter);
     boolean accepted = loop.test(command.apply(ticket)) && stopReason == null;
     if (!accepted) {

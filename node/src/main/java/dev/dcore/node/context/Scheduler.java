@@ -1,6 +1,7 @@
 package dev.dcore.node.context;
 
 import dev.dcore.io.platform.Platform;
+import dev.dcore.io.platform.Upkeep;
 import dev.dcore.io.retry.Backoff;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,6 +57,9 @@ public interface Scheduler extends Executor {
     thread("dcore-callback", task).start();
   }
 
+  /// Returns the threads for renewals and heartbeats, which users' code cannot hold up.
+  Upkeep upkeep();
+
   /// The wall clock, in milliseconds since 1970.
   default long currentMillis() {
     return now().toEpochMilli();
@@ -82,7 +86,8 @@ public interface Scheduler extends Executor {
     return thread;
   }
 
-  /// As [#execute], for work with a result. An exception fails the future.
+  /// As [#execute], for work with a result. An exception fails the future. Work for a caller that
+  /// has [priority][Upkeep#prioritized] gets an upkeep thread.
   default <T extends @Nullable Object> CompletableFuture<T> supply(Callable<T> work) {
     return CompletableFuture.supplyAsync(
         () -> {
@@ -94,7 +99,7 @@ public interface Scheduler extends Executor {
             throw new CompletionException(e);
           }
         },
-        this);
+        Upkeep.hasPriority() ? upkeep() : this);
   }
 
   /// Waits on an object's monitor until a condition holds.

@@ -1,6 +1,7 @@
 package dev.dcore.node.context;
 
 import dev.dcore.io.platform.Platform;
+import dev.dcore.io.platform.Upkeep;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +43,11 @@ final class SystemScheduler implements Scheduler {
   @Override
   public Thread thread(String name, Runnable task) {
     return platform.get().within(() -> Thread.ofVirtual().name(name).unstarted(task));
+  }
+
+  @Override
+  public Upkeep upkeep() {
+    return platform.get().upkeep();
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// One operation of the admin API. The [Server], the [Caller] and the API reference all use this
@@ -66,6 +67,7 @@ public final class Endpoint<Q, A> {
   private boolean idempotent;
   private boolean audited;
   private boolean whileLeaving;
+  private Predicate<String> renews = _ -> false;
   private boolean bodyStreamed;
 
   private Endpoint(String method, String path, String summary) {
@@ -164,6 +166,17 @@ public final class Endpoint<Q, A> {
     return this;
   }
 
+  /// Declares that the operation renews a lease, so that it never waits behind other requests.
+  public Endpoint<Q, A> renews() {
+    return renewsIf(_ -> true);
+  }
+
+  /// As [#renews], for the requests whose path and query pass a test.
+  public Endpoint<Q, A> renewsIf(Predicate<String> target) {
+    renews = target;
+    return this;
+  }
+
   /// Keeps serving the operation while the node stops.
   public Endpoint<Q, A> whileLeaving() {
     whileLeaving = true;
@@ -248,6 +261,10 @@ public final class Endpoint<Q, A> {
 
   public boolean isBodyStreamed() {
     return bodyStreamed;
+  }
+
+  public boolean isUpkeep(String target) {
+    return open == Open.STATUS || renews.test(target);
   }
 
   public boolean isServedWhileLeaving() {

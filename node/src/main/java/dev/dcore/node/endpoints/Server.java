@@ -12,6 +12,7 @@ import dev.dcore.node.Subscription;
 import dev.dcore.node.Watch;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.Routes;
+import dev.dcore.node.base.HttpCaller;
 import dev.dcore.node.base.Unfinished;
 import dev.dcore.node.context.Pass;
 import dev.dcore.node.context.Scheduler;
@@ -133,7 +134,8 @@ public final class Server {
             if (endpoint.openTo() != Endpoint.Open.EVERYBODY) {
               require(endpoint.need(), arguments);
             }
-            return handler.answer(arguments, request);
+            return ScopedValue.where(HttpCaller.REQUEST, request)
+                .call(() -> handler.answer(arguments, request));
           } catch (IOException | InterruptedException e) {
             throw e;
           } catch (Exception e) {

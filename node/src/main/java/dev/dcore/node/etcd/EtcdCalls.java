@@ -1,5 +1,7 @@
 package dev.dcore.node.etcd;
 
+import static dev.dcore.node.base.CallFuture.handedOut;
+
 import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -21,6 +23,7 @@ import dev.dcore.node.store.StoreFeature;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -111,7 +114,7 @@ final class EtcdCalls {
     try {
       EtcdRequest.Txn sent = validated(txn);
       if (LongTxn.needsNesting(txn, limits)) {
-        return write(sent, EtcdResponse.Txn.class).thenApply(LongTxn::flattened);
+        return handedOut(write(sent, EtcdResponse.Txn.class).thenApply(LongTxn::flattened));
       }
     } catch (EtcdFailed e) {
       return CompletableFuture.failedFuture(e);
@@ -295,18 +298,21 @@ final class EtcdCalls {
       EtcdRequest request,
       Class<T> type,
       Function<BooleanSupplier, CompletableFuture<EtcdResponse>> send) {
-    CompletableFuture<T> result = new CompletableFuture<>();
+    AtomicBoolean ended = new AtomicBoolean();
+    CompletableFuture<T> answer =
+        checked(request, () -> send.apply(ended::get))
+            .thenCompose(response -> completed(response, type));
+    CompletableFuture<T> result = handedOut(answer.newIncompleteFuture());
+    var _ = result.whenComplete((_, _) -> ended.set(true));
     var _ =
-        checked(request, () -> send.apply(result::isDone))
-            .thenCompose(response -> completed(response, type))
-            .whenComplete(
-                (response, failure) -> {
-                  if (failure == null) {
-                    result.complete(response);
-                  } else {
-                    result.completeExceptionally(failure);
-                  }
-                });
+        answer.whenComplete(
+            (response, failure) -> {
+              if (failure == null) {
+                result.complete(response);
+              } else {
+                result.completeExceptionally(failure);
+              }
+            });
     return result;
   }
 

@@ -1,5 +1,6 @@
 package dev.dcore.node.etcd;
 
+import dev.dcore.io.platform.Upkeep;
 import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.kernel.etcd.EtcdLimits;
@@ -111,7 +112,8 @@ public final class EtcdService implements AutoCloseable {
 
   /// Renews a lease. If the lease does not exist, the response has a time to live of 0.
   public CompletableFuture<EtcdResponse.Lease> leaseKeepAlive(long id) {
-    return calls.askLeader(new EtcdRequest.LeaseKeepAlive(id), EtcdResponse.Lease.class);
+    return Upkeep.prioritized(
+        () -> calls.askLeader(new EtcdRequest.LeaseKeepAlive(id), EtcdResponse.Lease.class));
   }
 
   public CompletableFuture<EtcdResponse.TimeToLive> leaseTimeToLive(long id, boolean keys) {

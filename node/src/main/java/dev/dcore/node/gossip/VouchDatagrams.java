@@ -1,5 +1,6 @@
 package dev.dcore.node.gossip;
 
+import dev.dcore.io.platform.Upkeep;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.leaderless.DatagramMessage;
@@ -61,11 +62,12 @@ public final class VouchDatagrams implements Service {
     } else if (sender != null && running.tryAcquire()) {
       context
           .scheduler()
+          .upkeep()
           .execute(
               () -> {
                 try {
-                  boolean _ =
-                      context.tell(new Reply(answer, current.apply(sender.name(), body)), _ -> {});
+                  Reply reply = new Reply(answer, current.apply(sender.name(), body));
+                  boolean _ = Upkeep.prioritized(() -> context.tell(reply, _ -> {}));
                 } finally {
                   running.release();
                 }

@@ -15,6 +15,7 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.leaderless.Limits;
 import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.leaderless.Status;
+import dev.dcore.kernel.pressure.Pressure;
 import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.kernel.runtime.AskOccupancy;
 import dev.dcore.kernel.runtime.GroupAnswer;
@@ -103,6 +104,11 @@ final class Readings {
       return readings; // The node is stuck or stopped, so other queries would fail too.
     }
     readings.add(Metric.LOOP_DELAY, (System.nanoTime() - began) / NANOS_PER_SECOND);
+    Pressure pressure = awaitOrNull(node.ask(new Pressure.Ask()));
+    if (pressure != null) {
+      readings.add(Metric.LOOP_LATE, pressure.lateShare());
+      readings.add(Metric.CALLS_SHED, pressure.shedCalls());
+    }
     readings.add(Metric.VIEW_AGREEMENT, health.viewAgreement());
     readings.add(Metric.HEALTH_SIGNS, health.localHealth());
     readings.add(Metric.READY, Health.ready(node).ok() ? 1 : 0);

@@ -58,6 +58,18 @@ public enum Alert {
       of(Metric.HEALTH_SIGNS).above(3),
       "{agent} seems to be slow or badly connected (local health score {value} of 8)",
       "check its machine's load and its network"),
+  SHORT_OF_CPU(
+      WARNING,
+      60,
+      of(Metric.LOOP_LATE).above(0.15),
+      "{agent} is short of CPU: its event loop was late for over 15 % of the last minute",
+      "raise or remove its CPU limit, or move other work off its machine"),
+  SHEDS_LOAD(
+      WARNING,
+      0,
+      of(Metric.CALLS_SHED).above(0),
+      "{agent} has refused {value} calls in the last minute, because the store cannot keep up",
+      "send fewer calls, or give the voters more CPU or faster disks"),
   NO_LEADER(
       CRITICAL,
       10,

@@ -1,5 +1,6 @@
 package dev.dcore.node.monitoring;
 
+import dev.dcore.io.platform.Upkeep;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.founding.Founding;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /// The result of a health check on a node, for process supervisors and orchestrators.
 ///
@@ -23,8 +25,11 @@ import java.util.concurrent.TimeoutException;
 ///   healthy
 @Internal
 public record Health(List<String> reasons) {
-  /// The timeout of each query. It is shorter than the default timeout of a Kubernetes probe, which
-  /// is one second.
+  /// How long a node that is only busy may take. Our deployment files give a probe five seconds.
+  private static final Duration BUSY_TIMEOUT = Duration.ofSeconds(4);
+
+  /// The timeout of a store that is not known to have a leader. It is shorter than the default
+  /// timeout of a Kubernetes probe, which is one second.
   private static final Duration TIMEOUT = Duration.ofMillis(800);
 
   /// Reads an arbitrary key. Only getting a response matters.
@@ -46,7 +51,7 @@ public record Health(List<String> reasons) {
   /// so an agent that fails it should be restarted.
   public static Health live(Node node) {
     try {
-      var _ = await(node.health());
+      var _ = await(node::health);
       return new Health(List.of());
     } catch (CompletionException e) {
       return unhealthy(
@@ -117,7 +122,7 @@ public record Health(List<String> reasons) {
   /// Checks that the node knows of no replicated store in its cluster other than its own.
   public static Health oneStore(Node node) {
     try {
-      String conflict = await(node.ask(new Founding.AskConflict()));
+      String conflict = await(() -> node.ask(new Founding.AskConflict()));
       return conflict.isEmpty() ? new Health(List.of()) : unhealthy(conflict);
     } catch (CompletionException _) {
       return new Health(List.of()); // The node has no replica, or is not responding.
@@ -150,8 +155,13 @@ public record Health(List<String> reasons) {
     try {
       // Allow at least half an election timeout, which is enough for the read's two round trips.
       long millis = Math.max(TIMEOUT.toMillis(), group.electionTimeout().toMillis() / 2);
+      CompletableFuture<?> read =
+          Upkeep.prioritized(() -> group.query(ANY_READ, ReadLevel.FOLLOWER));
+      var _ = read.copy().orTimeout(millis, TimeUnit.MILLISECONDS).handle((_, _) -> true).join();
+      // A replica that still hears its leader may only be busy.
+      boolean busy = !read.isDone() && await(group::status).raft().leader() != null;
       var _ =
-          group.query(ANY_READ, ReadLevel.FOLLOWER).orTimeout(millis, TimeUnit.MILLISECONDS).join();
+          read.orTimeout(busy ? BUSY_TIMEOUT.toMillis() - millis : 0, TimeUnit.MILLISECONDS).join();
       return new Health(List.of());
     } catch (CompletionException e) {
       if (e.getCause() instanceof TimeoutException) {
@@ -167,15 +177,17 @@ public record Health(List<String> reasons) {
 
   private static Health replicaRunning(Group group) {
     try {
-      String stopped = await(group.status()).stopped();
+      String stopped = await(group::status).stopped();
       return stopped.isEmpty() ? new Health(List.of()) : unhealthy(stopped);
     } catch (CompletionException e) {
       return unhealthy(reason(e));
     }
   }
 
-  private static <T> T await(CompletableFuture<T> answer) {
-    return answer.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
+  private static <T> T await(Supplier<CompletableFuture<T>> query) {
+    return Upkeep.prioritized(query::get)
+        .orTimeout(BUSY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
   }
 
   private static String reason(CompletionException failure) {

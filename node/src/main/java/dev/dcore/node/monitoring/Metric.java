@@ -44,6 +44,16 @@ public enum Metric {
       "dcore.loop.delay",
       "seconds",
       "Time that the node's event loop took to answer this scrape."),
+  LOOP_LATE(
+      GAUGE,
+      "dcore.loop.late",
+      "ratio",
+      "Fraction of the last minute in which the event loop was over 10 ms late for a timer."),
+  CALLS_SHED(
+      GAUGE,
+      "dcore.calls.shed",
+      "",
+      "Calls to the store that were refused as overload in the last minute."),
   PROBES(TIMER, "dcore.probe", "", "Round-trip time of answered probes, by path.", "path"),
   PROBE_FAILURES(COUNTER, "dcore.probe.failures", "", "Probes that got no answer on any path."),
   EVENTS(

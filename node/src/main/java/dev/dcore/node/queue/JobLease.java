@@ -1,18 +1,20 @@
 package dev.dcore.node.queue;
 
+import dev.dcore.io.platform.Upkeep;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a job reserved for a worker during one attempt. A background thread, the *keeper*,
+/// Keeps a job reserved for a worker during one attempt. A background task, the *keeper*,
 /// periodically extends the job's visibility timeout. If extensions fail, the keeper stops the
 /// attempt at a local deadline, before another worker can take the job. Thread-safe.
 ///
@@ -41,6 +43,7 @@ final class JobLease implements AutoCloseable {
   private final BooleanSupplier ending;
   private final Scheduler scheduler;
   private final long periodNanos;
+  private final AtomicBoolean stopped = new AtomicBoolean();
 
   // The send time of the latest request that successfully took or extended the job. This field and
   // the following ones are guarded by `this`.
@@ -96,7 +99,7 @@ final class JobLease implements AutoCloseable {
   /// extension is due.
   synchronized void startKeeper() {
     if (!closed) {
-      scheduler.start("dcore-job-keeper", this::runKeeper);
+      scheduler.upkeep().execute(this::tick);
     }
   }
 
@@ -121,23 +124,33 @@ final class JobLease implements AutoCloseable {
     notifyAll();
   }
 
-  /// The keeper's loop, which never blocks on the store. It keeps extending the job even after it
-  /// has asked the work to stop, until the work has ended.
-  private void runKeeper() {
-    try {
-      for (boolean stopped = false; extendIfDue(); awaitTick()) {
-        Refusal reasonToStop = reasonToStop();
-        stopped = stopped || (!reasonToStop.isEmpty() && stop.test(reasonToStop.sentence()));
-      }
-    } catch (InterruptedException e) {
-      throw new IllegalStateException("the job's keeper thread was interrupted", e);
+  /// One tick of the keeper, which never blocks on the store. It keeps extending the job even after
+  /// it has asked the work to stop, until the work has ended.
+  private void tick() {
+    if (extendIfDue()) {
+      var _ = scheduler.upkeep().after(Duration.ofNanos(tickNanos()), this::tick);
+      stopIfLost();
     }
+  }
+
+  private void stopIfLost() {
+    Refusal reason = reasonToStop();
+    if (!reason.isEmpty() && stopped.compareAndSet(false, true)) {
+      stopped.set(stop.test(reason.sentence()));
+    }
+  }
+
+  private long tickNanos() {
+    return Math.clamp(periodNanos / TICKS_PER_PERIOD, 1, TICK_NANOS_MAX);
   }
 
   /// Returns why the attempt must stop, or [Refusal#NONE]. A refused extension is ignored while the
   /// handler is acknowledging or releasing the job, because that call may have caused the refusal.
   /// The deadline always applies.
   private synchronized Refusal reasonToStop() {
+    if (closed) {
+      return Refusal.NONE;
+    }
     if (lost && !ending.getAsBoolean()) {
       return new Refusal(
           ErrorCode.CONFLICT, "was deleted or went to another worker, or the store was restored");
@@ -153,8 +166,7 @@ final class JobLease implements AutoCloseable {
 
   private synchronized void awaitTick() throws InterruptedException {
     long repliesBefore = replyCount;
-    long tick = Math.clamp(periodNanos / TICKS_PER_PERIOD, 1, TICK_NANOS_MAX);
-    boolean _ = scheduler.await(this, tick, () -> closed || replyCount != repliesBefore);
+    boolean _ = scheduler.await(this, tickNanos(), () -> closed || replyCount != repliesBefore);
   }
 
   /// Sends an extension if one is due. Each runs on its own thread, so that a hanging extension
@@ -170,17 +182,26 @@ final class JobLease implements AutoCloseable {
       retryDue = false;
       sentNanos = now;
       inFlight++;
-      scheduler.start("dcore-job-keeper", () -> extend(now));
+      scheduler.upkeep().execute(() -> extend(now));
     }
     return !closed;
   }
 
   private void extend(long requestSentNanos) {
     try {
-      onReply(requestSentNanos, extension.get().join());
+      var _ =
+          Upkeep.prioritized(extension::get)
+              .whenComplete(
+                  (held, failure) -> {
+                    if (failure == null) {
+                      onReply(requestSentNanos, held);
+                      stopIfLost();
+                    } else {
+                      onFailure(failure);
+                    }
+                  });
     } catch (RuntimeException e) {
-      LOG.debug("Failed to extend a job's visibility timeout", e);
-      onFailure();
+      onFailure(e);
     }
   }
 
@@ -194,7 +215,8 @@ final class JobLease implements AutoCloseable {
     notifyAll();
   }
 
-  private synchronized void onFailure() {
+  private synchronized void onFailure(Throwable failure) {
+    LOG.debug("Failed to extend a job's visibility timeout", failure);
     inFlight--;
     retryDue = true;
   }

@@ -1,18 +1,19 @@
 package dev.dcore.node.queue;
 
 import dev.dcore.node.context.Scheduler;
+import java.time.Duration;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/// Waits until a worker's [JobLease] first needs extending, and only then starts the thread that
-/// extends it. Most jobs finish sooner, which saves the cost of starting or waking a thread for
-/// each job. Thread-safe.
-///
-/// The timer has its own thread, because a user's callback can block the JDK's shared timer.
+/// Waits until a worker's [JobLease] first needs extending, and only then starts its keeper. Most
+/// jobs finish sooner, which saves the cost of a timer for each job. Thread-safe.
 final class LeaseTimer implements AutoCloseable {
   private final Scheduler scheduler;
 
-  /// The watched lease. The timer's thread runs while this is not null. Guarded by this.
+  /// The watched lease. The timer is set while this is not null. Both are guarded by this.
   private @Nullable JobLease watchedLease;
+
+  private @Nullable Future<?> timer;
 
   LeaseTimer(Scheduler scheduler) {
     this.scheduler = scheduler;
@@ -20,34 +21,35 @@ final class LeaseTimer implements AutoCloseable {
 
   /// Replaces the watched lease. The previous lease must already be closed.
   ///
-  /// The timer's thread keeps sleeping until the previous lease's due time. The new lease must
-  /// therefore not be due before that time.
+  /// The timer stays set to the previous lease's due time. The new lease must therefore not be due
+  /// before that time.
   synchronized void watch(JobLease lease) {
-    if (watchedLease == null) {
-      scheduler.start("dcore-job-timer", this::run);
-    }
+    boolean isSet = watchedLease != null;
     watchedLease = lease;
+    if (!isSet) {
+      check();
+    }
   }
 
   @Override
   public synchronized void close() {
     watchedLease = null;
-    notifyAll();
+    if (timer != null) {
+      timer.cancel(false);
+    }
   }
 
-  private synchronized void run() {
-    try {
-      for (JobLease lease = watchedLease; lease != null; lease = watchedLease) {
-        long remainingNanos = lease.untilDueNanos();
-        if (remainingNanos > 0) {
-          boolean _ = scheduler.await(this, remainingNanos, () -> watchedLease == null);
-        } else {
-          watchedLease = null;
-          lease.startKeeper();
-        }
-      }
-    } catch (InterruptedException e) {
-      throw new IllegalStateException("the lease timer's thread was interrupted", e);
+  private synchronized void check() {
+    JobLease lease = watchedLease;
+    if (lease == null) {
+      return;
+    }
+    long remainingNanos = lease.untilDueNanos();
+    if (remainingNanos > 0) {
+      timer = scheduler.upkeep().after(Duration.ofNanos(remainingNanos), this::check);
+    } else {
+      watchedLease = null;
+      lease.startKeeper();
     }
   }
 }

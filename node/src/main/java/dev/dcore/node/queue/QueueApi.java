@@ -53,6 +53,7 @@ public final class QueueApi {
       Endpoint.post("/v1/queue/extend", "Restarts the visibility timeout of a job.")
           .takes(Extend.class)
           .returns(Extended.class)
+          .renews()
           .idempotent()
           .needs(Need.write(Kind.QUEUES, request -> request.attempt().queue()));
 

@@ -1,5 +1,6 @@
 package dev.dcore.node.queue;
 
+import static dev.dcore.node.base.CallFuture.handedOut;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.dcore.kernel.errors.DcoreException;
@@ -85,7 +86,8 @@ final class StoreJobs implements JobPort {
 
   @Override
   public CompletableFuture<QueueAnswer.Added> put(String queue, byte[] body, JobOptions options) {
-    return calls.machine().submit(Queues.put(queue, body, options), QueueAnswer.Added.class);
+    return handedOut(
+        calls.machine().submit(Queues.put(queue, body, options), QueueAnswer.Added.class));
   }
 
   @Override

@@ -1,14 +1,17 @@
 package dev.dcore.node.remote;
 
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.overload.Admission;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.GroupFailed;
 import dev.dcore.node.TooManyRequests;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminClient.Refused;
+import dev.dcore.node.base.CallFuture;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.remote.CallFrames.Call;
 import dev.dcore.node.remote.CallFrames.Reply;
+import dev.dcore.node.store.QueuedBytes;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -22,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -82,12 +86,21 @@ final class CallPipeline implements AutoCloseable {
   private static final int SERVER_ERROR = 500;
   private static final int UNAVAILABLE = 503;
 
+  /// No caller sees this failure, so one instance serves all.
+  @SuppressWarnings("StaticAssignmentOfThrowable")
+  private static final GroupFailed WITHDRAWN =
+      new GroupFailed(ErrorCode.TIMEOUT, "the caller has stopped waiting");
+
   private static final ScopedValue<Boolean> INLINE = ScopedValue.newInstance();
 
-  private static final class PendingCall {
+  private final class PendingCall {
     final Call call;
     final Duration timeout;
-    final CompletableFuture<byte[]> future = new CompletableFuture<>();
+    final CompletableFuture<byte[]> future = new CallFuture<>(this::withdraw);
+    final long submittedNanos;
+
+    /// How long the caller waited before it withdrew the call, or -1 if it still waits.
+    volatile long leftAfterNanos = -1;
 
     /// Whether a successful reply completes the future directly on the receiving thread.
     final boolean inline = INLINE.isBound();
@@ -101,6 +114,15 @@ final class CallPipeline implements AutoCloseable {
       this.call = call;
       this.timeout = timeout;
       this.sinceNanos = nowNanos;
+      this.submittedNanos = nowNanos;
+    }
+
+    private void withdraw() {
+      leftAfterNanos = scheduler.nanoTime() - submittedNanos;
+    }
+
+    long timeoutNanos() {
+      return TimeUnit.NANOSECONDS.convert(timeout);
     }
 
     boolean isOverdue(long nowNanos) {
@@ -117,6 +139,7 @@ final class CallPipeline implements AutoCloseable {
   private final Failover failover;
   private final Scheduler scheduler;
   private final int waitingMax;
+  private final QueuedBytes queuedBytes = new QueuedBytes();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition sendable = lock.newCondition();
   private volatile @Nullable LegacyAgent legacy;
@@ -128,6 +151,7 @@ final class CallPipeline implements AutoCloseable {
 
   // The calls that are queued for sending. Guarded by the lock, as is the state of each link.
   private final Deque<PendingCall> waiting = new ArrayDeque<>();
+  private final Admission admission = new Admission();
   private @Nullable Link link;
   private boolean closed;
 
@@ -169,8 +193,9 @@ final class CallPipeline implements AutoCloseable {
     Runnable write = () -> {};
     lock.lock();
     try {
-      if (closed || waiting.size() >= waitingMax) {
-        return CompletableFuture.failedFuture(closed ? Failover.closed() : new TooManyRequests());
+      Exception refusal = admit(pending);
+      if (refusal != null) {
+        return CompletableFuture.failedFuture(refusal);
       }
       waiting.add(pending);
       if (stopped.isDone()) {
@@ -187,6 +212,31 @@ final class CallPipeline implements AutoCloseable {
     }
     write.run();
     return pending.future;
+  }
+
+  /// Reserves memory for a new call, or returns why it is refused.
+  private @Nullable Exception admit(PendingCall pending) {
+    if (closed || waiting.size() >= waitingMax) {
+      return closed ? Failover.closed() : new TooManyRequests();
+    }
+    if (!admission.admits(pending.submittedNanos, waiting.size(), pending.timeoutNanos())) {
+      return new GroupFailed(ErrorCode.OVERLOADED, Admission.REFUSAL);
+    }
+    int bytes = pending.call.body().length;
+    if (bytes >= QueuedBytes.COUNTED_BYTES_MIN) {
+      if (!queuedBytes.tryAdd(bytes)) {
+        return queuedBytes.refusal();
+      }
+      var _ = pending.future.whenComplete((_, _) -> queuedBytes.release(bytes));
+    }
+    return null;
+  }
+
+  /// Drops the calls at the head of the queue whose callers have left.
+  private void dropWithdrawn() {
+    while (!waiting.isEmpty() && waiting.element().leftAfterNanos >= 0) {
+      fail(waiting.remove(), WITHDRAWN);
+    }
   }
 
   private boolean isKnownUnsupported(Call call, long nowNanos) {
@@ -426,6 +476,7 @@ final class CallPipeline implements AutoCloseable {
       lock.lock();
       try {
         while (true) {
+          dropWithdrawn();
           retired |= !failover.isAt(agent) || (closed && waiting.isEmpty());
           if (retired && inFlight.isEmpty()) {
             toResend.reversed().forEach(waiting::addFirst);
@@ -477,6 +528,7 @@ final class CallPipeline implements AutoCloseable {
         lastId = lastId % Integer.MAX_VALUE + 1;
         inFlight.put(lastId, next);
         batch.writeBytes(CallFrames.encode(lastId, next.call));
+        dropWithdrawn();
       }
       return batch.toByteArray();
     }
@@ -527,6 +579,7 @@ final class CallPipeline implements AutoCloseable {
       if (pending == null) {
         return null; // A heartbeat, or a reply that came too late.
       }
+      admission.onAnswered(lastReplyNanos, waiting.size(), inFlight.size(), pending.leftAfterNanos);
       ErrorCode code = reply.code();
       if (code != null) {
         onFailed(pending, code, reply);
@@ -670,6 +723,7 @@ final class CallPipeline implements AutoCloseable {
           && waiting.element().isOverdue(now)
           && waiting.element().timeout.compareTo(Duration.ofNanos(now - openedNanos)) <= 0
           && !retired) {
+        admission.onExpired(now, waiting.size(), waiting.element().timeoutNanos());
         fail(waiting.remove(), new GroupFailed(ErrorCode.OVERLOADED, KeyCalls.TOO_MANY));
       }
       retired |= now - lastReplyNanos > SILENCE_NANOS;

@@ -155,7 +155,7 @@ final class CallStream {
       // this point, and a rejected stream must not have executed anything.
       out.flush();
       Thread _ = context.scheduler().start("dcore-calls", this::read);
-      context.scheduler().after(RemoteApi.HEARTBEAT).execute(this::sendHeartbeat);
+      var _ = context.scheduler().upkeep().after(RemoteApi.HEARTBEAT, this::sendHeartbeat);
       while (write(out)) {
         // One batch at a time.
       }
@@ -495,7 +495,7 @@ final class CallStream {
       if (ended.getCount() > 0) {
         replies.frames.writeBytes(CallFrames.encode(Reply.signal(CallFrames.HEARTBEAT)));
         startWrite();
-        context.scheduler().after(RemoteApi.HEARTBEAT).execute(this::sendHeartbeat);
+        var _ = context.scheduler().upkeep().after(RemoteApi.HEARTBEAT, this::sendHeartbeat);
       }
     } finally {
       lock.unlock();

@@ -54,6 +54,7 @@ public final class RemoteApi {
       Endpoint.post("/v1/coordinator/keep-alive", "Renews a lease.")
           .takes(Lease.class)
           .returns(Answered.class)
+          .renews()
           .idempotent()
           .audited(false)
           .needs(Need.ownLeases((pass, request) -> pass.leaseRefusal(request.lease())));

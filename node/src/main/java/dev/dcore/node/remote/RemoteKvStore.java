@@ -40,6 +40,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -146,24 +147,24 @@ public final class RemoteKvStore implements KvStore, InlineReplies {
     if (closed) {
       return CompletableFuture.failedFuture(closed());
     }
-    CompletableFuture<T> result = new CompletableFuture<>();
+    CompletableFuture<byte[]> sent = calls.send(call);
+    CompletableFuture<T> result = sent.newIncompleteFuture();
     var _ =
-        calls
-            .send(call)
-            .whenComplete(
-                (answer, failure) -> {
-                  if (failure == null) {
-                    complete(result, () -> decoder.decode(answer));
-                  } else {
-                    result.completeExceptionally(toStoreFailure(failure));
-                  }
-                });
+        sent.whenComplete(
+            (answer, failure) -> {
+              if (failure == null) {
+                complete(result, () -> decoder.decode(answer));
+              } else {
+                result.completeExceptionally(toStoreFailure(failure));
+              }
+            });
     return result;
   }
 
   @Override
   public CompletableFuture<KvAnswer> keepAlive(long lease) {
     return run(
+        scheduler.upkeep(),
         () -> {
           // If only the current agent can renew the lease, a failover would lose the lease. In that
           // case, wait for the full timeout.
@@ -329,11 +330,15 @@ public final class RemoteKvStore implements KvStore, InlineReplies {
   }
 
   private <T> CompletableFuture<T> run(Callable<T> call) {
+    return run(scheduler, call);
+  }
+
+  private <T> CompletableFuture<T> run(Executor threads, Callable<T> call) {
     if (closed) {
       return CompletableFuture.failedFuture(closed());
     }
     CompletableFuture<T> result = new CompletableFuture<>();
-    scheduler.execute(() -> complete(result, call));
+    threads.execute(() -> complete(result, call));
     return result;
   }
 

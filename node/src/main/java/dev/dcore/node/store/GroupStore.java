@@ -3,6 +3,7 @@ package dev.dcore.node.store;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.platform.OrderedSet;
+import dev.dcore.io.platform.Upkeep;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.AttachedKeys;
@@ -119,7 +120,8 @@ public final class GroupStore implements KvStore {
     byte[] body = KvMessages.KEEP_ALIVES.encode(new KeepAlive(lease));
     return closed
         ? closedFailure()
-        : replica.askLeader(body, GroupStore::decodeAnswer, GroupStore::toStoreFailure);
+        : Upkeep.prioritized(
+            () -> replica.askLeader(body, GroupStore::decodeAnswer, GroupStore::toStoreFailure));
   }
 
   /// Lists the keys that are attached to a lease. A leader of release 0.4 does not support this

@@ -112,6 +112,7 @@ public final class KvApi {
       Endpoint.post("/v1/lease/keep-alive", "Renews a lease for its full time to live.")
           .takes(OfLease.class)
           .returns(Granted.class)
+          .renews()
           .idempotent()
           .refuses(409, NO_LEASE)
           .audited(false)

@@ -9,7 +9,8 @@ import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
 
 /// Renews the leases of one node or client, and revokes them when that node or client closes. A
 /// lease's time to live is counted from the moment that the grant or renewal was requested. The
@@ -37,7 +38,7 @@ public final class RenewedLeases {
   public Lease renew(KeyValues store, long id, Duration timeToLive, long requestedNanos) {
     Lease lease = new Lease(store, id, timeToLive, requestedNanos);
     activeLeases.add(lease);
-    lease.renewer.start();
+    lease.schedule();
     return lease;
   }
 
@@ -53,12 +54,15 @@ public final class RenewedLeases {
         .handle((_, _) -> true);
   }
 
-  /// One lease and the thread that renews it. Users see it as a [dev.dcore.node.KeptLease].
+  /// One lease and its renewals. Users see it as a [dev.dcore.node.KeptLease].
   public final class Lease {
     private final KeyValues store;
     private final long id;
     private final Duration timeToLive;
-    private final Thread renewer;
+
+    // Guarded by this.
+    private boolean renews = true;
+    private @Nullable Future<?> next;
 
     /// The earliest time at which the store may expire the lease.
     private volatile long expiryNanos;
@@ -71,7 +75,6 @@ public final class RenewedLeases {
       this.id = id;
       this.timeToLive = timeToLive;
       this.expiryNanos = requestedNanos + timeToLive.toNanos();
-      this.renewer = scheduler.thread("dcore-lease", this::renew);
     }
 
     public long id() {
@@ -96,9 +99,12 @@ public final class RenewedLeases {
       }
     }
 
-    public void stopRenewing() {
+    public synchronized void stopRenewing() {
       activeLeases.remove(this);
-      renewer.interrupt();
+      renews = false;
+      if (next != null) {
+        next.cancel(false);
+      }
     }
 
     /// Handles a failed call that used this lease. `NOT_FOUND` means that the lease is gone for
@@ -109,23 +115,29 @@ public final class RenewedLeases {
       }
     }
 
-    private void renew() {
-      try {
-        while (lastsFor(0)) {
-          scheduler.sleep(timeToLive.dividedBy(RENEWALS_PER_TTL));
-          long requested = scheduler.nanoTime();
-          try {
-            store.keepAlive(id).get();
-            expiryNanos = requested + timeToLive.toNanos();
-          } catch (ExecutionException e) {
-            onFailure(Failures.causeOf(e));
-          }
-        }
-      } catch (InterruptedException _) {
-        // The interrupt is the signal to stop renewing.
-      } finally {
-        activeLeases.remove(this);
+    private synchronized void schedule() {
+      if (!lastsFor(0)) {
+        stopRenewing();
       }
+      if (renews) {
+        next = scheduler.upkeep().after(timeToLive.dividedBy(RENEWALS_PER_TTL), this::renew);
+      }
+    }
+
+    private void renew() {
+      long requested = scheduler.nanoTime();
+      var _ =
+          store
+              .keepAlive(id)
+              .whenComplete(
+                  (_, failure) -> {
+                    if (failure == null) {
+                      expiryNanos = requested + timeToLive.toNanos();
+                    } else {
+                      onFailure(Failures.causeOf(failure));
+                    }
+                    schedule();
+                  });
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.dcore.node.store;
 
+import dev.dcore.io.platform.Upkeep;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.messaging.Outcome;
@@ -72,6 +73,7 @@ public final class ReplicaClient {
 
   private final NodeContext context;
   private final Backups backups;
+  private final QueuedBytes queued = new QueuedBytes();
 
   /// The error with which every request fails, or [Refusal#NONE] if requests are allowed.
   private final Refusal refusal;
@@ -203,6 +205,7 @@ public final class ReplicaClient {
       Reader<byte[], T> reader,
       UnaryOperator<Throwable> mapFailure) {
     return send(
+        command.length,
         guarded(requestId -> new Command.Submit(requestId, command, timeout.toNanos())),
         notifyingListeners(true, reader),
         cause ->
@@ -220,6 +223,7 @@ public final class ReplicaClient {
     LongFunction<Command.OfGroup> ask =
         requestId -> new Command.Ask(requestId, query, level, timeout.toNanos());
     return send(
+        query.length,
         level == ReadLevel.LOCAL ? ask::apply : guarded(ask),
         notifyingListeners(false, reader),
         mapFailure);
@@ -228,6 +232,7 @@ public final class ReplicaClient {
   public <T> CompletableFuture<T> askLeader(
       byte[] question, Reader<byte[], T> reader, UnaryOperator<Throwable> mapFailure) {
     return send(
+        question.length,
         guarded(requestId -> new Command.AskLeader(requestId, question, timeout.toNanos())),
         delivery -> reader.read(body(((Delivery.Completed) delivery).outcome())),
         mapFailure);
@@ -281,6 +286,22 @@ public final class ReplicaClient {
       case Outcome.Indeterminate(String reason) ->
           throw new GroupFailed(ErrorCode.INDETERMINATE, reason);
     };
+  }
+
+  private <T> CompletableFuture<T> send(
+      int bytes,
+      LongFunction<Command> command,
+      Reader<Delivery, T> reader,
+      UnaryOperator<Throwable> mapFailure) {
+    if (bytes < QueuedBytes.COUNTED_BYTES_MIN || Upkeep.hasPriority()) {
+      return send(command, reader, mapFailure);
+    }
+    if (!queued.tryAdd(bytes)) {
+      return CompletableFuture.failedFuture(mapFailure.apply(queued.refusal()));
+    }
+    CompletableFuture<T> answer = send(command, reader, mapFailure);
+    var _ = answer.whenComplete((_, _) -> queued.release(bytes));
+    return answer;
   }
 
   private <T> CompletableFuture<T> send(

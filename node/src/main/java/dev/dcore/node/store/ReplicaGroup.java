@@ -1,5 +1,7 @@
 package dev.dcore.node.store;
 
+import static dev.dcore.node.base.CallFuture.handedOut;
+
 import dev.dcore.io.backup.BackupExtras;
 import dev.dcore.io.backup.BackupFormat;
 import dev.dcore.io.coordinators.KvStore;
@@ -55,7 +57,7 @@ public final class ReplicaGroup extends Group {
 
   @Override
   public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
-    return replica.submit(command.clone(), timeout);
+    return handedOut(replica.submit(command.clone(), timeout));
   }
 
   @Override
@@ -65,12 +67,12 @@ public final class ReplicaGroup extends Group {
 
   @Override
   public CompletableFuture<byte[]> query(byte[] query, ReadLevel level, Duration timeout) {
-    return replica.ask(query.clone(), level, timeout);
+    return handedOut(replica.ask(query.clone(), level, timeout));
   }
 
   @Override
   public CompletableFuture<byte[]> askLeader(byte[] question) {
-    return replica.askLeader(question.clone());
+    return handedOut(replica.askLeader(question.clone()));
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.dcore.node.store;
 
+import static dev.dcore.node.base.CallFuture.handedOut;
+
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -94,7 +96,7 @@ public final class StoredKeyValues extends KeyValues {
 
   @Override
   public CompletableFuture<KvAnswer.Deleted> deleteAll(byte[] prefix, int keysMax) {
-    return deleteParts(KeyRange.ofPrefix(prefix.clone()), keysMax, 0);
+    return handedOut(deleteParts(KeyRange.ofPrefix(prefix.clone()), keysMax, 0));
   }
 
   private CompletableFuture<KvAnswer.Deleted> deleteParts(KeyRange range, int keysMax, int before) {
@@ -123,7 +125,7 @@ public final class StoredKeyValues extends KeyValues {
       KvOp put = new KvOp.Put(key.clone(), value.clone(), Math.max(0, lease));
       return transact(putIfElseGet(KvCompare.absent(key.clone()), put));
     }
-    return new Swap(key.clone(), expected.clone(), value.clone(), lease).execute();
+    return handedOut(new Swap(key.clone(), expected.clone(), value.clone(), lease).execute());
   }
 
   /// A compare-and-set with an expected value. A store that supports [KvSwap] executes it as one
@@ -224,8 +226,9 @@ public final class StoredKeyValues extends KeyValues {
 
   @Override
   public CompletableFuture<Optional<KvItem>> get(byte[] key, ReadLevel level) {
-    return query(new KvQuery.Get(key.clone(), 0), level)
-        .thenApply(found -> found.items().stream().findFirst());
+    return handedOut(
+        query(new KvQuery.Get(key.clone(), 0), level)
+            .thenApply(found -> found.items().stream().findFirst()));
   }
 
   @Override
@@ -329,11 +332,11 @@ public final class StoredKeyValues extends KeyValues {
   }
 
   private CompletableFuture<KvAnswer.Found> query(KvQuery query, ReadLevel level) {
-    return read(store.ask(query, level), KvAnswer.Found.class);
+    return handedOut(read(store.ask(query, level), KvAnswer.Found.class));
   }
 
   private <T extends KvAnswer> CompletableFuture<T> mutate(KvMutation mutation, Class<T> type) {
-    return read(store.execute(mutation), type);
+    return handedOut(read(store.execute(mutation), type));
   }
 
   /// Executes one batch of a large deletion. If earlier batches have deleted keys, a failure is

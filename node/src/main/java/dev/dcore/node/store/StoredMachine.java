@@ -1,5 +1,7 @@
 package dev.dcore.node.store;
 
+import static dev.dcore.node.base.CallFuture.handedOut;
+
 import dev.dcore.kernel.cluster.MemberName;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.ReplicatedMachine;
@@ -18,17 +20,17 @@ public final class StoredMachine extends ReplicatedMachine {
 
   @Override
   public CompletableFuture<byte[]> submit(byte[] command) {
-    return store.submit(name, command.clone());
+    return handedOut(store.submit(name, command.clone()));
   }
 
   @Override
   public CompletableFuture<byte[]> query(byte[] query, ReadLevel level) {
-    return store.ask(name, query.clone(), level);
+    return handedOut(store.ask(name, query.clone(), level));
   }
 
   @Override
   public CompletableFuture<byte[]> askLeader(byte[] question) {
-    return store.askLeader(name, question.clone());
+    return handedOut(store.askLeader(name, question.clone()));
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.dcore.node.KeyChange;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.Watch;
+import dev.dcore.node.base.CallFuture;
 import dev.dcore.node.base.Texts;
 import java.time.Duration;
 import java.util.Optional;
@@ -182,8 +183,13 @@ public final class Utf8KeyValues extends TextKeyValues {
   }
 
   static <T> T await(CompletableFuture<T> future) throws GroupFailed, InterruptedException {
+    // A thread that cleans up after an earlier interrupt still wants its call to take effect.
+    boolean withdraws = CallFuture.isHandedOut(future) && !Thread.currentThread().isInterrupted();
     try {
       return future.get();
+    } catch (InterruptedException e) {
+      boolean _ = withdraws && future.cancel(false);
+      throw e;
     } catch (ExecutionException e) {
       throw failure(e);
     }

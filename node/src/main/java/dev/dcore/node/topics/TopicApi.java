@@ -11,6 +11,7 @@ import dev.dcore.node.store.StoreApi.Origin;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The admin API for durable topics. It treats message bodies as opaque bytes.
@@ -38,6 +39,8 @@ public final class TopicApi {
               "/v1/topic/read", "Saves a subscriber's progress and returns its next messages.")
           .takes(Read.class)
           .returns(ReadPage.class)
+          // A reader that is still handling a message only renews its lease, and does not wait.
+          .renewsIf(Pattern.compile("[?&]wait=0*[1-9]").asPredicate().negate())
           .idempotent()
           .needs(Need.write(Kind.TOPICS, request -> request.reader().topic()));
 

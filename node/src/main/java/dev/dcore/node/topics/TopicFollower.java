@@ -1,5 +1,6 @@
 package dev.dcore.node.topics;
 
+import dev.dcore.io.platform.Upkeep;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.KeptMessage;
 import dev.dcore.node.context.Scheduler;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -113,8 +115,11 @@ public final class TopicFollower {
   /// from this time.
   private long confirmedNanos;
 
-  private long lastRenewalNanos;
-  private boolean renewing;
+  private long lastSaveNanos;
+  private final AtomicBoolean saving = new AtomicBoolean();
+  private final AtomicBoolean renewing = new AtomicBoolean();
+  private boolean handlesPage;
+  private boolean watchdogSet;
   private boolean renewalRejected;
 
   /// Creates a follower, which reads nothing until it is run.
@@ -284,7 +289,7 @@ public final class TopicFollower {
     handled = 0;
     renewalRejected = false;
     confirmedNanos = page.confirmedNanos();
-    lastRenewalNanos = confirmedNanos;
+    lastSaveNanos = confirmedNanos;
     // `born` identifies the topic's incarnation, and is 0 if unknown. If it has changed, the topic
     // was deleted and recreated, so the old position is discarded.
     if (page.born() != 0 && page.born() != cursor.born()) {
@@ -294,8 +299,7 @@ public final class TopicFollower {
   }
 
   private void handle(Page page) throws InterruptedException {
-    boolean leased = page.reader() != 0 && !page.messages().isEmpty();
-    Thread watchdog = leased ? scheduler.start("dcore-reader", this::runWatchdog) : null;
+    setHandlesPage(page.reader() != 0 && !page.messages().isEmpty());
     try {
       for (KeptMessage message : page.messages()) {
         if (!handle(message, page.afterRestore())) {
@@ -303,9 +307,7 @@ public final class TopicFollower {
         }
       }
     } finally {
-      if (watchdog != null) {
-        watchdog.interrupt();
-      }
+      setHandlesPage(false);
     }
   }
 
@@ -349,7 +351,7 @@ public final class TopicFollower {
 
   private synchronized void onHandled(long number) {
     handled = number;
-    renewAfter(port.savePeriod().toNanos());
+    saveAfter(port.savePeriod().toNanos());
   }
 
   /// Waits before a failed message is retried. The wait ends early if someone moves the
@@ -400,15 +402,24 @@ public final class TopicFollower {
     return reader != 0 && scheduler.nanoTime() - confirmedNanos >= DEADLINE_TICK * tickNanos;
   }
 
-  /// The watchdog, which runs while a page is handled. It never blocks on the store, which may be
+  private synchronized void setHandlesPage(boolean handles) {
+    handlesPage = handles;
+    if (handles && !watchdogSet) {
+      setWatchdog();
+    }
+  }
+
+  private synchronized void setWatchdog() {
+    watchdogSet = true;
+    var _ = scheduler.upkeep().after(Duration.ofNanos(tickNanos), this::onWatchdog);
+  }
+
+  /// The watchdog ticks while a page is handled. It never blocks on the store, which may be
   /// unreachable.
-  private void runWatchdog() {
-    try {
-      do {
-        scheduler.sleep(Duration.ofNanos(tickNanos));
-      } while (tick());
-    } catch (InterruptedException _) {
-      // The page is done.
+  private synchronized void onWatchdog() {
+    watchdogSet = false;
+    if (handlesPage && tick()) {
+      setWatchdog();
     }
   }
 
@@ -424,31 +435,41 @@ public final class TopicFollower {
       return false;
     }
     if (scheduler.nanoTime() - confirmedNanos >= RENEW_TICK * tickNanos) {
-      renewAfter(0);
+      if (saving.get()) {
+        renewWithPriority(); // The save is waiting for a thread, or behind other calls.
+      }
+      saveAfter(0);
     }
     return true;
   }
 
-  /// Starts a renewal, unless one is in flight or began less than `nanos` ago.
-  private synchronized void renewAfter(long nanos) {
+  /// Saves the progress, which also renews the lease, unless a save is in flight or began less than
+  /// `nanos` ago.
+  private synchronized void saveAfter(long nanos) {
     long now = scheduler.nanoTime();
-    if (reader != 0 && !renewing && now - lastRenewalNanos >= nanos) {
-      renewing = true;
-      lastRenewalNanos = now;
+    if (reader != 0 && now - lastSaveNanos >= nanos && !saving.getAndSet(true)) {
+      lastSaveNanos = now;
       Progress progress = progress();
-      scheduler.start("dcore-reader", () -> renew(progress, now));
+      scheduler.start("dcore-reader", () -> renew(progress, now, saving));
     }
   }
 
-  private void renew(Progress progress, long sentNanos) {
+  /// Renews the lease without saving progress, which must not overtake the handler's own writes.
+  private synchronized void renewWithPriority() {
+    if (!renewing.getAndSet(true)) {
+      long now = scheduler.nanoTime();
+      Progress none = new Progress(topic, progress().subscriber(), reader, 0);
+      scheduler.upkeep().execute(() -> Upkeep.prioritize(() -> renew(none, now, renewing)));
+    }
+  }
+
+  private void renew(Progress progress, long sentNanos, AtomicBoolean inFlight) {
     try {
       onRenewed(progress.reader(), sentNanos, port.renew(progress, reading.lease()));
     } catch (DcoreException | InterruptedException | RuntimeException e) {
       LOG.debug("The lease of a reader of \"{}\" was not renewed", topic, e);
     } finally {
-      synchronized (this) {
-        renewing = false;
-      }
+      inFlight.set(false);
     }
   }
 

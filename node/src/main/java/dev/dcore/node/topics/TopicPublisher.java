@@ -1,10 +1,13 @@
 package dev.dcore.node.topics;
 
+import static dev.dcore.node.base.CallFuture.handedOut;
+
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.topic.TopicAnswer;
 import dev.dcore.kernel.topic.TopicCommand;
 import dev.dcore.kernel.topic.TopicMachine;
 import dev.dcore.node.GroupFailed;
+import dev.dcore.node.base.CallFuture;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.Scheduler;
 import java.util.ArrayDeque;
@@ -48,7 +51,7 @@ public final class TopicPublisher {
   ///
   /// @param body the message, which must be small enough for a single publish command
   public CompletableFuture<Long> publish(byte[] body) {
-    PendingMessage message = new PendingMessage(body, new CompletableFuture<>());
+    PendingMessage message = new PendingMessage(body, handedOut(new CallFuture<>(() -> {})));
     synchronized (this) {
       if (queuedBytes + message.size() > QUEUE_BYTES_MAX) {
         return CompletableFuture.failedFuture(
@@ -105,6 +108,10 @@ public final class TopicPublisher {
     long bytes = 0;
     while (!queue.isEmpty() && batch.size() < TopicMachine.BODIES_MAX) {
       PendingMessage first = queue.getFirst();
+      if (first.number().isDone()) {
+        queuedBytes -= queue.removeFirst().size(); // Its caller has left.
+        continue;
+      }
       bytes += first.body().length;
       if (bytes > TopicMachine.BODIES_BYTES_MAX) {
         break;

@@ -1,5 +1,6 @@
 package dev.dcore.node.topics;
 
+import dev.dcore.io.platform.Upkeep;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.topic.TopicAnswer;
@@ -151,13 +152,16 @@ final class TopicReader {
   /// lease. The wait is over if there are messages, if a waiting reader has acquired the lease, or
   /// if the holder has lost it.
   private CompletableFuture<StoreWaiter.Answer<Page>> saveAndRead(boolean acquiring) {
+    boolean hasPriority = Upkeep.hasPriority();
     return save()
         .thenCompose(
             saved -> {
               boolean noLease = saved.reader() == 0;
               boolean leaseChanged = acquiring ? !noLease : noLease;
               CompletableFuture<Page> found =
-                  noLease ? CompletableFuture.completedFuture(page(List.of(), 0)) : messages();
+                  noLease
+                      ? CompletableFuture.completedFuture(page(List.of(), 0))
+                      : hasPriority ? Upkeep.prioritized(this::messages) : messages();
               return found.thenApply(
                   page ->
                       new StoreWaiter.Answer<>(

@@ -1,5 +1,6 @@
 package dev.dcore.node.topics;
 
+import dev.dcore.io.platform.Upkeep;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.topic.TopicAnswer;
@@ -244,19 +245,22 @@ public final class Topics {
       Read read, Progress initialProgress, Duration wait, Function<Page, P> wrap) {
     CompletableFuture<P> result = new CompletableFuture<>();
     var reading = Pass.carried(() -> awaitChange(read, initialProgress.reader(), wait));
-    Thread waiter =
-        scheduler.start(
-            "dcore-reader",
-            () -> {
-              try {
-                Page page = reading.call();
-                if (!result.complete(wrap.apply(page))) {
-                  var _ = discard(initialProgress, page);
-                }
-              } catch (Throwable e) {
-                result.completeExceptionally(Failures.causeOf(e));
-              }
-            });
+    Runnable task =
+        () -> {
+          try {
+            Page page = reading.call();
+            if (!result.complete(wrap.apply(page))) {
+              var _ = discard(initialProgress, page);
+            }
+          } catch (Throwable e) {
+            result.completeExceptionally(Failures.causeOf(e));
+          }
+        };
+    if (Upkeep.hasPriority() && wait.isZero()) {
+      task.run(); // A renewal needs no virtual thread.
+      return result;
+    }
+    Thread waiter = scheduler.start("dcore-reader", task);
     var _ =
         result.whenComplete(
             (_, _) -> {

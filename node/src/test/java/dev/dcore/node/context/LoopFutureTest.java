@@ -24,7 +24,7 @@ class LoopFutureTest {
   private static final Delivery ANSWER = new Delivery.Failed("an answer");
 
   private static LoopFuture<String> asked() {
-    return new LoopFuture<>(Scheduler.SYSTEM, Delivery::toString, failure -> failure);
+    return new LoopFuture<>(Scheduler.SYSTEM, 1, () -> {}, Delivery::toString, failure -> failure);
   }
 
   @Test
@@ -82,6 +82,8 @@ class LoopFutureTest {
     LoopFuture<String> broken =
         new LoopFuture<>(
             Scheduler.SYSTEM,
+            1,
+            () -> {},
             _ -> {
               throw new IllegalStateException("unreadable");
             },

@@ -2,6 +2,7 @@ package dev.dcore.node.remote;
 
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
 
+import dev.dcore.io.platform.Upkeep;
 import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +38,11 @@ final class StoppedClock implements Scheduler {
   @Override
   public Thread thread(String name, Runnable task) {
     return SYSTEM.thread(name, task);
+  }
+
+  @Override
+  public Upkeep upkeep() {
+    return SYSTEM.upkeep();
   }
 
   @Override
