@@ -12,8 +12,6 @@ import dev.dcore.testbed.cluster.Namespace;
 import dev.dcore.testbed.cluster.RealCluster;
 import dev.dcore.testbed.cluster.Seen;
 import dev.dcore.testbed.cluster.ThisHost;
-import dev.dcore.testbed.process.Child;
-import dev.dcore.testbed.process.Machine;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +21,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -43,21 +40,13 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RealMembershipIT {
-  private static final int CORES = Runtime.getRuntime().availableProcessors();
-
-  /// With more, the JVMs' compilers and TLS handshakes starve agents until they are declared dead.
-  private static final int AGENTS_MAX = 12 * CORES;
-
-  private static final int AGENTS = Soak.size("dcore.agents", 5, Math.min(50, AGENTS_MAX));
+  private static final int AGENTS = Soak.size("dcore.agents", 5, 50);
   private static final List<String> NAMES = RealCluster.names(1, AGENTS);
 
   /// The minimum duration of the partition. It also lasts until each half sees the other as dead.
   private static final Duration SPLIT = Duration.ofSeconds(Soak.size("dcore.split", 0, 60));
 
   private static final Duration LOSS = Duration.ofSeconds(Soak.size("dcore.loss", 8, 120));
-
-  private static final double LOAD_MAX = 0.4;
-  private static final Duration LOAD_SAMPLE = Duration.ofSeconds(5);
 
   private static final String CUT = "iifname " + Link.DEVICE + " counter drop";
 
@@ -90,31 +79,6 @@ class RealMembershipIT {
     }
     cluster = new DcoreCluster(agents);
     cluster.start();
-  }
-
-  /// A new or recently busy JVM keeps compiling for a while. Many of them on one machine would add
-  /// a fault of their own to the test's.
-  @BeforeEach
-  void awaitSpareProcessors() throws Exception {
-    double budget = LOAD_MAX * CORES * LOAD_SAMPLE.toSeconds();
-    var _ =
-        Child.await(
-            "the warm-up of the agents",
-            PATIENCE,
-            List.of(),
-            () -> {
-              double before = cpuSeconds();
-              Thread.sleep(LOAD_SAMPLE);
-              return Optional.of(cpuSeconds() - before).filter(used -> used < budget);
-            });
-  }
-
-  private double cpuSeconds() throws TestbedFailed {
-    double sum = 0;
-    for (String each : NAMES) {
-      sum += Machine.cpuSeconds(cluster.pid(each));
-    }
-    return sum;
   }
 
   @AfterAll

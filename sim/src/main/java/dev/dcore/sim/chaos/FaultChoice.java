@@ -52,7 +52,11 @@ public record FaultChoice(List<FaultKind> kinds, Strength strength) {
     FaultPlan chosen =
         kinds.isEmpty()
             ? plan.with(plan.kinds().stream().filter(each -> !excluded.contains(each)).toList())
-            : plan.with(kinds.stream().filter(FaultPlan.OF_NODES::contains).toList());
+            : plan.with(
+                kinds.stream()
+                    .filter(
+                        each -> FaultPlan.OF_NODES.contains(each) || each == FaultKind.STARVATION)
+                    .toList());
     return switch (strength) {
       case NONE -> chosen.with(List.of());
       case LIGHT -> chosen.withStrength(LIGHT_PERCENT, LIGHT_SECONDS);

@@ -53,5 +53,8 @@ public enum FaultKind {
   /// A machine's name lookups take seconds.
   SLOW_DNS,
   /// A request or a reply between two machines is late, or the reply stops halfway and never ends.
-  REPLY_STALL
+  REPLY_STALL,
+  /// A process has a fraction of a core, and pays for its messages, log entries and TLS handshakes.
+  /// This fault is injected only if it is named.
+  STARVATION
 }

@@ -32,7 +32,8 @@ public record FaultPlan(
     List<FaultKind> kinds) {
   private static final long SECOND_NANOS = 1_000_000_000;
 
-  /// All kinds that a [FaultSchedule] can inject. The others need a process with simulated sockets.
+  /// The kinds that a [FaultSchedule] injects unasked. Most others need a process with simulated
+  /// sockets.
   public static final List<FaultKind> OF_NODES =
       List.copyOf(EnumSet.range(FaultKind.CRASH, FaultKind.DISK_FULL));
 

@@ -4,6 +4,7 @@ import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.sim.costs.CpuLimits;
 import dev.dcore.sim.persistence.DiskFaults;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Forks;
@@ -83,6 +84,7 @@ public final class FaultSchedule {
   private final Map<FaultKind, Integer> fired = new EnumMap<>(FaultKind.class);
   private final Set<SimProcess> staysDown = new LinkedHashSet<>();
   private final List<UnaryOperator<LinkProfile>> degradations = new ArrayList<>();
+  private final Set<Integer> starved = new LinkedHashSet<>();
   private @Nullable Filter filter;
   private boolean healed;
 
@@ -194,6 +196,7 @@ public final class FaultSchedule {
       case SUSPEND -> pause(kind, victim, "is suspended with its clock", duration, victim::suspend);
       case CLOCK_DRIFT -> drift(victim, duration, choices);
       case SLOW_PROCESS -> slowDown(victim, duration, choices);
+      case STARVATION -> starve(victim, duration, choices);
       case PARTITION -> partition(duration, choices);
       case ONE_WAY_CUT -> {
         simulation.network().cut(victim.index(), other.index());
@@ -396,6 +399,18 @@ public final class FaultSchedule {
     after(duration, () -> victim.slowDown(0));
   }
 
+  private void starve(SimProcess victim, long duration, Choices choices) {
+    CpuLimits cpu = simulation.network().cpu();
+    if (cpu.isLimited(victim.index())) {
+      return;
+    }
+    long percent = choices.choice("core-percent").between(5, 25);
+    cpu.limit(List.of(victim.index()), percent / 100.0);
+    starved.add(victim.index());
+    recordFault(victim, FaultKind.STARVATION, "has " + percent + " % of a core", duration);
+    after(duration, () -> cpu.lift(victim.index()));
+  }
+
   private void partition(long duration, Choices choices) {
     Choice side = choices.choice("side");
     double[] shares =
@@ -507,6 +522,7 @@ public final class FaultSchedule {
     // Also turn off the fault injection points inside the product's code.
     simulation.log().endBuggify();
     simulation.network().healAll();
+    starved.forEach(simulation.network().cpu()::lift);
     simulation.network().profile(LinkProfile.CALM);
     for (SimProcess process : simulation.processes()) {
       process.disk().failWith(0);

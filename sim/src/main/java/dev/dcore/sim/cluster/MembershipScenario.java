@@ -2,6 +2,8 @@ package dev.dcore.sim.cluster;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.sim.chaos.FaultPlan;
+import dev.dcore.sim.overload.RecoveryChecker;
+import dev.dcore.sim.overload.Starvation;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
@@ -23,7 +25,8 @@ import java.util.function.Consumer;
 /// report a stopped node as dead within 60 virtual seconds, and all SWIM member lists (*views*)
 /// must be equal 60 virtual seconds after the last death. The *stable view*, a member list that the
 /// nodes agree on by vote as in Rapid, must then list exactly the running nodes, unless it has lost
-/// its majority. [MembershipChecker] and [StableChecker] check safety throughout.
+/// its majority. [MembershipChecker] and [StableChecker] check safety throughout. Some runs add
+/// [Starvation].
 @Internal
 public final class MembershipScenario {
   public static final String NAME = "membership";
@@ -123,8 +126,13 @@ public final class MembershipScenario {
     cluster.startWithin(
         settings.settleNanos / 4, nodes.subList(1, nodes.size()), SimProcess::start);
     long faultsEndNanos = settings.settleNanos + settings.faultNanos;
+    Starvation starvation = new Starvation(simulation, settings.faultNanos > 0);
+    starvation.arm(faults, settings.settleNanos, faultsEndNanos);
     Scenario scenario =
-        new Scenario().nemesis(Nemesis.RANDOM).checker(() -> checkConvergence(faultsEndNanos));
+        new Scenario()
+            .nemesis(Nemesis.RANDOM)
+            .checker(() -> checkConvergence(faultsEndNanos))
+            .checker(() -> starvation.isChosen() ? checkFreeze(starvation.limitAll()) : List.of());
     return result(scenario.run(faults, () -> simulation.queue().runUntil(faultsEndNanos)));
   }
 
@@ -142,6 +150,15 @@ public final class MembershipScenario {
     List<String> violations = new ArrayList<>(checker.violations());
     violations.addAll(stable.violations());
     return violations;
+  }
+
+  /// Freezes a third of the nodes, for long enough that they are declared dead.
+  private List<String> checkFreeze(List<SimProcess> nodes) {
+    return RecoveryChecker.observe(simulation, () -> 0)
+        .checkStall(
+            nodes.subList(0, nodes.size() / 3),
+            Duration.ofSeconds(5),
+            time -> simulation.runFor(time.toNanos()));
   }
 
   private void awaitConvergence(long faultsEndNanos) {

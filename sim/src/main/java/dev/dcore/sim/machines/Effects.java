@@ -78,7 +78,7 @@ final class Effects {
                   .mapToLong(disk(fault).counts()::of)
                   .sum();
       case CRASH, POWER_LOSS, POWER_LOSS_OF_ALL, DISK_ERRORS, LEAVE -> null;
-      case PAUSE, SUSPEND, CLOCK_DRIFT, SLOW_PROCESS -> null;
+      case PAUSE, SUSPEND, CLOCK_DRIFT, SLOW_PROCESS, STARVATION -> null;
       case CONNECTION_RESET, IDLE_DROP, DNS_FAILURE, SLOW_DNS, REPLY_STALL -> null;
     };
   }

@@ -132,7 +132,17 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
 
   private long extraTurnNanos() {
     return alive && machine != null
-        ? machine.process.inputNanos() / TURNS_PER_INPUT + machine.process.backlogNanos()
+        ? machine.process.inputNanos() / TURNS_PER_INPUT
+            + machine.process.backlogNanos()
+            + (machine instanceof NodeMachine ? 0 : starvedNanos())
+        : 0;
+  }
+
+  /// Returns how long the machine needs for its work under a CPU limit. On a node's machine, only
+  /// the event loop waits for that.
+  long starvedNanos() {
+    return alive && machine != null
+        ? world.simulation().network().cpu().backlogNanos(machine.process.index())
         : 0;
   }
 

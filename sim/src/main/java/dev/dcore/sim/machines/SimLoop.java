@@ -18,11 +18,15 @@ final class SimLoop implements Loop {
   /// The loop yields after this many tasks, so that virtual time passes even if it never goes idle.
   private static final int TASKS_MAX = 1_000;
 
+  /// Less work is waited for later, together with more, which makes the simulation faster.
+  private static final long WAIT_NANOS_MIN = 500_000;
+
   /// The current lifetime of the simulated process that owns this loop.
   private final Incarnation incarnation;
 
   private final Thread thread;
   private final Deque<Runnable> tasks = new ArrayDeque<>();
+  private int paidTasks;
   private boolean idle;
   private boolean stopping;
   private boolean stopped;
@@ -48,6 +52,7 @@ final class SimLoop implements Loop {
         idle = false;
         tasksSinceIdle = 0;
       } else {
+        awaitCpu();
         run(task);
         if (++tasksSinceIdle % TASKS_MAX == 0) {
           Thread.yield();
@@ -55,6 +60,19 @@ final class SimLoop implements Loop {
       }
     }
     stopped = true;
+  }
+
+  /// Under a CPU limit, waits for the work that has been charged, which pays for all queued tasks.
+  private void awaitCpu() {
+    if (paidTasks > 0) {
+      paidTasks--;
+      return;
+    }
+    long nanos = incarnation.starvedNanos();
+    if (nanos >= WAIT_NANOS_MIN) {
+      paidTasks = tasks.size();
+      LockSupport.parkNanos(this, nanos);
+    }
   }
 
   private void run(Runnable task) {

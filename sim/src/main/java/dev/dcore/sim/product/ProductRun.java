@@ -9,6 +9,7 @@ import dev.dcore.node.ApplicationRun;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.sim.chaos.FaultPlan;
 import dev.dcore.sim.machines.World;
+import dev.dcore.sim.overload.Starvation;
 import dev.dcore.sim.product.Procedures.Procedure;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.Simulation;
@@ -75,6 +76,7 @@ final class ProductRun {
       new RunState(
           simulation.queue(), SLOW_WORK_FRACTIONS.get(random.below(SLOW_WORK_FRACTIONS.size())));
   private final Map<String, FeatureWorkload> workloads = new LinkedHashMap<>();
+  private final Starvation starvation;
   private @Nullable Faults faults;
   private List<Procedure> allowedProcedures = List.of(Procedure.values());
 
@@ -83,6 +85,7 @@ final class ProductRun {
 
   ProductRun(ProductScenario.Settings settings) {
     this.settings = settings;
+    this.starvation = new Starvation(simulation, settings.faultNanos() > 0);
     simulation.observe(Observer.both(simulation.observer(), runState));
     for (Feature feature : select(List.of(Feature.values()))) {
       workloads.put(feature.name().toLowerCase(Locale.ROOT), feature.workload.apply(runState));
@@ -191,6 +194,7 @@ final class ProductRun {
     Faults period = Faults.of(simulation, emptyPlan, false);
     faults = period;
     Procedures operator = new Procedures(simulation, period, runState, deployment, chosen);
+    starvation.arm(period, now, now + settings.faultNanos());
     var _ =
         new Scenario()
             .nemesis(_ -> beginRandomFaults())
@@ -234,6 +238,10 @@ final class ProductRun {
     runState.enter(RunState.Stage.LAST_ROUND);
     Eventually.await("after the faults", () -> unfinished(deployment));
     Eventually.await("in the final check", () -> checkFinalState(deployment));
+    if (starvation.isChosen()) {
+      var _ = starvation.limitAll();
+      StallUnderLoad.check(deployment);
+    }
   }
 
   @FunctionalInterface

@@ -273,6 +273,7 @@ public final class SimProcess {
     if (hardware != null) {
       hardware.onStarted(index);
     }
+    simulation.network().cpu().onStarted(index);
     clock.go();
     simulation.network().powerOn(index);
     Incarnation started = guest == null ? new RuntimeIncarnation() : new GuestIncarnation(guest);
@@ -665,7 +666,9 @@ public final class SimProcess {
     }
 
     private long busyNanos() {
-      return Math.max(backlogNanos(), busyUntilNanos - simulation.queue().nowNanos());
+      return Math.max(
+          backlogNanos() + simulation.network().cpu().backlogNanos(index),
+          busyUntilNanos - simulation.queue().nowNanos());
     }
 
     /// Schedules the next input for when its processing time has elapsed.

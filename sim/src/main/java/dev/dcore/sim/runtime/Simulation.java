@@ -10,6 +10,7 @@ import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.monitoring.TraceEvent;
+import dev.dcore.kernel.replica.GroupTrace;
 import dev.dcore.kernel.runtime.NodeConfig;
 import dev.dcore.kernel.runtime.RuntimeTrace;
 import dev.dcore.kernel.transport.Address;
@@ -200,6 +201,8 @@ public final class Simulation {
   void trace(SimProcess process, TraceEvent event) {
     if (event instanceof RuntimeTrace.Booted(String id, long _)) {
       names.put(id, process.name());
+    } else if (event instanceof GroupTrace.Carried) {
+      network.cpu().chargeEntry(process.index());
     }
     hash.event(process.index(), queue.nowNanos(), event);
     observer.traced(process, event);

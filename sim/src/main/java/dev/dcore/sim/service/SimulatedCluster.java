@@ -21,6 +21,7 @@ import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.UserMachine;
+import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultPlan;
 import dev.dcore.sim.chaos.FaultSchedule;
@@ -103,6 +104,7 @@ public final class SimulatedCluster {
   private final Map<SimProcess, List<Service>> services = new LinkedHashMap<>();
   private volatile boolean checkingHistory;
   private boolean hasClients;
+  private boolean starves;
   private final List<FaultSchedule> schedules = new ArrayList<>();
 
   SimulatedCluster(
@@ -292,7 +294,11 @@ public final class SimulatedCluster {
     FaultPlan defaultPlan =
         machine == null ? FaultPlan.over(now, end).returning() : FaultPlan.ofConsensus(now, end);
     Choices draws = simulation.choices("chaos").of("swarm");
-    FaultPlan plan = trial.faults().plan(defaultPlan, excluded, draws);
+    FaultChoice choice = trial.faults();
+    if (starves && choice.kinds().isEmpty()) {
+      choice = new FaultChoice(List.copyOf(EnumSet.complementOf(excluded)), choice.strength());
+    }
+    FaultPlan plan = choice.plan(defaultPlan, excluded, draws);
     Faults faults = new Faults(simulation, schedules.size(), plan, trial.faults(), excluded);
     schedules.add(faults.schedule());
 
@@ -320,6 +326,7 @@ public final class SimulatedCluster {
   public void onlyFaults(FaultKind... kinds) {
     excluded.addAll(EnumSet.allOf(FaultKind.class));
     List.of(kinds).forEach(excluded::remove);
+    starves = List.of(kinds).contains(FaultKind.STARVATION);
   }
 
   /// Returns the number of faults that have occurred, by kind.

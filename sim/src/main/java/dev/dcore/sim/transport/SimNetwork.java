@@ -8,6 +8,7 @@ import dev.dcore.kernel.base.Mix;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.Transport;
 import dev.dcore.kernel.transport.TransportEvent;
+import dev.dcore.sim.costs.CpuLimits;
 import dev.dcore.sim.costs.Hardware;
 import dev.dcore.sim.costs.Link;
 import dev.dcore.sim.time.EventQueue;
@@ -33,6 +34,8 @@ public final class SimNetwork {
   private final EventQueue queue;
   private final long linkKey;
   private final Choices choices;
+  private final CpuLimits cpu;
+  private final SimHandshakes handshakes;
   private final Hosts hosts = new Hosts();
   private final Map<Long, SimStream> streams = new LinkedHashMap<>();
   private final Map<Long, Integer> cuts = new LinkedHashMap<>();
@@ -106,6 +109,8 @@ public final class SimNetwork {
     this.queue = queue;
     this.linkKey = Mix.combine(Mix.finish(seed), "links");
     this.choices = choices;
+    this.cpu = new CpuLimits(queue::nowNanos);
+    this.handshakes = new SimHandshakes(queue, cpu);
   }
 
   /// Opens the transport of a newly started process, which from now on receives what is sent to its
@@ -141,6 +146,19 @@ public final class SimNetwork {
     hardware = next;
   }
 
+  public CpuLimits cpu() {
+    return cpu;
+  }
+
+  /// Returns how many connections a listener has accepted. A refused one costs next to nothing.
+  public long connections() {
+    return handshakes.count;
+  }
+
+  SimHandshakes handshakes() {
+    return handshakes;
+  }
+
   /// Returns the hardware model, or null if the run is not measured.
   public @Nullable Hardware hardware() {
     return hardware;
@@ -156,8 +174,9 @@ public final class SimNetwork {
     return hardware != null && hardware.congested(from);
   }
 
-  /// Charges a machine the CPU time for receiving a message, in a measured run.
+  /// Charges a machine the CPU time for receiving a message, in a measured run or under a limit.
   public void onReceived(int machine, int bytes) {
+    cpu.chargeMessage(machine, bytes);
     if (hardware != null) {
       long _ = hardware.process(machine, bytes);
     }
@@ -452,8 +471,9 @@ public final class SimNetwork {
   /// Returns how long a message that is sent now takes to arrive. In a measured run, this also
   /// charges the sender's hardware for the message.
   public long delayNanos(int from, int to, int bytes, Choice jitter) {
+    cpu.chargeMessage(from, bytes);
     if (hardware == null) {
-      return seededDelayNanos(from, to, jitter);
+      return cpu.backlogNanos(from) + seededDelayNanos(from, to, jitter);
     }
     long faultJitterNanos = profile.jitterMeanNanos() - LinkProfile.CALM.jitterMeanNanos();
     return hardware.send(from, to, bytes)

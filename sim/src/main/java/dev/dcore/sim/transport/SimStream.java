@@ -1,5 +1,6 @@
 package dev.dcore.sim.transport;
 
+import dev.dcore.kernel.overload.Handshakes;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.Transport;
 import dev.dcore.kernel.transport.TransportEvent;
@@ -18,6 +19,10 @@ final class SimStream {
 
   /// The initial retransmission timeout (RFC 6298, section 5), at Linux's minimum.
   private static final long RETRANSMIT_NANOS = Duration.ofMillis(200).toNanos();
+
+  /// A real stream closes when it has been idle this long. That matters only if a handshake has a
+  /// price.
+  private static final long IDLE_NANOS = Duration.ofSeconds(60).toNanos();
 
   private record Queued(long ticket, byte[] frame) {}
 
@@ -87,6 +92,15 @@ final class SimStream {
   }
 
   void send(long ticket, byte[] frame) {
+    Endpoint peer = receiver;
+    if (queue.nowNanos() - usedNanos > IDLE_NANOS
+        && state == State.OPEN
+        && inFlight.isEmpty()
+        && peer != null
+        && isCharged(peer)) {
+      state = State.CONNECTING;
+      shakeHands(peer);
+    }
     usedNanos = queue.nowNanos();
     if (outboxBytes + frame.length > Transport.OUTBOX_BYTES_MAX) {
       full = true;
@@ -144,15 +158,34 @@ final class SimStream {
     } else {
       receiver = listener;
       long handshake = network.handshakeNanos(from.index(), listener.index(), randomness.jitter());
+      queue.in(handshake + handshakeRetransmissions(listener), () -> shakeHands(listener));
+    }
+  }
+
+  private void shakeHands(Endpoint peer) {
+    if (state == State.CONNECTING && isCharged(peer)) {
       queue.in(
-          handshake + handshakeRetransmissions(listener),
+          Handshakes.TIMEOUT.toNanos(),
           () -> {
             if (state == State.CONNECTING) {
-              state = State.OPEN;
-              pump();
+              close("the handshake took too long");
             }
           });
     }
+    network
+        .handshakes()
+        .begin(
+            from.index(),
+            peer.index(),
+            () -> state == State.CONNECTING,
+            () -> {
+              state = State.OPEN;
+              pump();
+            });
+  }
+
+  private boolean isCharged(Endpoint peer) {
+    return network.cpu().isLimited(from.index()) || network.cpu().isLimited(peer.index());
   }
 
   /// Hands frames to the network while the window has room.

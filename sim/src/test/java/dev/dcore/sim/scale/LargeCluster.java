@@ -11,7 +11,10 @@ import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.assembly.MemberNode;
 import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;
+import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.service.Trial;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,6 +51,7 @@ final class LargeCluster {
 
   private final Path root = Files.createTempDirectory("cluster");
   private final Path authority = root.resolve("authority");
+  final Simulation simulation = World.current().simulation();
   private int created;
 
   private LargeCluster() throws IOException {
@@ -56,11 +60,15 @@ final class LargeCluster {
 
   /// Runs a scenario on an empty cluster, and returns its result.
   static <R> R simulate(Call<LargeCluster, R> scenario) {
+    return simulate(1, scenario);
+  }
+
+  static <R> R simulate(long seed, Call<LargeCluster, R> scenario) {
     List<R> result = new ArrayList<>();
     FaultChoice none = new FaultChoice(List.of(), FaultChoice.Strength.NONE);
     Simulated.Outcome outcome =
         Simulated.attempt(
-            new Trial(1, 0, none, _ -> {}),
+            new Trial(seed, 0, none, _ -> {}),
             () -> {
               Simulated.turnLimit(Integer.MAX_VALUE);
               result.add(scenario.on(new LargeCluster()));
@@ -81,6 +89,10 @@ final class LargeCluster {
         builder.seeds(nodes.getFirst().address().toString());
       }
       configure.accept(builder);
+      int index = simulation.processes().size();
+      if (!simulation.network().cpu().isLimited(index)) {
+        simulation.network().cpu().limit(List.of(index), 1);
+      }
       nodes.add(builder.start());
     }
   }
@@ -158,6 +170,13 @@ final class LargeCluster {
         node ->
             node.services().healthy(serviceOf(node)).size()
                 == Collections.frequency(running, serviceOf(node)));
+  }
+
+  SimProcess process(Node node) {
+    return simulation.processes().stream()
+        .filter(it -> it.name().equals(node.name()))
+        .findAny()
+        .orElseThrow();
   }
 
   private static String serviceOf(Node node) {

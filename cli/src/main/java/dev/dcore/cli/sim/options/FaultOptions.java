@@ -9,6 +9,7 @@ import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.runner.TargetPlan;
 import dev.dcore.sim.runtime.Preemption;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +75,7 @@ public final class FaultOptions {
           require(words.size() == 1, "--faults cannot combine none with other kinds");
           return new FaultChoice(List.of(), Strength.NONE);
         }
-        case "all" -> kinds.addAll(List.of(FaultKind.values()));
+        case "all" -> kinds.addAll(EnumSet.complementOf(EnumSet.of(FaultKind.STARVATION)));
         case "" -> {}
         default -> kinds.add(kind(word));
       }
