@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
     name = "bench",
     description = {
       "Measures the product and compares it with other systems.",
-      "all: the main figures of docs/reference/benchmarks.md, in about 110 minutes.",
+      "all: the main figures of docs/reference/benchmarks.md, in about 120 minutes.",
       "ground: start-up time, idle agents, the command line, the simulator's speed.",
       "membership: bootstrap time, failure detection, false positives and traffic.",
       "wal: the write-ahead log, against the raw disk and RocksDB.",
@@ -94,7 +94,8 @@ public final class BenchCommand implements Callable<Integer> {
       paramLabel = "PART",
       description =
           "Measures only this part of the benchmark; repeatable. Each benchmark has its own parts. "
-              + "all: store, etcd, etcd-tls, failover, membership, locks, queues, simulator, "
+              + "all: store, etcd, etcd-tls, failover, overload, membership, locks, queues, "
+              + "simulator, "
               + "and these optional parts, which do not run by default: "
               + "messaging, crdt-puts, crdt-simulated, aggregates, log, races, "
               + "seeds, junit, detection, release-writes, release-starts, "

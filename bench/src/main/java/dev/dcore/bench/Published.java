@@ -81,6 +81,7 @@ final class Published {
           new Part("etcd", STARTS, 270, Kv::etcdApi),
           new Part("etcd-tls", STARTS, 220, Kv::etcdApiWithTls),
           new Part("failover", STARTS, 130, Kv::failover),
+          new Part("overload", STARTS, 145, Kv::overload),
           new Part("membership", 1, 480, RealMembership::published),
           new Part("locks", STARTS, 600, Coordination::locks),
           new Part("queues", STARTS, 140, Kv::queues),

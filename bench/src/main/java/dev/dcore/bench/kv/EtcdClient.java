@@ -6,20 +6,43 @@ import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.options.WatchOption;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
 /// Accesses etcd's API through jetcd, with its default of linearizable reads.
 final class EtcdClient implements KvClient {
   private final Client client;
   private final KV kv;
+  private final Deadlines deadlines = new Deadlines();
+
+  private static final class Deadlines implements ClientInterceptor {
+    /// 0 for none.
+    volatile long timeoutNanos;
+
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(
+        MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+      return next.newCall(
+          method,
+          timeoutNanos == 0
+              ? options
+              : options.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS));
+    }
+  }
 
   private EtcdClient(ClientBuilder builder, List<String> servers) {
-    this.client = builder.endpoints(servers.toArray(String[]::new)).build();
+    this.client = builder.interceptor(deadlines).endpoints(servers.toArray(String[]::new)).build();
     this.kv = client.getKVClient();
   }
 
@@ -72,6 +95,11 @@ final class EtcdClient implements KvClient {
                 },
                 confirmed::completeExceptionally);
     return confirmed;
+  }
+
+  @Override
+  public void setTimeout(Duration timeout) {
+    deadlines.timeoutNanos = timeout.toNanos();
   }
 
   @Override

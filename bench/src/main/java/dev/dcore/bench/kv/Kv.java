@@ -257,6 +257,16 @@ public final class Kv {
             stores -> new PublishedRaces(stores, extent, progress).queues());
   }
 
+  /// Compares our etcd API with etcd under twice the load that each can serve.
+  public static List<Row> overload(Dcore dcore, Extent extent, Consumer<String> progress)
+      throws InterruptedException {
+    return new Kv(dcore, progress)
+        .compare(
+            PublishedRaces.ETCD_KINDS,
+            KvContender.FEW_KEYS,
+            stores -> KvOverload.rows(stores, extent, progress));
+  }
+
   private PublishedRaces publishedComparisons(List<KvContender> contenders) {
     return new PublishedRaces(contenders, Extent.FULL, progress);
   }

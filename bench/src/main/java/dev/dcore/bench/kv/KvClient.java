@@ -1,5 +1,6 @@
 package dev.dcore.bench.kv;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /// An asynchronous client of a replicated store, through which [KvLoad] sends its requests. Calls
@@ -18,6 +19,11 @@ public interface KvClient extends AutoCloseable {
   /// @return a future that completes when the store has confirmed the watch
   default CompletableFuture<?> watch(String prefix, Runnable onEvent) {
     throw new UnsupportedOperationException("this client does not support watches");
+  }
+
+  /// Gives all later calls a deadline, which the server is told. Only etcd's client supports it.
+  default void setTimeout(Duration timeout) {
+    throw new UnsupportedOperationException("this client does not support deadlines");
   }
 
   @Override

@@ -77,6 +77,11 @@ public final class KvLoader implements AutoCloseable {
         Long.parseLong(process.ask("killed " + killedAtNanos, FAILOVER_TIMEOUT)));
   }
 
+  Flood.Result flood(int capacity, int seconds) throws TestbedFailed, InterruptedException {
+    return Flood.Result.parse(
+        process.ask("flood " + capacity + " " + seconds, TIMEOUT_MARGIN.plusSeconds(2L * seconds)));
+  }
+
   @Override
   public void close() {
     process.close();

@@ -30,6 +30,7 @@ public final class BenchmarkPages {
     sections.put("rates", tables.rates(Contents.RATES));
     sections.put("start", tables.firstSeconds(Contents.WRITES));
     sections.put("failover", tables.comparisons(List.of(Contents.FAILOVER), Value::withRange));
+    sections.put("overload", tables.comparisons(Contents.OVERLOAD, Value::withRange));
     sections.put("membership", tables.comparisons(Contents.MEMBERSHIP, Value::withRange));
     sections.put("simulator", tables.simulator());
     sections.put("runs", tables.runs());

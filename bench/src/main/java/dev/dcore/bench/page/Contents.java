@@ -38,6 +38,17 @@ final class Contents {
   static final Measurement FAILOVER =
       new Measurement("Failover when only the leader's process dies", "s", "jetcd, failover", ETCD);
 
+  static final List<Measurement> OVERLOAD =
+      List.of(
+          new Measurement(
+              "Capacity of the throttled servers", "ops/s", "jetcd, overload, capacity", ETCD),
+          new Measurement(
+              "Successes at twice that load",
+              "% of the capacity",
+              "jetcd, overload, successes",
+              ETCD),
+          new Measurement("Time to recover", "s", "jetcd, overload, recovery", ETCD));
+
   private static final Measurement MEMORY = serf("Memory of an idle agent", "MiB", "memory");
 
   static final List<Measurement> MEMBERSHIP =
