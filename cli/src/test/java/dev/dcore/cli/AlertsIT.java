@@ -63,7 +63,8 @@ class AlertsIT {
   /// cluster or a fault that it lacks. `AlertChecksTest` fires them with synthetic samples.
   private static final Pattern BY_SAMPLES =
       Pattern.compile(
-          "Dcore(MixedVersions|TwoStores|BackupOverdue|NoSuccessor|(Certificate|Credential|Authority|Crdt)\\w+)");
+          "Dcore(MixedVersions|TwoStores|BackupOverdue|NoSuccessor|ShortOfCpu|ShedsLoad"
+              + "|(Certificate|Credential|Authority|Crdt)\\w+)");
 
   /// In total, the writers exceed the 10,000 entries by which a replica may lag.
   private static final int WRITERS = 32;

@@ -2,6 +2,7 @@ package dev.dcore.etcd;
 
 import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
+import dev.dcore.io.platform.Upkeep;
 import dev.dcore.kernel.access.Action;
 import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.kernel.etcd.EtcdFailed;
@@ -138,8 +139,11 @@ final class Gate {
       return;
     }
     ReadLevel level = call.kind() == Method.Kind.UNARY ? ReadLevel.FOLLOWER : ReadLevel.LOCAL;
+    long lease = leases.next();
     call.await(
-        service.leaseKeys(leases.next(), level),
+        level == ReadLevel.LOCAL
+            ? Upkeep.prioritized(() -> service.leaseKeys(lease, level))
+            : service.leaseKeys(lease, level),
         found -> {
           if (caller.mayAll(Action.WRITE, found.keys())) {
             call.onLeaseKeys(found.keys());

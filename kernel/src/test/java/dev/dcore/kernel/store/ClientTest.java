@@ -97,7 +97,8 @@ class ClientTest {
     pass(SECOND / 20);
     reply(new ClientReply.Answered(1, new byte[0]));
 
-    assertEquals(50 + 1 + 2_000, calls().size() - before);
+    // All queries, and the commands of the first congestion window.
+    assertEquals(50 + 1 + 1_000 + 512, calls().size() - before);
   }
 
   @Test

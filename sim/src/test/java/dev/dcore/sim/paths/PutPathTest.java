@@ -50,7 +50,7 @@ final class PutPathTest {
               + """
               #
               # On the way, to read along:
-              #   the client numbers it        Client.onNew, Client.assignSequences, GroupPart.execute
+              #   the client numbers it        Client.onNew, Client.assignSequences, StoreClients.execute
               #   the leader's replica         GroupPart.onCall, RequestServer.request, GroupCallers.add
               #   at the end of the turn       GroupProposer.onTurnEnded, Raft.onProposal
               #   into the log                 Replication.append, GroupLog.append, Log.step
