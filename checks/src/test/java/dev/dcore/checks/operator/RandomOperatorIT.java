@@ -64,7 +64,7 @@ class RandomOperatorIT {
         assertEquals(
             List.of(),
             stage.rehearse(plan, each.getKey(), false).stream()
-                .filter(it -> it.kind() != Complaint.Kind.LOST_UPDATE)
+                .filter(it -> it.certain() || it.kind() != Complaint.Kind.LOST_UPDATE)
                 .toList());
       }
     }

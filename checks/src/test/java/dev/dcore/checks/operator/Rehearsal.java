@@ -293,7 +293,16 @@ final class Rehearsal {
   /// The takeover's refusal says to write off the voters that crashed, or that are no longer
   /// listed.
   private void takeOverOn(Node survivor) throws Exception {
-    for (Node server : servers()) {
+    try {
+      await(survivor.group().orElseThrow().takeOver());
+    } catch (Exception refused) {
+      writeOffAsAdvised(String.valueOf(refused.getMessage()), survivor);
+      await(survivor.group().orElseThrow().takeOver());
+    }
+  }
+
+  private void writeOffAsAdvised(String refusal, Node survivor) throws Exception {
+    for (Node server : refusal.contains("write-off") ? servers() : List.<Node>of()) {
       for (NodeId voter :
           await(server.group().orElseThrow().status()).raft().configuration().all()) {
         if (server.members().stream().noneMatch(member -> member.id().equals(voter))) {
@@ -306,7 +315,6 @@ final class Rehearsal {
         await(survivor.writeOff(member.id().toString()));
       }
     }
-    await(survivor.group().orElseThrow().takeOver());
   }
 
   private void backUp() throws Exception {

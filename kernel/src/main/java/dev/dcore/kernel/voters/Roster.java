@@ -101,18 +101,21 @@ public final class Roster {
     return isFounder(voter) && !isOutgoing(voter);
   }
 
-  /// Whether any learner may take this vote. An added voter is not awaited while one more failure
-  /// would end the majority, unless the store could then outlive a stop of its founders.
+  /// Whether any learner may take this vote.
   boolean isReplaceable(Replica voter) {
-    boolean atStake =
-        isMajority(this::isFounder)
-            && 2 * (voters.stream().filter(Replica::runs).count() - 1) <= voters.size();
-    boolean goes =
-        voter.state() == State.LEFT
-            || (atStake
-                && !marked
-                && (voter.state() == State.RESIGNING || voter.state() == State.ABSENT));
-    return voter.isGivenUp() || (goes && !isKept(voter));
+    return voter.isGivenUp() || (voter.state() == State.LEFT && !isKept(voter));
+  }
+
+  /// An added voter is not awaited while one more failure would end the majority, unless the store
+  /// could then outlive a stop of its founders.
+  boolean isMissed(Replica voter) {
+    return (voter.state() == State.RESIGNING || voter.state() == State.ABSENT)
+        && !marked
+        && !isFounder(voter)
+        && isMajority(this::isFounder)
+        && 2 * voters.stream().filter(it -> isFounder(it) && it.state() == State.LEFT).count()
+            < founderCount
+        && 2 * (voters.stream().filter(Replica::runs).count() - 1) <= voters.size();
   }
 
   boolean isUnwanted(Replica voter) {
@@ -172,9 +175,10 @@ public final class Roster {
   // ------------------------------------------------------------------------------------ candidates
 
   /// Returns the learners that could vote now, in the order in which they should join these voters:
-  /// by whether they meet the quorum policy together, by rank, and by how few voters their zone
-  /// has.
-  Stream<Replica> candidates(Predicate<Replica> which, List<Replica> others) {
+  /// by whether they meet the quorum policy together, by preference, by rank, and by how few voters
+  /// their zone has.
+  Stream<Replica> candidates(
+      Predicate<Replica> which, Predicate<Replica> preferred, List<Replica> others) {
     Comparator<Replica> byPolicy =
         Comparator.comparing(it -> !canWrite(Stream.concat(others.stream(), Stream.of(it))));
     return learners.stream()
@@ -182,6 +186,7 @@ public final class Roster {
         .sorted(
             byPolicy
                 .thenComparing(it -> it.state() == State.DRAINED)
+                .thenComparing(it -> !preferred.test(it))
                 .thenComparing(byRank())
                 .thenComparingLong(it -> countInZone(it.zone(), others))
                 .thenComparingLong(Replica::joinedNanos)

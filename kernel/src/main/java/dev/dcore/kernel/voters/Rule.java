@@ -69,9 +69,10 @@ public enum Rule {
       case REPLACE ->
           swaps(
               roster,
-              roster::isReplaceable,
+              voter -> roster.isReplaceable(voter) || roster.isMissed(voter),
               (learner, voter) ->
                   (routine || roster.isUrgent())
+                      && (roster.isReplaceable(voter) || learner.resembles(voter))
                       && (roster.isSettled(learner) || voter.state() == State.ABSENT));
       case REMOVE -> removals(roster);
       case GROW -> routine && !roster.isRolling() ? promotions(roster) : Stream.empty();
@@ -95,6 +96,7 @@ public enum Rule {
                 roster
                     .candidates(
                         learner -> takes.test(learner, voter),
+                        learner -> learner.resembles(voter),
                         voters.stream().filter(other -> !other.equals(voter)).toList())
                     .map(learner -> new Change(this, List.of(learner.id()), List.of(voter.id()))));
   }
@@ -142,7 +144,10 @@ public enum Rule {
     do {
       Optional<Replica> best =
           roster
-              .candidates(learner -> roster.isSettled(learner) && !voters.contains(learner), voters)
+              .candidates(
+                  learner -> roster.isSettled(learner) && !voters.contains(learner),
+                  _ -> true,
+                  voters)
               .findFirst();
       if (best.isEmpty() || voters.size() >= roster.seniority().votersMax()) {
         return Stream.empty();

@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.cluster.marks.Mark;
+import dev.dcore.kernel.consensus.QuorumPolicy;
+import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.testing.Soak;
+import dev.dcore.kernel.voters.Replica.State;
 import dev.dcore.kernel.voters.Site.Machine;
 import dev.dcore.kernel.voters.Site.Run;
 import java.util.ArrayList;
@@ -178,6 +182,57 @@ final class RuleTest {
         });
 
     assertTrue(applied.contains(Rule.SPREAD));
+  }
+
+  @Test
+  void anAddedVoterIsReplacedEarlyOnlyByItsLikeAndWhileTheFoundersStay() {
+    assertEquals(List.of(6L), successors("P P A R A", MemberKind.AGENT));
+    assertEquals(List.of(), successors("P P A R A", MemberKind.EMBEDDED));
+    assertEquals(List.of(), successors("L L P R P", MemberKind.AGENT));
+  }
+
+  @Test
+  void aWrittenOffAgentsVoteGoesToAnAgentBeforeAnOlderInstance() {
+    assertEquals(List.of(5L), successors("O P P", MemberKind.EMBEDDED, MemberKind.AGENT));
+  }
+
+  /// Returns the numbers of the learners that the next change promotes.
+  ///
+  /// @param voters the initials of their states; the first three are the founders
+  private static List<Long> successors(String voters, MemberKind... learners) {
+    Map<String, State> states =
+        Map.of(
+            "P",
+            State.PRESENT,
+            "A",
+            State.ABSENT,
+            "R",
+            State.RESIGNING,
+            "L",
+            State.LEFT,
+            "O",
+            State.OVERDUE);
+    List<Replica> replicas = new ArrayList<>();
+    BiConsumer<State, MemberKind> add =
+        (state, kind) ->
+            replicas.add(
+                new Replica(
+                    new NodeId(0, replicas.size() + 1L),
+                    state,
+                    Mark.NONE,
+                    kind,
+                    Metadata.EMPTY,
+                    replicas.size(),
+                    100));
+    List.of(voters.split(" ", -1)).forEach(each -> add.accept(states.get(each), MemberKind.AGENT));
+    List.of(learners).forEach(kind -> add.accept(State.STEADY, kind));
+    Roster roster =
+        new Roster(
+            replicas,
+            Seniority.of(replicas.stream().limit(3).map(Replica::id).toList()),
+            3,
+            QuorumPolicy.NONE);
+    return Rule.next(roster).stream().flatMap(it -> it.add().stream()).map(NodeId::low).toList();
   }
 
   @Test
