@@ -30,6 +30,7 @@ module dev.dcore.io {
   exports dev.dcore.io.identity;
   exports dev.dcore.io.persistence;
   exports dev.dcore.io.platform to
+      dcore.spring.boot.starter,
       dev.dcore.adapters,
       dev.dcore.cli,
       dev.dcore.etcd,

@@ -33,6 +33,7 @@ final class Call {
   private final Encoding encoding;
   private final Method.Kind kind;
   private final boolean requiresLeader;
+  private final long timeoutNanos;
   private final EtcdMetrics.@Nullable MethodMeters methodMeters;
   private final CallAudit audit;
   private final Gate gate;
@@ -74,6 +75,7 @@ final class Call {
     this.exchange = exchange;
     this.encoding = encoding;
     this.kind = method.kind();
+    this.timeoutNanos = options.timeoutNanos();
     this.methodMeters = port.metrics().methodMeters(method);
     this.audit = new CallAudit(port.audit(), exchange.connection().caller(), method.name());
     this.requiresLeader = options.requiresLeader();
@@ -241,6 +243,13 @@ final class Call {
     return audit.hasLeaseKeys();
   }
 
+  /// Returns the time until the client's deadline, or `Long.MAX_VALUE` if it has set none.
+  long remainingNanos() {
+    return deadline == null
+        ? Long.MAX_VALUE
+        : Math.max(0, timeoutNanos - (System.nanoTime() - startNanos));
+  }
+
   Method.Kind kind() {
     return kind;
   }
@@ -287,7 +296,11 @@ final class Call {
                 later(
                     failure == null
                         ? () -> onSuccess.accept(value)
-                        : () -> finish(Status.of(EtcdService.failure(failure)))));
+                        : () ->
+                            finish(
+                                remainingNanos() == 0
+                                    ? Status.PAST_DEADLINE
+                                    : Status.of(EtcdService.failure(failure)))));
   }
 
   /// Holds back further requests until [#resume].

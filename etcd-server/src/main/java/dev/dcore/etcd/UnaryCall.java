@@ -3,6 +3,8 @@ package dev.dcore.etcd;
 import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
 import dev.dcore.kernel.etcd.EtcdError;
+import dev.dcore.node.etcd.EtcdService;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -15,6 +17,9 @@ final class UnaryCall<Q extends Message, A> implements Method.Handler {
   interface Start<Q, A> {
     CompletableFuture<A> start(Q request) throws Status.Refusal;
   }
+
+  /// The store must not give up before the deadline, at which gRPC prescribes the status.
+  private static final Duration DEADLINE_SLACK = Duration.ofMillis(20);
 
   private final Call call;
   private final Start<Q, A> start;
@@ -53,9 +58,24 @@ final class UnaryCall<Q extends Message, A> implements Method.Handler {
   @SuppressWarnings("unchecked") // The method's requests are always parsed as Q.
   public void onRequest(Message request) {
     longLived = request instanceof Wire.LockRequest || request instanceof Wire.CampaignRequest;
-    answer = call.attempt(request, () -> start.start((Q) request));
+    answer = call.attempt(request, () -> startInTime((Q) request));
     boolean writes = mayWrite(request);
     call.await(answer, value -> reply(response.apply(value), writes));
+  }
+
+  /// Passes the call's deadline on to the store. Other requests have several steps, which must not
+  /// end halfway.
+  private CompletableFuture<A> startInTime(Q request) throws Status.Refusal {
+    long nanos = call.remainingNanos();
+    boolean single =
+        request instanceof Wire.PutRequest
+            || request instanceof Wire.RangeRequest
+            || request instanceof Wire.TxnRequest
+            || request instanceof Wire.DeleteRequest;
+    return nanos == Long.MAX_VALUE || !single
+        ? start.start(request)
+        : ScopedValue.where(EtcdService.PATIENCE, DEADLINE_SLACK.plusNanos(nanos))
+            .call(() -> start.start(request));
   }
 
   /// Sends the response if it is within the size limit and there is enough memory for it. Otherwise

@@ -1,5 +1,6 @@
 package dev.dcore.spring;
 
+import dev.dcore.io.platform.Upkeep;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.Dcore;
@@ -54,10 +55,10 @@ final class Readiness {
     }
     Dcore withTimeout = dcore instanceof DcoreClient client ? client.within(CLIENT_TIMEOUT) : dcore;
     // Read on another thread to enforce the overall timeout: a client tries its servers (agents)
-    // one after another, which can take longer than a health probe waits. Do not interrupt the read
-    // on timeout, because it shares its connection with the application's calls.
+    // one after another, which can take longer than a health probe waits. A busy application
+    // must not delay the read.
     FutureTask<?> read = new FutureTask<>(() -> withTimeout.keyValues().get(PROBE_KEY));
-    Thread.ofVirtual().name("dcore-health").start(read);
+    Thread.ofPlatform().daemon().name("dcore-health").start(() -> Upkeep.prioritize(read));
     try {
       read.get(CLIENT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
       return List.of();

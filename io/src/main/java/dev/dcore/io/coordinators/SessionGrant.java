@@ -81,7 +81,13 @@ final class SessionGrant extends Grant {
             loss -> {
               if (loss.isPresent() && !closed) {
                 // The listener may have to stop work that occupies all carriers of virtual threads.
-                caller.upkeep().execute(() -> notifyLoss(listener));
+                var _ =
+                    caller.within(
+                        () ->
+                            Thread.ofPlatform()
+                                .daemon()
+                                .name("dcore-grant-lost")
+                                .start(() -> notifyLoss(listener)));
               }
             });
   }

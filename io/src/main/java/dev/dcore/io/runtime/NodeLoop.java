@@ -305,7 +305,8 @@ public final class NodeLoop implements AutoCloseable {
 
   /// Queues a command for the node.
   ///
-  /// @return false if the node has stopped, or [#COMMANDS_MAX] commands are waiting
+  /// @return false if the node has stopped, or if [#COMMANDS_MAX] commands are waiting and this one
+  ///   has no priority
   public boolean submit(Command command) {
     return Upkeep.hasPriority()
         ? consult(new RuntimeInput.Consulted(0, new CallControl.Prioritize(command), _ -> {}))

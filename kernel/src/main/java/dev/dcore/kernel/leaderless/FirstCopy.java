@@ -55,6 +55,9 @@ final class FirstCopy {
   private static final long POLL_NANOS = Duration.ofMillis(50).toNanos();
   private static final long QUERY_TIMEOUT_NANOS = Handshakes.TIMEOUT.toNanos();
 
+  /// After this time a member counts as tried, but nobody is asked in its place.
+  private static final long SLOW_NANOS = Duration.ofSeconds(2).toNanos();
+
   /// Maximum time to wait for unreachable former members. It is well within the 90 s that systemd
   /// allows for a start.
   private static final long FORMER_MEMBERS_WAIT_NANOS = Duration.ofSeconds(30).toNanos();
@@ -76,6 +79,7 @@ final class FirstCopy {
   private final Storage storage;
   private final Supplier<@Nullable Parts> activateReplica;
   private final Timers<Boolean> polls;
+  private final Timers<NodeId> slow;
   private final List<Runnable> waiting = new ArrayList<>();
   private final Map<NodeId, Reply> replies = new LinkedHashMap<>();
   private final Set<NodeId> queriesInFlight = new LinkedHashSet<>();
@@ -102,6 +106,7 @@ final class FirstCopy {
     this.host = host;
     this.storage = storage;
     this.activateReplica = activateReplica;
+    this.slow = host.timers(this::onSlow);
     this.polls = host.timers(_ -> poll());
     this.replicasMin = replicasMin;
     this.report = host.timers(_ -> reportUnreachable());
@@ -177,12 +182,19 @@ final class FirstCopy {
 
   private void ask(NodeId member) {
     queriesInFlight.add(member);
+    slow.set(member, SLOW_NANOS);
     host.call(
         member, SUBJECT, new byte[0], QUERY_TIMEOUT_NANOS, outcome -> onOutcome(member, outcome));
   }
 
+  private void onSlow(NodeId member) {
+    tried.add(member);
+    advance();
+  }
+
   private void onOutcome(NodeId member, Outcome outcome) {
     queriesInFlight.remove(member);
+    slow.cancel(member);
     tried.add(member);
     if (outcome instanceof Outcome.Ok(byte[] body) && body.length > 0) {
       onReply(member, body[0]);

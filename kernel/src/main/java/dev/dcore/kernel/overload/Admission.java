@@ -36,6 +36,8 @@ public final class Admission {
   /// Very impatient callers must not make the queue too short to keep the server busy.
   private static final long PATIENCE_NANOS_MIN = Duration.ofMillis(250).toNanos();
 
+  private static final long PATIENCE_NANOS_MAX = Duration.ofHours(1).toNanos();
+
   private static final long NEVER = Long.MIN_VALUE;
 
   /// The time per answer in the last three rounds. Their median ignores a single stall.
@@ -134,10 +136,14 @@ public final class Admission {
     costsNanos[0] = (nowNanos - roundBeganNanos) / answers;
     costNanos = Arrays.stream(costsNanos).sorted().toArray()[1];
     wastedRounds = 2 * wasted > answers ? wastedRounds + 1 : 0;
-    if (wastedRounds >= WASTED_ROUNDS_MIN) {
+    boolean learnt = nowNanos < shedsUntilNanos && patienceNanos < PATIENCE_NANOS_MAX;
+    if (wastedRounds >= WASTED_ROUNDS_MIN || (learnt && 10 * wasted > answers)) {
       // The callers' real timeouts are unknown, so this concerns every call that has one.
       shed(nowNanos, Long.MAX_VALUE / 8);
       patienceNanos = Math.max(PATIENCE_NANOS_MIN, wastedWaitsNanos / wasted);
+    } else if (learnt) {
+      // Only a longer queue can show whether the impatient callers are still there.
+      patienceNanos += patienceNanos / 16;
     }
   }
 

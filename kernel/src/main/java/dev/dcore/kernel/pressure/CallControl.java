@@ -6,7 +6,7 @@ import dev.dcore.kernel.service.Question;
 /// Changes how the node treats a command. Only that command is answered. These are questions
 /// because a new kind of [Command] would break released programs that switch over all kinds.
 public sealed interface CallControl extends Question<Void> {
-  /// Runs a command ahead of users' calls, and never sheds it.
+  /// Runs a command ahead of users' calls, whose backlog never sheds it.
   record Prioritize(Command command) implements CallControl {}
 
   /// Drops the call with this ticket unless it has been sent, because its caller has left.

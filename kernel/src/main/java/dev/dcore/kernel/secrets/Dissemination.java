@@ -122,8 +122,13 @@ final class Dissemination implements Exchange.Listener {
     timers.set(Timer.REPAIR, REPAIR_NANOS);
   }
 
-  /// See [Exchange#compare].
-  void compare(NodeId peer, Consumer<@Nullable Secrets> onResult) {
+  /// Runs [Exchange#compare] for a caller that waits.
+  void compareNow(NodeId peer, Consumer<@Nullable Secrets> onResult) {
+    exchange.hurry();
+    compare(peer, onResult);
+  }
+
+  private void compare(NodeId peer, Consumer<@Nullable Secrets> onResult) {
     exchange.compare(
         peer,
         NodeId.NONE,
@@ -136,6 +141,7 @@ final class Dissemination implements Exchange.Listener {
   /// Called after this node has written these entries.
   void onWritten(Collection<String> names) {
     if (!names.stream().allMatch(name -> name.startsWith(Secrets.CERTIFICATE))) {
+      exchange.hurry();
       pushToAll(names);
       lateJoinsUntilNanos = host.nowNanos() + SETTLE_NANOS_MAX;
     }
@@ -159,6 +165,7 @@ final class Dissemination implements Exchange.Listener {
       forwardSoon();
     } else if (!urgent) {
       urgent = true;
+      exchange.hurry();
       timers.set(Timer.FORWARD_URGENTLY, URGENT_NANOS);
     }
   }

@@ -6,6 +6,7 @@ import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.overload.Handshakes;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.transport.MalformedFrame;
+import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 final class Exchange {
   private static final String SUBJECT = "secrets";
-  private static final long TIMEOUT_NANOS = Handshakes.TIMEOUT.toNanos();
+  private static final Duration HURRIED_TIMEOUT = Duration.ofSeconds(5);
 
   /// What exchanges reveal about other members.
   interface Listener {
@@ -41,6 +42,7 @@ final class Exchange {
   private final OlderMembers older;
   private final Listener listener;
   private boolean enabled;
+  private long hurriesUntilNanos = Long.MIN_VALUE;
 
   Exchange(
       Host host,
@@ -59,6 +61,12 @@ final class Exchange {
   /// Until this call, nothing is sent or accepted.
   void enable() {
     enabled = true;
+  }
+
+  /// Gives up sooner on silent members for a while, because keys or rights are at stake.
+  /// Certificates can wait as long as a handshake may take.
+  void hurry() {
+    hurriesUntilNanos = host.nowNanos() + Handshakes.TIMEOUT.toNanos();
   }
 
   /// Runs anti-entropy with one member, after which both have the same secrets.
@@ -101,7 +109,8 @@ final class Exchange {
   private void call(NodeId to, SyncMessage request, Consumer<@Nullable SyncMessage> onReply) {
     if (enabled) {
       byte[] body = SyncMessage.CODEC.encode(request);
-      host.call(to, SUBJECT, body, TIMEOUT_NANOS, outcome -> onReply.accept(read(to, outcome)));
+      Duration timeout = host.nowNanos() < hurriesUntilNanos ? HURRIED_TIMEOUT : Handshakes.TIMEOUT;
+      host.call(to, SUBJECT, body, timeout.toNanos(), outcome -> onReply.accept(read(to, outcome)));
     } else {
       onReply.accept(null);
     }

@@ -308,7 +308,7 @@ public final class SecretSharing implements Service {
       answer.accept(holders);
     }
     for (Member member : others) {
-      dissemination.compare(
+      dissemination.compareNow(
           member.id(),
           peerSecrets -> {
             holders.add(new Holder(member, peerSecrets));

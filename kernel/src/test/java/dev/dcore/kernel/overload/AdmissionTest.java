@@ -23,6 +23,7 @@ class AdmissionTest {
   private final Deque<Long> sent = new ArrayDeque<>();
 
   private long now;
+  private long leftAfterNanos = -1;
   private int successes;
   private int late;
 
@@ -54,6 +55,18 @@ class AdmissionTest {
     aBatchThatFitsItsTimeoutLosesNoCall(9_900);
   }
 
+  @Test
+  void impatientCallersAreForgottenWhileOthersKeepTheQueueFull() {
+    leftAfterNanos = 300 * TICK;
+    run(5_000, 2);
+    assertFalse(admission.admits(now, 2_000, TIMEOUT));
+
+    leftAfterNanos = -1;
+    run(25_000, 2);
+
+    assertTrue(admission.admits(now, 2_000, TIMEOUT));
+  }
+
   private void run(int ticks, int arrivalsEach) {
     for (int tick = 0; tick < ticks; tick++) {
       for (int i = 0; i < arrivalsEach; i++) {
@@ -72,7 +85,7 @@ class AdmissionTest {
         boolean inTime = now - sent.remove() <= TIMEOUT;
         successes += inTime ? 1 : 0;
         late += inTime ? 0 : 1;
-        admission.onAnswered(now, waiting.size() + sent.size(), sent.size(), -1);
+        admission.onAnswered(now, waiting.size() + sent.size(), sent.size(), leftAfterNanos);
       }
     }
   }

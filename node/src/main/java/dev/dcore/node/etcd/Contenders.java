@@ -2,6 +2,7 @@ package dev.dcore.node.etcd;
 
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.platform.OrderedSet;
+import dev.dcore.io.platform.Upkeep;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.etcd.EtcdError;
 import dev.dcore.kernel.etcd.EtcdFailed;
@@ -311,7 +312,8 @@ final class Contenders {
       }
       if (deleteKey) {
         // If this fails too, as it does on a closed service, the key is deleted with its lease.
-        var _ = leaveTxn.thenCompose(calls::txn);
+        // It must not be shed, because the key would block the lock while its lease is renewed.
+        var _ = leaveTxn.thenCompose(txn -> Upkeep.prioritized(() -> calls.txn(txn)));
       }
     }
 

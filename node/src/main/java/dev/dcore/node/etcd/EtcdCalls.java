@@ -242,7 +242,7 @@ final class EtcdCalls {
     LongConsumer ended = replica.beginWrite();
     return replica.submit(
         command,
-        timeout(),
+        callersTimeout(),
         body -> {
           EtcdResponse response = decode(body);
           if (changedAKey(response)) {
@@ -341,7 +341,9 @@ final class EtcdCalls {
   }
 
   private CompletableFuture<EtcdResponse> askAt(byte[] query, ReadLevel level) {
-    return level == ReadLevel.LOCAL ? askLocally(query) : ask(query, level);
+    return level == ReadLevel.LOCAL
+        ? askLocally(query)
+        : replica.ask(query, level, callersTimeout(), EtcdCalls::decode, EtcdCalls::failure);
   }
 
   /// Runs a serializable read on the local replica. In etcd, such a read sees all writes that the
@@ -360,6 +362,12 @@ final class EtcdCalls {
 
   private CompletableFuture<EtcdResponse> ask(byte[] query, ReadLevel level) {
     return replica.ask(query, level, timeout(), EtcdCalls::decode, EtcdCalls::failure);
+  }
+
+  private Duration callersTimeout() {
+    Duration own = timeout();
+    Duration callers = EtcdService.PATIENCE.orElse(own);
+    return callers.compareTo(own) < 0 ? callers : own;
   }
 
   Duration timeout() {

@@ -29,6 +29,10 @@ public final class EtcdService implements AutoCloseable {
   /// The etcd version that the service reports for the cluster as a whole.
   public static final String CLUSTER_VERSION = "3.5.0";
 
+  /// How long the caller waits for the reads and writes of keys that this thread starts. One that
+  /// would take longer can then be shed at once.
+  public static final ScopedValue<Duration> PATIENCE = ScopedValue.newInstance();
+
   private final StoreFeature store;
   private final EtcdCalls calls;
   private final EtcdMembers members;

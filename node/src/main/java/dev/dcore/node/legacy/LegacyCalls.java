@@ -1,5 +1,6 @@
 package dev.dcore.node.legacy;
 
+import dev.dcore.io.platform.Upkeep;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.admin.AdminClient;
@@ -52,6 +53,10 @@ public final class LegacyCalls implements KeyCalls {
 
   @Override
   public CompletableFuture<byte[]> send(Call call) {
+    if (Upkeep.hasPriority() && call.kind() == Kind.QUERY) {
+      return scheduler.supply(
+          () -> sendOverHttp(call)); // A health check passes the pipeline's queue.
+    }
     return pipeline
         .send(call)
         .exceptionallyCompose(

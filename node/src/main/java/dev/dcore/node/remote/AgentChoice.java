@@ -35,7 +35,7 @@ public final class AgentChoice {
   private static final Duration LOCAL_TIMEOUT = Duration.ofMillis(1_500);
 
   /// The timeout for agents whose addresses the user gave. Each frozen agent delays the command by
-  /// this much. It must still leave an agent enough time to answer that it is not ready.
+  /// this much. It must still leave an agent enough time to answer that it has no leader.
   private static final Duration LISTED_TIMEOUT = Duration.ofSeconds(3);
 
   /// The timeout when no other agent is left to try. It is long because a busy machine can delay a

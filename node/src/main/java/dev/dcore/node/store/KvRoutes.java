@@ -151,7 +151,8 @@ record KvRoutes(StoreFeature store) {
     long granted = newLease(ttl).lease();
     KvAnswer.Decided decided = await(keys().compareAndSet(key, expected, value, granted));
     if (!decided.succeeded()) {
-      var _ = await(keys().revokeLease(granted));
+      // If this fails, the unused lease expires.
+      var _ = await(keys().revokeLease(granted).handle((_, _) -> true));
     }
     return decided;
   }

@@ -25,6 +25,8 @@ public final class RenewedLeases {
   /// the store's clock may run faster than the holder's. Locks use the same safety margin.
   private static final int SAFETY_MARGIN_DIVISOR = 5;
 
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+
   private final Scheduler scheduler;
   private final Set<Lease> activeLeases = new OrderedSet<>();
 
@@ -93,10 +95,18 @@ public final class RenewedLeases {
       ended = true;
       stopRenewing();
       try {
-        return store.revokeLease(id);
+        return store.revokeLease(id).thenApply(_ -> true).exceptionallyCompose(this::retryIfShed);
       } catch (IllegalStateException e) {
         return CompletableFuture.failedFuture(e);
       }
+    }
+
+    /// Priority would let the revocation overtake the holder's own writes.
+    private CompletableFuture<Boolean> retryIfShed(Throwable failure) {
+      return ErrorCode.of(failure) == ErrorCode.OVERLOADED && expiryNanos - scheduler.nanoTime() > 0
+          ? CompletableFuture.supplyAsync(this::revoke, scheduler.after(RETRY_PAUSE))
+              .thenCompose(retry -> retry.thenApply(_ -> true))
+          : CompletableFuture.failedFuture(failure);
     }
 
     public synchronized void stopRenewing() {

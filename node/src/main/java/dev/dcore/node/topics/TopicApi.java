@@ -39,8 +39,10 @@ public final class TopicApi {
               "/v1/topic/read", "Saves a subscriber's progress and returns its next messages.")
           .takes(Read.class)
           .returns(ReadPage.class)
-          // A reader that is still handling a message only renews its lease, and does not wait.
-          .renewsIf(Pattern.compile("[?&]wait=0*[1-9]").asPredicate().negate())
+          // A reader that neither waits nor reports progress only renews its lease.
+          .renewsIf(
+              Pattern.compile("^(?!.*[?&](wait|handled)=0*[1-9]).*[?&]reader=0*[1-9]")
+                  .asPredicate())
           .idempotent()
           .needs(Need.write(Kind.TOPICS, request -> request.reader().topic()));
 

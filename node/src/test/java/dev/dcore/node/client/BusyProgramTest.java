@@ -1,5 +1,6 @@
 package dev.dcore.node.client;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.io.coordinators.Grant;
@@ -20,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// A program's only carrier of virtual threads computes for longer than a lease lasts.
 @Tag("real-time")
 class BusyProgramTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   @Test
   void membersAndClientsKeepTheirLocksAndLeases(@TempDir Path directory) throws Exception {

@@ -82,7 +82,13 @@ final class SimHandshakes {
       cpu.onHandshakeDone(step.machine);
     }
     if (step.number + 1 < STEPS.length) {
-      add(new Step(step.number + 1, step.peer, step.machine, step.wanted, step.done));
+      add(
+          new Step(
+              step.number + 1,
+              /* machine= */ step.peer,
+              /* peer= */ step.machine,
+              step.wanted,
+              step.done));
     } else if (step.wanted.getAsBoolean()) {
       step.done.run();
     }
