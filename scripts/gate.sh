@@ -172,7 +172,7 @@ soak_parts() {
     classes=()
     [[ $part == chosen ]] || classes=("-Dtest=$(classes_of "$part" Test)" "-Dit.test=$(classes_of "$part" IT)")
     # These parts simulate a thousand nodes, or several large clusters at once, in one JVM.
-    [[ $part != thousand && $part != scale ]] || classes+=(-Ddcore.test.heap=6g)
+    [[ $part != thousand && $part != scale && $part != overload ]] || classes+=(-Ddcore.test.heap=6g)
     test_step "$part" '(soak | dcore-seeds) & !real-time' ${classes[@]+"${classes[@]}"} || status=1
     test_step "$part-real-time" '(soak | dcore-seeds) & real-time' -Ddcore.test.classes=same_thread ${classes[@]+"${classes[@]}"} \
       || status=1

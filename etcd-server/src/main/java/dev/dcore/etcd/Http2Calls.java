@@ -3,6 +3,7 @@ package dev.dcore.etcd;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Connection;
@@ -39,14 +40,17 @@ final class Http2Calls extends Http2FrameAdapter {
   /// time to close its connection after its last call.
   private static final long GO_AWAY_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /// The payload of the only ping that the server sends.
+  // The payloads of the server's pings.
   private static final long GO_AWAY_PING = 1;
+  private static final long BACKLOG_PING = 2;
 
   private final Connection connection;
   private final Http2Connection streams = new DefaultHttp2Connection(true);
   private final Http2Connection.PropertyKey key = streams.newKey();
   private final Http2ConnectionHandler handler;
   private final RapidResets rapidResets = new RapidResets(System.nanoTime());
+  private final InputBacklog backlog =
+      new InputBacklog(System.nanoTime(), () -> ping(BACKLOG_PING));
   private boolean windowEnlarged;
 
   /// Whether the last GOAWAY has been sent, so that no further call begins.
@@ -54,6 +58,11 @@ final class Http2Calls extends Http2FrameAdapter {
 
   Http2Calls(Connection connection) {
     this.connection = connection;
+    // By default, one turn reads thousands of calls before it answers any.
+    if (connection.channel().config().getRecvByteBufAllocator()
+        instanceof MaxMessagesRecvByteBufAllocator reads) {
+      reads.maxMessagesPerRead(2);
+    }
     streams
         .remote()
         .flowController(
@@ -110,10 +119,17 @@ final class Http2Calls extends Http2FrameAdapter {
   /// their way. It then sends a ping. Once the client acknowledges the ping, all those calls have
   /// arrived, and a second GOAWAY names the last accepted stream.
   void goAway() {
-    ChannelHandlerContext ctx = goAway(Integer.MAX_VALUE);
-    if (ctx != null) {
-      var _ = handler.encoder().writePing(ctx, false, GO_AWAY_PING, ctx.newPromise());
+    if (goAway(Integer.MAX_VALUE) != null) {
+      ping(GO_AWAY_PING);
       connection.after(GO_AWAY_NANOS, this::sendFinalGoAway);
+    }
+  }
+
+  private void ping(long payload) {
+    ChannelHandlerContext ctx = connection.channel().pipeline().context(handler);
+    if (ctx != null) {
+      var _ = handler.encoder().writePing(ctx, false, payload, ctx.newPromise());
+      var _ = ctx.flush();
     }
   }
 
@@ -130,7 +146,9 @@ final class Http2Calls extends Http2FrameAdapter {
 
   @Override
   public void onPingAckRead(ChannelHandlerContext ctx, long data) {
-    if (data == GO_AWAY_PING && streams.goAwaySent()) {
+    if (data == BACKLOG_PING) {
+      backlog.onPingAcknowledged();
+    } else if (data == GO_AWAY_PING && streams.goAwaySent()) {
       sendFinalGoAway();
     }
   }
@@ -187,7 +205,7 @@ final class Http2Calls extends Http2FrameAdapter {
     Http2Stream stream = streams.stream(streamId);
     Http2Exchange exchange = stream.getProperty(key);
     if (exchange == null) {
-      exchange = new Http2Exchange(connection, handler, ctx, stream, headers);
+      exchange = new Http2Exchange(connection, handler, ctx, stream, headers, backlog);
       stream.setProperty(key, exchange);
       exchange.start();
     }

@@ -24,11 +24,15 @@ final class Http2Exchange implements Exchange {
   private final ChannelHandlerContext ctx;
   private final Http2Stream stream;
   private final String method;
+  private final InputBacklog backlog;
   private final long startNanos = System.nanoTime();
   private Http2Headers request;
   private @Nullable Call call;
   private boolean reading = true;
   private boolean closed;
+
+  /// How much of its time the call had left when it was read, if it had to wait for that.
+  private long leftNanos = Long.MAX_VALUE;
 
   /// The number of bytes received while reading was stopped, and not yet returned to the window.
   private int withheld;
@@ -38,7 +42,9 @@ final class Http2Exchange implements Exchange {
       Http2ConnectionHandler handler,
       ChannelHandlerContext ctx,
       Http2Stream stream,
-      Http2Headers request) {
+      Http2Headers request,
+      InputBacklog backlog) {
+    this.backlog = backlog;
     this.connection = connection;
     this.handler = handler;
     this.ctx = ctx;
@@ -68,11 +74,21 @@ final class Http2Exchange implements Exchange {
     return 0;
   }
 
+  /// Returns whether the call has waited too long to be read. Call it once.
+  boolean isLate(long timeoutNanos) {
+    long waitNanos = backlog.waitNanos(startNanos);
+    leftNanos = waitNanos == 0 ? Long.MAX_VALUE : timeoutNanos - waitNanos;
+    return timeoutNanos != CallOptions.NO_TIMEOUT && !backlog.admits(startNanos, timeoutNanos);
+  }
+
   long startNanos() {
     return startNanos;
   }
 
   void onClosed() {
+    if (leftNanos != Long.MAX_VALUE && System.nanoTime() - startNanos > leftNanos) {
+      backlog.onMissed(System.nanoTime());
+    }
     closed = true;
     if (call != null) {
       call.onClosed();

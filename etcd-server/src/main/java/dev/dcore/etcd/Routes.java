@@ -5,6 +5,7 @@ import dev.dcore.node.audit.AuditLog;
 import dev.dcore.node.etcd.EtcdService;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// Routes each HTTP request to a gRPC method, the JSON gateway, or a probe. Confined to the event
@@ -25,6 +26,7 @@ final class Routes {
               .formatted(EtcdService.VERSION, EtcdService.CLUSTER_VERSION));
 
   private final EtcdService service;
+  private final AtomicInteger unreportedShed = new AtomicInteger();
   private final Readiness readiness;
   private final EtcdMetrics metrics;
   private final AuditLog audit;
@@ -124,9 +126,27 @@ final class Routes {
       if (options.requiresLeader() && !service.hasLeader()) {
         throw new Status.Refusal(EtcdError.NO_LEADER);
       }
+      // Leases and locks have their own services, whose cleanup must not be shed.
+      if (exchange instanceof Http2Exchange stream
+          && method.name().startsWith("etcdserverpb.KV/")
+          && stream.isLate(options.timeoutNanos())) {
+        countShed(port);
+        return Call.start(
+            port,
+            exchange,
+            encoding,
+            method.failing(Status.of(EtcdError.TOO_MANY_REQUESTS)),
+            CallOptions.NONE);
+      }
       return Call.start(port, exchange, encoding, method, options);
     } catch (Status.Refusal e) {
       return Call.start(port, exchange, encoding, method.failing(Status.of(e)), CallOptions.NONE);
+    }
+  }
+
+  private void countShed(Port port) {
+    if (unreportedShed.getAndIncrement() == 0) {
+      port.later(() -> service.onShed(unreportedShed.getAndSet(0)));
     }
   }
 

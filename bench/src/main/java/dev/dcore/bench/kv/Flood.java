@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 /// if it succeeds within [#TIMEOUT] of the time at which it was due. Runs in the load generator's
 /// process.
 final class Flood {
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final int SLOTS_PER_SECOND = 10;
   private static final long SLOT_NANOS = 1_000_000_000 / SLOTS_PER_SECOND;
 
@@ -36,7 +36,7 @@ final class Flood {
     int calm = Math.max(1, capacity / 2 / SLOTS_PER_SECOND);
     AtomicIntegerArray successes = new AtomicIntegerArray(2 * slots);
     SplittableRandom random = new SplittableRandom(1);
-    client.setTimeout(TIMEOUT);
+
     long beganNanos = System.nanoTime();
     for (int slot : IntStream.range(0, 2 * slots).toArray()) {
       int count = slot < slots ? 4 * calm : calm;
@@ -54,7 +54,7 @@ final class Flood {
       }
     }
     Thread.sleep(TIMEOUT);
-    client.setTimeout(Duration.ZERO);
+
     int end = slots + SLOTS_PER_SECOND;
     while (end < 2 * slots
         && sum(successes, end - SLOTS_PER_SECOND, end) < 0.9 * calm * SLOTS_PER_SECOND) {

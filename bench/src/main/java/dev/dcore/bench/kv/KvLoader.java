@@ -77,6 +77,10 @@ public final class KvLoader implements AutoCloseable {
         Long.parseLong(process.ask("killed " + killedAtNanos, FAILOVER_TIMEOUT)));
   }
 
+  void useDeadlines() throws TestbedFailed, InterruptedException {
+    var _ = process.ask("deadlines", TIMEOUT_MARGIN);
+  }
+
   Flood.Result flood(int capacity, int seconds) throws TestbedFailed, InterruptedException {
     return Flood.Result.parse(
         process.ask("flood " + capacity + " " + seconds, TIMEOUT_MARGIN.plusSeconds(2L * seconds)));

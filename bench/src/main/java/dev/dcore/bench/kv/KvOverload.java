@@ -42,6 +42,7 @@ final class KvOverload {
   private static KvMeasured measure(
       KvContender store, KvLoader loader, Extent extent, List<Row> rows)
       throws TestbedFailed, InterruptedException {
+    loader.useDeadlines();
     var _ = loader.write(IN_FLIGHT, extent.time(WARM_UP));
     List<String> command = new ArrayList<>(List.of("sh", "-c", THROTTLE, "throttle"));
     store.system().pids().forEach(pid -> command.add(pid.toString()));

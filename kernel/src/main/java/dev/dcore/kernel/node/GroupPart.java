@@ -765,7 +765,7 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
 
   private void onCompleted(ClientEffect.Completed done) {
     if (done.outcome() instanceof Outcome.Rejected it && it.code() == ErrorCode.OVERLOADED) {
-      shedCalls.add(now(), 1);
+      onShed(1);
     }
     steps.effect(done, "Outlet.deliver");
     loop.deliver(new Delivery.Completed(done.ticket(), explained(done.outcome())));
@@ -780,6 +780,10 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   /// Returns how many calls were refused as overload in the last minute.
   long shedCalls() {
     return shedCalls.at(now());
+  }
+
+  void onShed(int calls) {
+    shedCalls.add(now(), calls);
   }
 
   /// Replaces a timeout by its cause, if the node knows why it cannot reach the store.

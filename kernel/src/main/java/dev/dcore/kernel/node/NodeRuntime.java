@@ -322,6 +322,12 @@ public final class NodeRuntime implements Loop {
             to.accept(
                 new Pressure(
                     (double) lateNanos.at(nowNanos) / RecentSum.WINDOW_NANOS, group.shedCalls())));
+    host.answer(
+        Pressure.Shed.class,
+        (shed, to) -> {
+          group.onShed(shed.calls());
+          to.accept(true);
+        });
     host.answer(AskTransfers.class, (_, to) -> to.accept(group.transfers()));
     host.answer(
         AskOccupancy.class,

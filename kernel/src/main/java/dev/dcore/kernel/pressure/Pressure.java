@@ -8,4 +8,7 @@ import dev.dcore.kernel.service.Question;
 /// @param shedCalls the calls to the store that were refused because they would have been too late
 public record Pressure(double lateShare, long shedCalls) {
   public record Ask() implements Question<Pressure> {}
+
+  /// Adds calls that a port has refused.
+  public record Shed(int calls) implements Question<Boolean> {}
 }

@@ -114,6 +114,11 @@ public final class EtcdService implements AutoCloseable {
     return calls.write(new EtcdRequest.LeaseRevoke(id), EtcdResponse.Done.class);
   }
 
+  /// Counts calls that were refused as overload before they reached this service.
+  public void onShed(int count) {
+    calls.onShed(count);
+  }
+
   /// Renews a lease. If the lease does not exist, the response has a time to live of 0.
   public CompletableFuture<EtcdResponse.Lease> leaseKeepAlive(long id) {
     return Upkeep.prioritized(

@@ -1,0 +1,67 @@
+package dev.dcore.etcd;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/// Estimates how long a connection's calls have waited before the port reads them. gRPC sends a
+/// relative timeout, so a call that has expired in a socket buffer looks new. The acknowledgement
+/// of a ping waits in the same buffers, and every call ahead of it is about as old as the ping.
+///
+/// Shedding begins when a call has failed for its wait, and then keeps the wait at a quarter of the
+/// callers' time. Confined to the event loop.
+final class InputBacklog {
+  private static final int CALLS_PER_PING_MIN = 64;
+  private static final long PING_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
+  private static final long CALM_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final int PINGS_MAX = 1_024;
+
+  /// Some clients read only during a call, so the first pings after an idle time prove nothing.
+  private static final int PINGS_MIN = 3;
+
+  /// When the unacknowledged pings were sent.
+  private final Deque<Long> pings = new ArrayDeque<>();
+
+  private final Runnable sendPing;
+  private int callsSincePing;
+  private long pingedNanos;
+  private long shedsUntilNanos;
+
+  InputBacklog(long nowNanos, Runnable sendPing) {
+    this.sendPing = sendPing;
+    this.pingedNanos = nowNanos;
+    this.shedsUntilNanos = nowNanos;
+  }
+
+  /// Returns whether a call that has just been read is still worth serving.
+  boolean admits(long nowNanos, long timeoutNanos) {
+    if (++callsSincePing >= CALLS_PER_PING_MIN
+        && nowNanos - pingedNanos >= PING_INTERVAL_NANOS
+        && pings.size() < PINGS_MAX) {
+      callsSincePing = 0;
+      pingedNanos = nowNanos;
+      pings.add(nowNanos);
+      sendPing.run();
+    }
+    long limitNanos = nowNanos - shedsUntilNanos < 0 ? timeoutNanos / 4 : timeoutNanos;
+    boolean late = waitNanos(nowNanos) > limitNanos;
+    if (late) {
+      onMissed(nowNanos);
+    }
+    return !late;
+  }
+
+  /// How long the call that is read now has waited.
+  long waitNanos(long nowNanos) {
+    return pings.size() < PINGS_MIN ? 0 : nowNanos - pings.element();
+  }
+
+  /// Records that a call has failed because of its wait.
+  void onMissed(long nowNanos) {
+    shedsUntilNanos = nowNanos + CALM_NANOS;
+  }
+
+  void onPingAcknowledged() {
+    var _ = pings.poll();
+  }
+}

@@ -1,0 +1,52 @@
+package dev.dcore.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.junit.jupiter.api.Test;
+
+/// A port that needs a millisecond to serve a call, and a tenth of that to refuse one.
+class InputBacklogTest {
+  private static final long MILLISECOND = 1_000_000;
+  private static final long TIMEOUT = 2_000 * MILLISECOND;
+  private static final long ACK = -1;
+
+  /// The calls' times of departure, and the acknowledgements between them.
+  private final Deque<Long> socket = new ArrayDeque<>();
+
+  private final InputBacklog backlog = new InputBacklog(0, () -> socket.add(ACK));
+
+  @Test
+  void aBatchThatFitsItsDeadlineLosesNoCall() {
+    assertEquals(1_990, successes(1_990, 0));
+  }
+
+  @Test
+  void atTwiceTheCapacityMostOfTheWorkIsInTime() {
+    int successes = successes(120_000, MILLISECOND / 2);
+
+    assertTrue(successes > 0.8 * 60_000, successes + " calls have succeeded in a minute");
+  }
+
+  private int successes(int calls, long gap) {
+    int successes = 0;
+    long now = 0;
+    for (int sent = 0; sent < calls || !socket.isEmpty(); ) {
+      while (sent < calls && (sent * gap <= now || socket.isEmpty())) {
+        socket.add(sent++ * gap);
+      }
+      long departed = socket.remove();
+      if (departed == ACK) {
+        backlog.onPingAcknowledged();
+      } else if (backlog.admits(now, TIMEOUT)) {
+        now += MILLISECOND;
+        successes += now - departed <= TIMEOUT ? 1 : 0;
+      } else {
+        now += MILLISECOND / 10;
+      }
+    }
+    return successes;
+  }
+}
