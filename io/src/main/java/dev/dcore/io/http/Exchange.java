@@ -40,7 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Serves one HTTP request: validates it, calls the [RequestHandler], and writes the response to
-/// the [Connection]. Runs on a virtual thread, which blocks while the client is slow.
+/// the [Connection]. Runs on its own thread, which blocks while the client is slow.
 final class Exchange implements Runnable {
   static final HttpVersion VERSION = HttpVersion.HTTP_1_1;
 

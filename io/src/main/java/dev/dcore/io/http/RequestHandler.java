@@ -4,7 +4,7 @@ import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.errors.ErrorCode;
 import java.io.IOException;
 
-/// Handles the requests of an [HttpPort]. Each request has its own virtual thread, so a handler may
+/// Handles the requests of an [HttpPort]. Each request has its own thread, so a handler may
 /// block.
 @Internal
 public interface RequestHandler {

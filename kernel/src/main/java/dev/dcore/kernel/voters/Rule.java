@@ -72,7 +72,7 @@ public enum Rule {
               voter -> roster.isReplaceable(voter) || roster.isMissed(voter),
               (learner, voter) ->
                   (routine || roster.isUrgent())
-                      && (roster.isReplaceable(voter) || learner.resembles(voter))
+                      && (roster.isReplaceable(voter) || roster.standsIn(learner, voter))
                       && (roster.isSettled(learner) || voter.state() == State.ABSENT));
       case REMOVE -> removals(roster);
       case GROW -> routine && !roster.isRolling() ? promotions(roster) : Stream.empty();

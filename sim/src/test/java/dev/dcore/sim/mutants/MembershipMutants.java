@@ -73,7 +73,7 @@ final class MembershipMutants {
           new Mutant(
               "suspicion-is-too-short",
               SUSPICIONS,
-              "if (suspicion.waitedNanos(step.nowNanos(), stalled) >= min",
+              "if (suspicion.waitedNanos(step.nowNanos(), stalled) >= patienceNanos(step, slot, min)",
               "if (suspicion.waitedNanos(step.nowNanos(), stalled) >= min / 2 || members < 0",
               1),
           new Mutant(

@@ -102,7 +102,7 @@ class ProductMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "takes-a-refused-renewal-for-a-timeout",
               NODE + "store/RenewedLeases.java",
-              "onFailure(Failures.causeOf(e));",
+              "onFailure(Failures.causeOf(failure));",
               "",
               19));
 

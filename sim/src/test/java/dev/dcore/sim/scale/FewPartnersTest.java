@@ -58,7 +58,9 @@ class FewPartnersTest {
           cluster.start(MEMBERS, node -> node.expect(3));
           Thread.sleep(SETTLING);
           Census census = new Census(cluster.nodes);
-          long _ = cluster.leader().group().orElseThrow().backup(OutputStream.nullOutputStream());
+          // The second is for the protocol, not for handshakes.
+cluster.nodes.forEach(it -> cluster.simulation.network().cpu().lift(cluster.process(it).index()));
+long _ = cluster.leader().group().orElseThrow().backup(OutputStream.nullOutputStream());
           Thread.sleep(1_000);
           for (Node node : cluster.nodes) {
             for (var feature : MemberNode.of(node).features()) {

@@ -29,7 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
-/// Many whole nodes with certificates, in a simulation without random faults.
+/// Many whole nodes with certificates and one core each, in a simulation without random faults.
 final class LargeCluster {
   /// How long any change may take to reach every member.
   private static final Duration SPREAD_LIMIT = Duration.ofSeconds(60);
