@@ -2,6 +2,7 @@ package dev.dcore.checks.operator;
 
 import static java.util.Map.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.checks.operator.Judge.Failure;
 import dev.dcore.checks.released.Release;
@@ -48,6 +49,21 @@ class RandomOperatorIT {
                 + " add s4 server embedded b 2; check; stop s1; delete s1; check");
     try (Judge judge = new Judge(Stage.THIS_BUILD, List.of())) {
       assertEquals(Optional.empty(), judge.failure(plan, 1_547_464_786, false));
+    }
+  }
+
+  @Test
+  void anEmptyReplicaFollowsASecondTakeover() throws Exception {
+    try (Stage stage = new Stage(Stage.THIS_BUILD)) {
+      var kinds =
+          stage.rehearse(Planner.plan(52006).first(21), 52006, false).stream()
+              .map(Complaint::kind)
+              .toList();
+
+      assertTrue(
+          kinds.contains(Complaint.Kind.NEEDS_TAKE_OVER)
+              && !kinds.contains(Complaint.Kind.LEFT_OUT),
+          kinds::toString);
     }
   }
 

@@ -99,6 +99,9 @@ final class Succession {
   /// The later era that this replica is going to join, or null in stage CURRENT.
   private @Nullable StoreEra successor;
 
+  /// The group that this replica has taken over. Its learners without a state know no lineage.
+  private long takenOver = GroupOrigin.UNKNOWN;
+
   /// Creates a succession in stage CURRENT.
   ///
   /// @param configuredVoters the initial voters from the node's configuration. They are saved with
@@ -191,6 +194,7 @@ final class Succession {
       return new Refusal(ErrorCode.FAILED_PRECONDITION, failure.reason());
     }
     stage = Stage.BEGINNING;
+    takenOver = identity.group();
     disk.warn("this replica takes the store over from the voters that have left");
     owner.beginGroup(nowNanos, state.boundary(voters));
     return Refusal.NONE;
@@ -232,7 +236,7 @@ final class Succession {
         state.replicated().reader().era(),
         knowsEra ? driver.raft().configuration().voters() : List.of(),
         Lineage.formerVoters(view),
-        GroupOrigin.UNKNOWN,
+        takenOver,
         hasState);
   }
 

@@ -17,7 +17,7 @@ import java.util.List;
 /// @param formerVoters the voters listed in the restored backup; set only if the backup had no
 ///   lineage
 /// @param formerGroup the older group that the sender still belongs to, if it is relaying an era
-///   that it has not joined. Otherwise it is 0
+///   that it has not joined, or the group that it has taken over. Otherwise it is 0
 /// @param held whether the sender has this era's data
 public record StoreEra(
     long group,
