@@ -4,8 +4,7 @@ import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.errors.ErrorCode;
 import java.io.IOException;
 
-/// Handles the requests of an [HttpPort]. Each request has its own thread, so a handler may
-/// block.
+/// Handles the requests of an [HttpPort]. Each request has its own thread, so a handler may block.
 @Internal
 public interface RequestHandler {
   /// Handles a request, and returns the response.

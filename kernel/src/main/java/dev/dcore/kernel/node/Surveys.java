@@ -7,16 +7,21 @@ import dev.dcore.kernel.cluster.topology.PeerPaths;
 import dev.dcore.kernel.cluster.topology.PeerReport;
 import dev.dcore.kernel.cluster.topology.TopologyMessages;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.kernel.overload.Handshakes;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Runs *surveys*, and answers those of other nodes. A survey asks members which peers they can
@@ -39,7 +44,16 @@ final class Surveys {
   /// them.
   static final int SURVEYS_MAX = 4;
 
+  /// A query times out once no member has replied for this long. While others reply, it may only be
+  /// waiting behind their handshakes.
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /// The queries begin in groups, so that the first handshakes finish early.
+  private static final int PARALLEL_PER_TICK = 8;
+
+  private static final long TICK_NANOS = TIMEOUT_NANOS / 8;
+
+  private record Sent(Member member, long nanos) {}
 
   private static final class Survey {
     // The caller's id for the command, which is returned with the result.
@@ -47,7 +61,9 @@ final class Surveys {
     final PeerReport.Query query;
     final Deque<Member> waiting = new ArrayDeque<>();
     final List<Delivery.Surveyed.Reply> replies = new ArrayList<>();
-    int pending;
+    final Map<NodeId, Sent> pending = new LinkedHashMap<>();
+    int parallel;
+    long repliedNanos = Long.MIN_VALUE;
 
     Survey(Command.Survey command) {
       this.commandTicket = command.ticket();
@@ -58,12 +74,14 @@ final class Surveys {
   private final Host host;
   private final Swim swim;
   private final Loop loop;
+  private final Timers<Survey> ticks;
   private int inFlight;
 
   Surveys(Host host, Swim swim, Loop loop) {
     this.host = host;
     this.swim = swim;
     this.loop = loop;
+    this.ticks = host.timers(this::onTick);
     host.serve(SUBJECT, (_, body, answer) -> answer.accept(answer(body)));
   }
 
@@ -91,6 +109,18 @@ final class Surveys {
         survey.waiting.add(member);
       }
     }
+    onTick(survey);
+  }
+
+  private void onTick(Survey survey) {
+    ticks.set(survey, TICK_NANOS);
+    survey.parallel += PARALLEL_PER_TICK;
+    for (Sent sent : List.copyOf(survey.pending.values())) {
+      if (host.nowNanos() - Math.max(sent.nanos, survey.repliedNanos) >= TIMEOUT_NANOS) {
+        survey.pending.remove(sent.member.id());
+        recordReply(survey, sent.member, null, "no answer in time");
+      }
+    }
     queryMore(survey);
   }
 
@@ -105,9 +135,13 @@ final class Surveys {
   }
 
   private void onAnswered(Survey survey, Member member, Outcome outcome) {
-    survey.pending--;
+    if (survey.pending.remove(member.id()) == null) {
+      return;
+    }
+    survey.parallel++;
     switch (outcome) {
       case Outcome.Ok(byte[] body) -> {
+        survey.repliedNanos = host.nowNanos();
         try {
           recordReply(survey, member, TopologyMessages.REPORT.decode(body), "");
         } catch (MalformedFrame e) {
@@ -121,17 +155,19 @@ final class Surveys {
   }
 
   private void queryMore(Survey survey) {
-    while (survey.pending < PARALLEL_MAX && !survey.waiting.isEmpty()) {
+    while (survey.pending.size() < Math.min(survey.parallel, PARALLEL_MAX)
+        && !survey.waiting.isEmpty()) {
       Member next = survey.waiting.removeFirst();
-      survey.pending++;
+      survey.pending.put(next.id(), new Sent(next, host.nowNanos()));
       host.call(
           next.id(),
           SUBJECT,
           TopologyMessages.QUERY.encode(survey.query),
-          TIMEOUT_NANOS,
+          Handshakes.TIMEOUT.toNanos(),
           outcome -> onAnswered(survey, next, outcome));
     }
-    if (survey.pending == 0 && survey.waiting.isEmpty()) {
+    if (survey.pending.isEmpty() && survey.waiting.isEmpty()) {
+      ticks.cancel(survey);
       inFlight--;
       loop.deliver(new Delivery.Surveyed(survey.commandTicket, survey.replies, ""));
     }

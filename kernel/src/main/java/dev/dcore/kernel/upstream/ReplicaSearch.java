@@ -48,7 +48,7 @@ final class ReplicaSearch {
   private static final long TURN_NANOS = Duration.ofMillis(150).toNanos();
 
   /// In a smaller cluster, the members of a failed replica reconnect well within their leases.
-  private static final int STANDBY_MEMBERS_MIN = 64;
+  private static final int STANDBY_MEMBERS_MIN = 32;
 
   private static final Refusal OLD_STORE_RUNS =
       new Refusal(

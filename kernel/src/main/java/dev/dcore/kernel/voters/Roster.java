@@ -113,14 +113,14 @@ public final class Roster {
         && !marked
         && !isFounder(voter)
         && isMajority(this::isFounder)
-        
         && 2 * (voters.stream().filter(Replica::runs).count() - 1) <= voters.size();
   }
 
-  /// Whether a learner may take a missed voter's vote. If most founders have left, the cluster may be
-  /// stopping for the night, and only a member that has joined since suggests otherwise.
+  /// Whether a learner may take a missed voter's vote. If most founders have left, the cluster may
+  /// be stopping for the night, and only a member that has joined since suggests otherwise.
   boolean standsIn(Replica learner, Replica voter) {
-    List<Replica> left = voters.stream().filter(it -> isFounder(it) && it.state() == State.LEFT).toList();
+    List<Replica> left =
+        voters.stream().filter(it -> isFounder(it) && it.state() == State.LEFT).toList();
     return learner.resembles(voter)
         && (2 * left.size() < founderCount || left.stream().anyMatch(it -> follows(learner, it)));
   }

@@ -10,8 +10,9 @@ import java.util.function.Supplier;
 /// If a thousand started at once, they would time out while they wait for each other, and their
 /// replies would exceed the limit on inbound handshakes. Not thread-safe.
 public final class FanOut {
-  /// The handshakes for this many requests take about a second, which is half of the usual timeout.
-  static final int IN_FLIGHT_MAX = 64;
+  /// In a young JVM, the paced handshakes for this many requests take about a second, which is half
+  /// of the usual timeout.
+  static final int IN_FLIGHT_MAX = 16;
 
   private final Executor executor;
 

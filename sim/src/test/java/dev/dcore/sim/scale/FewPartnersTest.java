@@ -59,8 +59,9 @@ class FewPartnersTest {
           Thread.sleep(SETTLING);
           Census census = new Census(cluster.nodes);
           // The second is for the protocol, not for handshakes.
-cluster.nodes.forEach(it -> cluster.simulation.network().cpu().lift(cluster.process(it).index()));
-long _ = cluster.leader().group().orElseThrow().backup(OutputStream.nullOutputStream());
+          cluster.nodes.forEach(
+              it -> cluster.simulation.network().cpu().lift(cluster.process(it).index()));
+          long _ = cluster.leader().group().orElseThrow().backup(OutputStream.nullOutputStream());
           Thread.sleep(1_000);
           for (Node node : cluster.nodes) {
             for (var feature : MemberNode.of(node).features()) {
