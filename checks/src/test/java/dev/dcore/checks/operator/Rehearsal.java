@@ -1,5 +1,6 @@
 package dev.dcore.checks.operator;
 
+import java.util.Collections;
 import dev.dcore.checks.operator.Complaint.Kind;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
@@ -287,6 +288,10 @@ final class Rehearsal {
     replaced.removeAll(names(inventory.servers()));
     for (String name : replaced) {
       var _ = retry(deadline(FAILOVER_MAX), () -> await(survivor.writeOff(name)));
+    }
+    // The manual says to keep their disks until the leader has moved the votes.
+    for (int second = 0; second < 10 && !Collections.disjoint(voters(), replaced); second++) {
+      pass(Duration.ofSeconds(1));
     }
   }
 

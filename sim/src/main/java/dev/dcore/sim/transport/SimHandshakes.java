@@ -19,7 +19,10 @@ final class SimHandshakes {
 
   private static final long PAUSE_NANOS_MAX = Duration.ofMillis(20).toNanos();
 
-  private record Step(int number, int machine, int peer, BooleanSupplier wanted, Runnable done) {}
+  /// With more inbound handshakes waiting, the newest begins first.
+private static final int IN_ORDER_MAX = 64;
+
+private record Step(int number, int machine, int peer, BooleanSupplier wanted, Runnable done) {}
 
   private static final class Waiting {
     final Deque<Step> inbound = new ArrayDeque<>();
@@ -67,7 +70,8 @@ final class SimHandshakes {
     waiting.begun.removeIf(it -> !it.wanted.getAsBoolean());
     waiting.tookInbound =
         waiting.begun.isEmpty() || (!waiting.tookInbound && !waiting.inbound.isEmpty());
-    Step step = (waiting.tookInbound ? waiting.inbound : waiting.begun).poll();
+    Deque<Step> steps = waiting.tookInbound ? waiting.inbound : waiting.begun;
+Step step = waiting.tookInbound && steps.size() > IN_ORDER_MAX ? steps.pollLast() : steps.poll();
     if (step == null) {
       busy.remove(machine);
       return;

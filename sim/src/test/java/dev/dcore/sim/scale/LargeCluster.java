@@ -34,6 +34,9 @@ final class LargeCluster {
   /// How long any change may take to reach every member.
   private static final Duration SPREAD_LIMIT = Duration.ofSeconds(60);
 
+  /// What the only seed needs for each member: up to four handshakes, and the pauses between them.
+  private static final Duration HANDSHAKES = Duration.ofMillis(120);
+
   private static final int INSTANCES_PER_SERVICE = 24;
 
   @FunctionalInterface
@@ -133,8 +136,7 @@ final class LargeCluster {
   void awaitOnEach(String failure, Call<Node, Boolean> condition) throws Exception {
     Queue<Node> waiting = new ArrayDeque<>(nodes);
     Simulated.await(
-        failure,
-        SPREAD_LIMIT,
+        failure, SPREAD_LIMIT.plus(HANDSHAKES.multipliedBy(nodes.size())),
         () -> {
           while (!waiting.isEmpty() && condition.on(waiting.element())) {
             waiting.remove();
