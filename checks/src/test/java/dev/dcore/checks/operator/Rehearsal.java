@@ -1,6 +1,5 @@
 package dev.dcore.checks.operator;
 
-import java.util.Collections;
 import dev.dcore.checks.operator.Complaint.Kind;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
@@ -17,6 +16,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

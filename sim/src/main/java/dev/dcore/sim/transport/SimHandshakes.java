@@ -20,9 +20,9 @@ final class SimHandshakes {
   private static final long PAUSE_NANOS_MAX = Duration.ofMillis(20).toNanos();
 
   /// With more inbound handshakes waiting, the newest begins first.
-private static final int IN_ORDER_MAX = 64;
+  private static final int IN_ORDER_MAX = 64;
 
-private record Step(int number, int machine, int peer, BooleanSupplier wanted, Runnable done) {}
+  private record Step(int number, int machine, int peer, BooleanSupplier wanted, Runnable done) {}
 
   private static final class Waiting {
     final Deque<Step> inbound = new ArrayDeque<>();
@@ -71,7 +71,8 @@ private record Step(int number, int machine, int peer, BooleanSupplier wanted, R
     waiting.tookInbound =
         waiting.begun.isEmpty() || (!waiting.tookInbound && !waiting.inbound.isEmpty());
     Deque<Step> steps = waiting.tookInbound ? waiting.inbound : waiting.begun;
-Step step = waiting.tookInbound && steps.size() > IN_ORDER_MAX ? steps.pollLast() : steps.poll();
+    Step step =
+        waiting.tookInbound && steps.size() > IN_ORDER_MAX ? steps.pollLast() : steps.poll();
     if (step == null) {
       busy.remove(machine);
       return;

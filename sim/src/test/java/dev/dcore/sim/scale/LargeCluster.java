@@ -57,6 +57,9 @@ final class LargeCluster {
   final Simulation simulation = World.current().simulation();
   private int created;
 
+  /// When the seed has had time for all who have started.
+  private long joinedNanos;
+
   private LargeCluster() throws IOException {
     Credentials.makeAuthority(authority, "dcore");
   }
@@ -96,6 +99,7 @@ final class LargeCluster {
       if (!simulation.network().cpu().isLimited(index)) {
         simulation.network().cpu().limit(List.of(index), 1);
       }
+      joinedNanos = Math.max(joinedNanos, Simulated.nanos()) + HANDSHAKES.toNanos();
       nodes.add(builder.start());
     }
   }
@@ -136,7 +140,8 @@ final class LargeCluster {
   void awaitOnEach(String failure, Call<Node, Boolean> condition) throws Exception {
     Queue<Node> waiting = new ArrayDeque<>(nodes);
     Simulated.await(
-        failure, SPREAD_LIMIT.plus(HANDSHAKES.multipliedBy(nodes.size())),
+        failure,
+        SPREAD_LIMIT.plusNanos(Math.max(0, joinedNanos - Simulated.nanos())),
         () -> {
           while (!waiting.isEmpty() && condition.on(waiting.element())) {
             waiting.remove();

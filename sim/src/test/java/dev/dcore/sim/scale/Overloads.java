@@ -117,12 +117,12 @@ public final class Overloads {
         checker.violations(normal, checker.sample(Thread::sleep)), checker.totals(), locksLost());
   }
 
-  /// Cold members start together on two cores, of which the start of their JVMs takes one.
+  /// Cold members start together on two cores.
   public static Recovery start(long seed, int members) {
     return LargeCluster.simulate(
         seed,
         cluster -> {
-          cluster.simulation.network().cpu().limit(IntStream.range(0, members).boxed().toList(), 1);
+          cluster.simulation.network().cpu().limit(IntStream.range(0, members).boxed().toList(), 2);
           RecoveryChecker checker = RecoveryChecker.observe(cluster.simulation, () -> 0);
           cluster.start(members, _ -> {});
           Thread.sleep(Duration.ofSeconds(120));

@@ -7,6 +7,7 @@ import dev.dcore.node.Dcore;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.Setting;
+import dev.dcore.node.monitoring.Health;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.scale.Census.Cost;
 import java.time.Duration;
@@ -95,6 +96,7 @@ class ThousandNodesTest {
       others.addAll(cluster.nodes.subList(REPLICAS, members));
       cluster.awaitMembers();
       cluster.awaitCertificates();
+      cluster.awaitOnEach("a member is not ready", node -> Health.ready(node).ok());
     }
 
     private void followSetting() throws Exception {
