@@ -79,7 +79,7 @@ final class Polling {
   }
 
   /// @param expected the number of nodes that this node waits for, or 0 if it never proposes
-  void onQueried(Census census, NodeId self, int expected) {
+  void onQueried(List<NodeId> asked, Census census, NodeId self, int expected) {
     if (rounds == 0) {
       return; // The cluster has been small so far.
     }
@@ -91,6 +91,11 @@ final class Polling {
             .filter(id -> expected == 0 || id.compareTo(self) < 0)
             .min(Comparator.naturalOrder())
             .orElse(null);
-    width = guide == null ? Math.min(GROWTH * width, host.members().size()) : 1;
+    if (guide != null) {
+      width = 1;
+    } else if (census.answered().containsAll(asked)) {
+      // A silent member is probably busy with handshakes, and asking others would cause more.
+      width = Math.min(GROWTH * width, host.members().size());
+    }
   }
 }

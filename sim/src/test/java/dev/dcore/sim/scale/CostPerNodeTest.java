@@ -37,7 +37,11 @@ class CostPerNodeTest {
 
     System.out.println(MEMBERS + " replicas: " + costs);
     assertAtMost(20, costs.start.connections(), "connections per node for a mass start");
-    assertAtMost(5, costs.readingLeader.messages() / READS, "messages of the leader per read");
+    // Heartbeats continue while the reads take their time.
+    double ofReads =
+        1 - costs.idleLeader.messagesPerSecond() / costs.readingLeader.messagesPerSecond();
+    assertAtMost(
+        4, ofReads * costs.readingLeader.messages() / READS, "messages of the leader per read");
   }
 
   private static StoreCosts startAndRead(LargeCluster cluster) throws Exception {
