@@ -18,6 +18,9 @@ final class Suspicions {
   /// Such a member gets this many times the minimum timeout.
   private static final int SLOW_FACTOR = 4;
 
+  /// With this many slow members, the cause is a common one, and all count as slow.
+  private static final int MANY_SLOW = 5;
+
   /// A refutation passes through about this many event loops, each perhaps as late as this node's.
   private static final int LAGS_PER_REFUTATION = 4;
 
@@ -78,19 +81,23 @@ final class Suspicions {
   /// Records that a member was suspected or declared dead, but is alive.
   void onRefuted(Step step, int slot) {
     slowUntilNanos.putLast(slot, step.nowNanos() + SLOW_PERIODS * config.probe().periodNanos());
-    while (slowUntilNanos.firstEntry().getValue() < step.nowNanos()) {
+    forgetRecovered(step);
+  }
+
+  private void forgetRecovered(Step step) {
+    while (!slowUntilNanos.isEmpty() && slowUntilNanos.firstEntry().getValue() <= step.nowNanos()) {
       slowUntilNanos.pollFirstEntry();
     }
   }
 
   /// Returns the minimum timeout, which is longer if this node or the suspect has been slow lately.
   private long patienceNanos(Step step, int slot, long minNanos) {
+    forgetRecovered(step);
     boolean wasSlow =
         config.suspicion().skeptical()
-            && step.nowNanos() < slowUntilNanos.getOrDefault(slot, Long.MIN_VALUE);
+            && (slowUntilNanos.containsKey(slot) || slowUntilNanos.size() >= MANY_SLOW);
     // Once another member has refuted too, the shortage is not this node's alone.
-    boolean anyWasSlow =
-        !slowUntilNanos.isEmpty() && step.nowNanos() < slowUntilNanos.lastEntry().getValue();
+    boolean anyWasSlow = !slowUntilNanos.isEmpty();
     return (wasSlow ? SLOW_FACTOR : 1) * minNanos
         + (anyWasSlow ? SLOW_FACTOR : 1) * pauses.lagNanos(step.nowNanos()) * LAGS_PER_REFUTATION;
   }
