@@ -2,6 +2,7 @@ package dev.dcore.node;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.queue.QueueAnswer;
+import dev.dcore.node.base.CallFuture;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +46,7 @@ public abstract class JobQueue<T> {
   ///
   /// @return the job's number, or the original job's number if the ID is a duplicate
   public CompletableFuture<Long> put(T job, JobOptions options) {
-    return add(job, options).thenApply(QueueAnswer.Added::number);
+    return CallFuture.handedOut(add(job, options).thenApply(QueueAnswer.Added::number));
   }
 
   /// Adds a job as part of a transaction, atomically with its other writes.

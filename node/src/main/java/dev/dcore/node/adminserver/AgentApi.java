@@ -14,6 +14,7 @@ final class AgentApi {
       Endpoint.get(ProofApi.PATH, "Proves that this agent owns a given data directory.")
           .takes(Challenge.class)
           .returns(Proof.class)
+          .renews() // A renewal on a new connection begins with it.
           .open();
 
   record Challenge(@Param("A random string.") String challenge) {}

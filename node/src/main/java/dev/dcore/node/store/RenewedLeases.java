@@ -104,8 +104,8 @@ public final class RenewedLeases {
     /// Priority would let the revocation overtake the holder's own writes.
     private CompletableFuture<Boolean> retryIfShed(Throwable failure) {
       return ErrorCode.of(failure) == ErrorCode.OVERLOADED && expiryNanos - scheduler.nanoTime() > 0
-          ? CompletableFuture.supplyAsync(this::revoke, scheduler.after(RETRY_PAUSE))
-              .thenCompose(retry -> retry.thenApply(_ -> true))
+          ? CompletableFuture.completedFuture(true)
+              .thenComposeAsync(_ -> revoke().thenApply(_ -> true), scheduler.after(RETRY_PAUSE))
           : CompletableFuture.failedFuture(failure);
     }
 

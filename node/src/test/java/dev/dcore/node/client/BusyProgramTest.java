@@ -65,10 +65,13 @@ class BusyProgramTest {
               .dataDirectory(agents.resolveSibling("member"))
               .seeds(arguments[1])
               .withoutReplica()
+              .admin()
               .start()
               .awaitUp(PATIENCE);
       Grant membersLock = hold(member, "member");
       Grant clientsLock = hold(DcoreClient.connect(agents), "client");
+      // This client also depends on the busy process to answer it.
+      Grant servedLock = hold(DcoreClient.connect(member.dataDirectory()), "served");
       long endNanos = System.nanoTime() + Duration.ofSeconds(12).toNanos();
       Thread.startVirtualThread(
               () -> {
@@ -80,7 +83,7 @@ class BusyProgramTest {
       System.out.printf(
           "kept %b %b %b %b%n",
           membersLock.held(),
-          clientsLock.held(),
+          clientsLock.held() && servedLock.held(),
           member.keyValues().get("member").isPresent(),
           member.keyValues().get("client").isPresent());
       Runtime.getRuntime().halt(0);

@@ -40,7 +40,7 @@ class BusyWorkerTest implements JobPort, Worker.Runner<RuntimeException> {
   private int threads;
 
   @Test
-  void shortJobsShareOneThreadForTheirLeases() throws Exception {
+  void shortJobsShareOneTimerForTheirLeases() throws Exception {
     var _ = run();
 
     assertEquals(1, threads);
@@ -92,7 +92,7 @@ class BusyWorkerTest implements JobPort, Worker.Runner<RuntimeException> {
             getClass().getClassLoader(),
             new Class<?>[] {Scheduler.class},
             (_, method, arguments) -> {
-              if (method.getName().equals("start")) {
+              if (List.of("start", "upkeep").contains(method.getName())) {
                 threads++;
               }
               return method.invoke(Scheduler.SYSTEM, arguments);

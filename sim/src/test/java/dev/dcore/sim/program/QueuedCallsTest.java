@@ -47,10 +47,13 @@ final class QueuedCallsTest {
 
           keys.put(LEFT, KEY).cancel(false);
           keys.put(LEFT, KEY).completeExceptionally(new TimeoutException());
+          var queue = dcore.queue("team/jobs", String.class);
+          queue.put("left").cancel(false);
           var last = keys.put(KEY, LEFT);
           last.thenApply(it -> it).cancel(false); // Its source is still awaited.
 
           var _ = last.get();
+          assertEquals(List.of(), queue.take(1, Duration.ofSeconds(5), Duration.ZERO).get());
           assertTrue(keys.get(LEFT).get().isEmpty());
         });
   }
