@@ -80,7 +80,7 @@ public final class Overloads {
     return new Goodput(
         capacity,
         worst / 5.0 / capacity,
-        indeterminate / (40 * multiple * capacity),
+        indeterminate / (40L * multiple * capacity),
         callers.failures(),
         locksLost());
   }
@@ -125,7 +125,7 @@ public final class Overloads {
           cluster.simulation.network().cpu().limit(IntStream.range(0, members).boxed().toList(), 2);
           RecoveryChecker checker = RecoveryChecker.observe(cluster.simulation, () -> 0);
           cluster.start(members, _ -> {});
-          Thread.sleep(Duration.ofSeconds(120));
+          Thread.sleep(Duration.ofMinutes(2));
           RecoveryChecker.Counts settled = checker.sample(Thread::sleep);
           RecoveryChecker.Counts totals = checker.totals();
           List<String> violations = checker.violations(settled, settled);
