@@ -95,10 +95,6 @@ final class Inventory {
     return marked;
   }
 
-  int founders() {
-    return founders;
-  }
-
   boolean needsMarks() {
     return marked || needsMarks;
   }

@@ -340,7 +340,7 @@ final class Rehearsal {
     List<String> servers = names(inventory.servers());
     List<String> voters = voters();
     // Without marks, only the founders keep their votes when they stop.
-    long kept = inventory.isMarked() ? servers.size() : inventory.founders();
+    long kept = inventory.isMarked() ? servers.size() : plan.layout().expect();
     boolean outvoted =
         2 * voters.stream().filter(servers::contains).limit(kept).count() < voters.size();
     List<String> others =
