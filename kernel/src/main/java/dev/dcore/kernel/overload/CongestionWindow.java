@@ -20,12 +20,19 @@ public final class CongestionWindow {
   /// A window that has been unused for this long says nothing about the server.
   private static final long IDLE_NANOS = Duration.ofSeconds(5).toNanos();
 
+  private final int sizeMax;
   private double size = INITIAL;
   private long usedNanos;
 
   /// The shortest round trip since the window was last idle. A long distance or a slow disk is no
   /// congestion.
   private long baseNanos = Long.MAX_VALUE;
+
+  /// @param sizeMax the most calls that the client ever has in flight. Halving a larger window
+  ///     would hold back none of them
+  public CongestionWindow(int sizeMax) {
+    this.sizeMax = sizeMax;
+  }
 
   public boolean hasRoom(int inFlight) {
     return inFlight < size;
@@ -50,7 +57,7 @@ public final class CongestionWindow {
     if (delayNanos > LONG_NANOS) {
       size = Math.max(MIN, size - 0.5);
     } else if (delayNanos < SHORT_NANOS && usedNanos >= sentNanos) {
-      size++;
+      size = Math.min(sizeMax, size + 1);
     }
   }
 

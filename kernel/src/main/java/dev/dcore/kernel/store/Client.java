@@ -112,7 +112,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   private final TreeSet<ClientOperation> byDeadline = new TreeSet<>(BY_DEADLINE);
 
   private final Map<Long, ClientOperation> byTicket = new LinkedHashMap<>();
-  private final CongestionWindow congestion = new CongestionWindow();
+  private final CongestionWindow congestion = new CongestionWindow(WINDOW_MAX);
   private final ClientBacklog commandBacklog = new ClientBacklog();
   private final ClientBacklog queryBacklog = new ClientBacklog();
 
