@@ -15,7 +15,7 @@ final class Flood {
 
   /// @param perSecond the successes in the second half of the overload, when the queues have filled
   /// @param recoverySeconds the time from the end of the overload to the end of the first second in
-  ///   which 90 % of the writes succeed
+  ///   which 90 % of the writes succeed, or infinity if there was no such second
   record Result(double perSecond, double recoverySeconds) {
     String line() {
       return perSecond + " " + recoverySeconds;
@@ -56,13 +56,13 @@ final class Flood {
     Thread.sleep(TIMEOUT);
 
     int end = slots + SLOTS_PER_SECOND;
-    while (end < 2 * slots
+    while (end <= 2 * slots
         && sum(successes, end - SLOTS_PER_SECOND, end) < 0.9 * calm * SLOTS_PER_SECOND) {
       end++;
     }
     return new Result(
         2.0 * sum(successes, slots / 2, slots) / seconds,
-        (double) (end - slots) / SLOTS_PER_SECOND);
+        end > 2 * slots ? Double.POSITIVE_INFINITY : (double) (end - slots) / SLOTS_PER_SECOND);
   }
 
   private static int sum(AtomicIntegerArray counts, int from, int to) {

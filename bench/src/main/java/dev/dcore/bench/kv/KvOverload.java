@@ -59,7 +59,11 @@ final class KvOverload {
               "successes",
               "%",
               Samples.of(100 * flood.perSecond() / Math.max(1, capacity.perSecond()))));
-      rows.add(row(store, "recovery", "s", Samples.of(flood.recoverySeconds())));
+      Samples recovery =
+          Double.isFinite(flood.recoverySeconds())
+              ? Samples.of(flood.recoverySeconds())
+              : Samples.NONE.withErrors("it did not recover within " + seconds + " s");
+      rows.add(row(store, "recovery", "s", recovery));
       return capacity;
     }
   }
