@@ -14,7 +14,8 @@ import java.util.List;
 /// The final phase of a [ProductRun] that is short of CPU. One replica stalls while impatient
 /// callers write through another.
 final class StallUnderLoad {
-  /// About 60 % of what three nodes with a quarter of a core complete.
+  /// About a third of what three nodes with a quarter of a core complete, since the scenario may
+  /// have more replicas and other work.
   private static final int WRITES_PER_SECOND = 600;
 
   private static final byte[] KEY = "stall".getBytes(UTF_8);

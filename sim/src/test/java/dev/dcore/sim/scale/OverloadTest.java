@@ -44,7 +44,10 @@ class OverloadTest {
 
   @Seeds(1)
   void starvedMembersStartTogether(long seed) {
-    assertRecovers(Overloads.start(seed, 48));
+    Overloads.Recovery start = Overloads.start(seed, 48);
+
+    assertRecovers(start);
+    assertTrue(start.counts().connections() <= 25 * 48, start::toString);
   }
 
   private static void assertGoodput(Overloads.Goodput seen) {

@@ -117,8 +117,18 @@ public final class Overloads {
         checker.violations(normal, checker.sample(Thread::sleep)), checker.totals(), locksLost());
   }
 
-  /// Cold members start together on two cores.
+  /// Cold members start together on two cores. They must become as quiet as members that had a
+  /// core each.
   public static Recovery start(long seed, int members) {
+    RecoveryChecker.Counts normal =
+        LargeCluster.simulate(
+            seed,
+            cluster -> {
+              cluster.start(members, _ -> {});
+              cluster.awaitMembers();
+              Thread.sleep(Duration.ofSeconds(30));
+              return RecoveryChecker.observe(cluster.simulation, () -> 0).sample(Thread::sleep);
+            });
     return LargeCluster.simulate(
         seed,
         cluster -> {
@@ -128,7 +138,7 @@ public final class Overloads {
           Thread.sleep(Duration.ofMinutes(2));
           RecoveryChecker.Counts settled = checker.sample(Thread::sleep);
           RecoveryChecker.Counts totals = checker.totals();
-          List<String> violations = checker.violations(settled, settled);
+          List<String> violations = checker.violations(normal, settled);
           if (violations.isEmpty()) {
             cluster.awaitMembers();
           }
