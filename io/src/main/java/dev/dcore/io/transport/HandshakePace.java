@@ -1,6 +1,7 @@
 package dev.dcore.io.transport;
 
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.kernel.overload.Handshakes;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -33,14 +34,6 @@ import org.jspecify.annotations.Nullable;
 /// the oldest by the time of its first step, and would be evicted before its second. Clients'
 /// handshakes also count as a flood once one has waited long, since its client is about to give up.
 public final class HandshakePace {
-  /// The maximum pause after a step. A step normally takes a few milliseconds, but class loading or
-  /// CPU contention can make it much longer. The loop does not need an equally long pause to catch
-  /// up after such a step.
-  static final long PAUSE_NANOS_MAX = Duration.ofMillis(20).toNanos();
-
-  /// More waiting handshakes than this count as a flood.
-  private static final int IN_ORDER_MAX = NettyTransport.HANDSHAKES_MAX / 4;
-
   /// A client's handshake that has waited this long shows a flood. Few clients wait ten times as
   /// long.
   private static final long CLIENT_WAIT_NANOS_MAX = Duration.ofMillis(500).toNanos();
@@ -52,7 +45,7 @@ public final class HandshakePace {
   private final BiConsumer<Duration, Runnable> timer;
   private final SequencedSet<Gate> notStarted = new LinkedHashSet<>();
   private final SequencedSet<Gate> inProgress = new LinkedHashSet<>();
-  private long pauseNanosMax = PAUSE_NANOS_MAX;
+  private long pauseNanosMax = Handshakes.PAUSE_NANOS_MAX;
   private long waitNanosMax = Long.MAX_VALUE;
   private boolean pausing;
   private boolean lastStepStartedHandshake;
@@ -114,7 +107,7 @@ public final class HandshakePace {
 
   private Gate nextToStart() {
     boolean flood =
-        notStarted.size() > IN_ORDER_MAX
+        notStarted.size() > Handshakes.IN_ORDER_MAX
             || nanos.getAsLong() - notStarted.getFirst().queuedNanos > waitNanosMax;
     return flood ? notStarted.removeLast() : notStarted.removeFirst();
   }

@@ -57,9 +57,8 @@ public final class NettyTransport implements NodeTransport {
   static final Duration HANDSHAKE_TIMEOUT = Handshakes.TIMEOUT;
 
   /// A stream that has written nothing for this long is closed: silently if it was idle, and with
-  /// an error if it had data to send. The membership protocol's periodic messages are more frequent
-  /// than this, so they reuse open streams.
-  static final Duration OUTBOUND_IDLE = Duration.ofSeconds(60);
+  /// an error if it had data to send.
+  static final Duration OUTBOUND_IDLE = Handshakes.IDLE;
 
   /// An inbound stream is closed after this much silence. A live peer would have closed the stream
   /// after [#OUTBOUND_IDLE], so the peer must be gone.

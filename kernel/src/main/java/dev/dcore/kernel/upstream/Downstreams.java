@@ -207,9 +207,12 @@ public final class Downstreams {
     if (links.size() >= CROWD && host.nowNanos() >= keepAliveNanos) {
       keepAliveNanos = host.nowNanos() + KEEP_ALIVE_NANOS;
       NodeId self = host.members().getFirst().id();
-
-      for (NodeId voter : status.voters().all()) {
-        if (!voter.equals(self) && status.voters().all().contains(self)) {
+      var voters = status.voters().all();
+      if (!voters.contains(self)) {
+        return;
+      }
+      for (NodeId voter : voters) {
+        if (!voter.equals(self)) {
           host.call(voter, KEEP_ALIVE, new byte[0], KEEP_ALIVE_NANOS, _ -> {});
         }
       }

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.upstream;
 
+import dev.dcore.kernel.overload.Handshakes;
 import dev.dcore.kernel.restore.StoreEra;
 import dev.dcore.kernel.store.ClientMessage;
 import dev.dcore.kernel.store.ClientMessages;
@@ -21,7 +22,7 @@ final class LinkMessages {
   static final long HEARTBEAT_NANOS = Duration.ofSeconds(2).toNanos();
 
   /// Half the time after which an idle stream is closed.
-  static final long KEEP_ALIVE_NANOS = Duration.ofSeconds(30).toNanos();
+  static final long KEEP_ALIVE_NANOS = Handshakes.IDLE.toNanos() / 2;
 
   /// The size of a full batch, which even a slow network carries within the timeout.
   static final int BATCH_BYTES_MAX = 256 << 10;

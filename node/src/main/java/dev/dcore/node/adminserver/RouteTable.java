@@ -319,11 +319,13 @@ public final class RouteTable extends Routes {
   @Override
   public boolean isUpkeep(String target) {
     int query = target.indexOf('?');
-    return byPath
-        .getOrDefault(query < 0 ? target : target.substring(0, query), Map.of())
-        .values()
-        .stream()
-        .anyMatch(route -> route.isUpkeep.test(target));
+    String path = query < 0 ? target : target.substring(0, query);
+    for (Entry route : byPath.getOrDefault(path, Map.of()).values()) {
+      if (route.isUpkeep.test(target)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// Returns the path under which the matching route is registered, or an empty string if no route

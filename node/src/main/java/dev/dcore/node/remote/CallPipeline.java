@@ -223,12 +223,10 @@ final class CallPipeline implements AutoCloseable {
       return new GroupFailed(ErrorCode.OVERLOADED, Admission.REFUSAL);
     }
     int bytes = pending.call.body().length;
-    if (bytes >= QueuedBytes.COUNTED_BYTES_MIN) {
-      if (!queuedBytes.tryAdd(bytes)) {
-        return queuedBytes.refusal();
-      }
-      var _ = pending.future.whenComplete((_, _) -> queuedBytes.release(bytes));
+    if (!queuedBytes.tryAdd(bytes)) {
+      return queuedBytes.refusal();
     }
+    queuedBytes.releaseAfter(pending.future, bytes);
     return null;
   }
 

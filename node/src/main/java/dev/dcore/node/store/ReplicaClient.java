@@ -293,14 +293,14 @@ public final class ReplicaClient {
       LongFunction<Command> command,
       Reader<Delivery, T> reader,
       UnaryOperator<Throwable> mapFailure) {
-    if (bytes < QueuedBytes.COUNTED_BYTES_MIN || Upkeep.hasPriority()) {
+    if (Upkeep.hasPriority()) {
       return send(command, reader, mapFailure);
     }
     if (!queued.tryAdd(bytes)) {
       return CompletableFuture.failedFuture(mapFailure.apply(queued.refusal()));
     }
     CompletableFuture<T> answer = send(command, reader, mapFailure);
-    var _ = answer.whenComplete((_, _) -> queued.release(bytes));
+    queued.releaseAfter(answer, bytes);
     return answer;
   }
 

@@ -1,8 +1,8 @@
 package dev.dcore.sim.transport;
 
+import dev.dcore.kernel.overload.Handshakes;
 import dev.dcore.sim.costs.CpuLimits;
 import dev.dcore.sim.time.EventQueue;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -16,11 +16,6 @@ final class SimHandshakes {
   /// The fraction of its end's price that each step costs. The caller takes the first and the
   /// third.
   private static final double[] STEPS = {0.2, 0.6, 0.8, 0.4};
-
-  private static final long PAUSE_NANOS_MAX = Duration.ofMillis(20).toNanos();
-
-  /// With more inbound handshakes waiting, the newest begins first.
-  private static final int IN_ORDER_MAX = 64;
 
   private record Step(int number, int machine, int peer, BooleanSupplier wanted, Runnable done) {}
 
@@ -71,13 +66,14 @@ final class SimHandshakes {
     waiting.tookInbound =
         waiting.begun.isEmpty() || (!waiting.tookInbound && !waiting.inbound.isEmpty());
     Deque<Step> steps = waiting.tookInbound ? waiting.inbound : waiting.begun;
-    Step step =
-        waiting.tookInbound && steps.size() > IN_ORDER_MAX ? steps.pollLast() : steps.poll();
+    boolean flood = waiting.tookInbound && steps.size() > Handshakes.IN_ORDER_MAX;
+    Step step = flood ? steps.pollLast() : steps.poll();
     if (step == null) {
       busy.remove(machine);
       return;
     }
-    long pauseNanos = Math.min(cpu.chargeHandshake(machine, STEPS[step.number]), PAUSE_NANOS_MAX);
+    long pauseNanos =
+        Math.min(cpu.chargeHandshake(machine, STEPS[step.number]), Handshakes.PAUSE_NANOS_MAX);
     queue.in(cpu.backlogNanos(machine), () -> onTaken(step));
     queue.in(cpu.backlogNanos(machine) + pauseNanos, () -> takeNext(machine, waiting));
   }

@@ -20,10 +20,6 @@ final class SimStream {
   /// The initial retransmission timeout (RFC 6298, section 5), at Linux's minimum.
   private static final long RETRANSMIT_NANOS = Duration.ofMillis(200).toNanos();
 
-  /// A real stream closes when it has been idle this long. That matters only if a handshake has a
-  /// price.
-  private static final long IDLE_NANOS = Duration.ofSeconds(60).toNanos();
-
   private record Queued(long ticket, byte[] frame) {}
 
   private record InFlight(byte[] frame, long sentNanos, long arrivesNanos) {}
@@ -93,7 +89,8 @@ final class SimStream {
 
   void send(long ticket, byte[] frame) {
     Endpoint peer = receiver;
-    if (queue.nowNanos() - usedNanos > IDLE_NANOS
+    // A real stream closes when it is idle. That matters only if a handshake has a price.
+    if (queue.nowNanos() - usedNanos > Handshakes.IDLE.toNanos()
         && state == State.OPEN
         && inFlight.isEmpty()
         && peer != null
