@@ -22,8 +22,10 @@
     <module>io</module>
     <module>node</module>
     <module>client</module>
-    <module>sim</module>
-    <module>sim-core</module>
+    <module>sim/node-signatures</module>
+    <module>sim/engine</module>
+    <module>sim/scenarios</module>
+    <module>sim/core</module>
     <module>adapters</module>
     <module>etcd-server</module>
     <module>integrations/postgres</module>
@@ -46,7 +48,7 @@
     <!-- The profile `lint` shows them. -->
     <maven.compiler.showWarnings>false</maven.compiler.showWarnings>
     <maven.javadoc.skip>false</maven.javadoc.skip>
-    <!-- With `package`, a module also publishes the copy of its jar that sim-core/pom.xml names. -->
+    <!-- With `package`, a module also publishes the copy of its jar that sim/core/pom.xml names. -->
     <dcore.forSim.phase>none</dcore.forSim.phase>
     <!-- Whatever skips the unit tests also skips the integration tests. -->
     <skipITs>${skipTests}</skipITs>
@@ -159,6 +161,24 @@
         <groupId>dev.dcore</groupId>
         <artifactId>dcore-io</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dcore</groupId>
+        <artifactId>dcore-sim-engine</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.dcore</groupId>
+        <artifactId>dcore-sim-engine</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>dev.dcore</groupId>

@@ -67,8 +67,7 @@
     </dependency>
     <dependency>
       <groupId>dev.dcore</groupId>
-      <artifactId>dcore-sim</artifactId>
-      <version>${project.version}</version>
+      <artifactId>dcore-sim-engine</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

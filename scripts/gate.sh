@@ -148,7 +148,7 @@ phase_static() {
     unchanged=$(git -C "$root" ls-files | java_names | comm -23 - <(echo "$names") | path_pattern)
   else
     # Maven would skip the modules that an earlier run has checked in part.
-    rm -rf "$root"/{,integrations/}*/target/lint
+    rm -rf "$root"/{,sim/,integrations/}*/target/lint
   fi
   # Ctrl-C would not reach a job in the background, so both run in a pipeline that carries nothing.
   { { check_format && run_tests static 'static & !soak-only'; } >&3 | lint; } 3>&1
@@ -265,7 +265,7 @@ make_caches() {
 # whatever fails in one of them.
 test_step() {
   # Failsafe would add to the verdict of an earlier step.
-  rm -f "$root"/{,integrations/}*/target/failsafe-reports/failsafe-summary.xml
+  rm -f "$root"/{,sim/,integrations/}*/target/failsafe-reports/failsafe-summary.xml
   step "$1" run_maven --fail-never -Pbuilt,bench test-compile surefire:test failsafe:integration-test failsafe:verify \
     "-Dgroups=$2" "-Dsurefire.reportNameSuffix=$1" "${@:3}"
 }
@@ -278,11 +278,12 @@ run_tests() {
 # has_reports NAME…: fails unless one of these steps has run a test. Each has at least one, whatever
 # the machine lacks, unless the user has chosen the tests.
 has_reports() {
-  local name
+  local name report
   [[ -z $chosen ]] || return 0
   for name in "$@"; do
-    compgen -G "$root/*/target/*-reports/TEST-*-$name.xml" >/dev/null && return
-    compgen -G "$root/integrations/*/target/*-reports/TEST-*-$name.xml" >/dev/null && return
+    for report in "$root"/{,sim/,integrations/}*/target/*-reports/TEST-*-"$name".xml; do
+      [[ ! -f $report ]] || return 0
+    done
   done
   echo "dcore: $1 has no test" >&2
   return 1
@@ -298,7 +299,7 @@ gate() {
   need_maven
   lock
   SECONDS=0
-  rm -rf "$steps" "$log" "$root"/{,integrations/}*/target/{surefire,failsafe}-reports
+  rm -rf "$steps" "$log" "$root"/{,sim/,integrations/}*/target/{surefire,failsafe}-reports
   mkdir -p "$steps"
   # Maven handles Ctrl-C itself, so the shell would go on with the next step.
   trap 'exit 130' INT

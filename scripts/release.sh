@@ -40,7 +40,7 @@ END
 # Builds one site for the API of all libraries.
 release_javadoc() {
   local module modules paths='' listed=target/javadoc.classpath
-  local libraries=(kernel io sim adapters node etcd-server integrations/{jackson,postgres,spring-boot-starter,vertx})
+  local libraries=(kernel io sim/{engine,scenarios} adapters node etcd-server integrations/{jackson,postgres,spring-boot-starter,vertx})
   modules=$(printf ',%s' "${libraries[@]}")
   with_maven
   printf 'building the Javadoc: this takes a few minutes\n' >&2

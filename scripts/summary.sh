@@ -13,7 +13,7 @@ modules_without_reports() {
 # reasons. The last line has the counts.
 summarize() {
   local reports=(/dev/null) report
-  for report in "$root"/{,integrations/}*/target/*-reports/TEST-*.xml; do
+  for report in "$root"/{,sim/,integrations/}*/target/*-reports/TEST-*.xml; do
     [[ ! -f $report ]] || reports+=("$report")
   done
   LC_ALL=C awk -v ranks="$1" '

@@ -121,4 +121,4 @@ jobs:
         with:
           distribution: temurin
           java-version: 25.0.3
-      - run: ./dcore test -pl sim -Dtest=OtherJdksTest -Ddcore.jdk='${{ steps.newest.outputs.path }}'
+      - run: ./dcore test -pl sim/scenarios -Dtest='*OtherJdksTest' -Ddcore.jdk='${{ steps.newest.outputs.path }}'

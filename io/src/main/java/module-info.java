@@ -35,7 +35,8 @@ module dev.dcore.io {
       dev.dcore.cli,
       dev.dcore.etcd,
       dev.dcore.node,
-      dev.dcore.sim;
+      dev.dcore.sim,
+      dev.dcore.sim.engine;
   exports dev.dcore.io.restore to
       dev.dcore.cli,
       dev.dcore.node,
@@ -44,13 +45,14 @@ module dev.dcore.io {
       dev.dcore.adapters,
       dev.dcore.cli,
       dev.dcore.node,
-      dev.dcore.sim;
+      dev.dcore.sim.engine;
   exports dev.dcore.io.runtime;
   exports dev.dcore.io.transport to
       dev.dcore.cli,
       dev.dcore.etcd,
       dev.dcore.node,
-      dev.dcore.sim;
+      dev.dcore.sim,
+      dev.dcore.sim.engine;
 
   uses dev.dcore.io.coordinators.KvConnector;
   uses dev.dcore.io.persistence.StateBackend;

@@ -82,7 +82,7 @@ module dev.dcore.kernel {
   exports dev.dcore.kernel.overload to
       dev.dcore.io,
       dev.dcore.node,
-      dev.dcore.sim;
+      dev.dcore.sim.engine;
   exports dev.dcore.kernel.pressure to
       dev.dcore.io,
       dev.dcore.node;
@@ -103,5 +103,6 @@ module dev.dcore.kernel {
       dev.dcore.cli,
       dev.dcore.io,
       dev.dcore.node,
-      dev.dcore.sim;
+      dev.dcore.sim,
+      dev.dcore.sim.engine;
 }

@@ -11,5 +11,5 @@ module dev.dcore.postgres {
   exports dev.dcore.postgres;
 
   opens dev.dcore.postgres.relay to
-      dev.dcore.sim;
+      dev.dcore.sim.engine;
 }

@@ -149,8 +149,7 @@ class ApiMarksTest {
   /// A module without a descriptor exports all its packages.
   private static Map<String, String> exportedSources() {
     Map<String, String> sources = new TreeMap<>();
-    for (String library : LIBRARIES) {
-      Path root = Project.directory(library).resolve("src/main/java");
+    for (Path root : LIBRARIES.stream().map(Project::sourceRoots).flatMap(List::stream).toList()) {
       Path descriptor = root.resolve("module-info.java");
       String exports = Files.exists(descriptor) ? Project.text(descriptor) : "";
       for (Path file : Project.files(root, ".java")) {

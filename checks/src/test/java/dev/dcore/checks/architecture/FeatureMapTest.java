@@ -18,13 +18,13 @@ class FeatureMapTest {
   private static final Pattern NAME = Pattern.compile("`([^`]+)`");
 
   @ParameterizedTest
-  @ValueSource(strings = {"kernel", "io", "node", "cli", "sim"})
+  @ValueSource(strings = {"kernel", "io", "node", "cli"})
   void theMapNamesEveryTopLevelPackageAndNoOther(String module) {
     assertEquals(packagesOf(module), mapped(module), "correct ARCHITECTURE.md, below " + HEADING);
   }
 
   private static Set<String> packagesOf(String module) {
-    Path root = Project.directory(module).resolve("src/main/java/dev/dcore").resolve(module);
+    Path root = Project.sourceRoots(module).getFirst().resolve("dev/dcore").resolve(module);
     Set<String> packages = new TreeSet<>();
     Project.files(root, ".java").stream()
         .map(root::relativize)

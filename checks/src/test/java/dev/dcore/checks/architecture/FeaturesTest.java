@@ -58,7 +58,7 @@ class FeaturesTest {
 
   @Test
   void everyPackageWithCommandsIsOpenToPicocli() {
-    Path sources = Project.directory("cli").resolve("src/main/java");
+    Path sources = Project.sourceRoots("cli").getFirst();
     String module = Project.text(sources.resolve("module-info.java"));
     List<String> closed =
         Project.files(sources, ".java").stream()

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -17,11 +18,7 @@ final class Project {
   /// The directory of each module, relative to the root.
   private static final List<Path> DIRECTORIES = directories();
 
-  /// The module names: the first word of each directory name, which is also the package name.
-  static final List<String> MODULES =
-      DIRECTORIES.stream()
-          .map(each -> each.getFileName().toString().replaceFirst("-.*", ""))
-          .toList();
+  static final List<String> MODULES = DIRECTORIES.stream().map(Project::nameOf).distinct().toList();
 
   private Project() {}
 
@@ -39,21 +36,31 @@ final class Project {
   }
 
   static List<ClassFacts> classesOf(String module) {
-    Path classes = directory(module).resolve("target").resolve("classes");
-    boolean hasSources = Files.isDirectory(directory(module).resolve("src/main/java"));
-    if (hasSources && !Files.isDirectory(classes)) {
-      throw new AssertionError(module + " is not compiled; run the test by ./dcore check");
+    return classFiles(module).stream().map(file -> ClassFacts.read(module, file)).toList();
+  }
+
+  static List<Path> classFiles(String module) {
+    List<Path> found = new ArrayList<>();
+    for (Path directory : directories(module)) {
+      Path classes = directory.resolve("target/classes/dev");
+      if (Files.isDirectory(directory.resolve("src/main/java")) && !Files.isDirectory(classes)) {
+        throw new AssertionError(module + " is not compiled; run the test by ./dcore check");
+      }
+      found.addAll(files(classes, ".class"));
     }
-    return files(classes, ".class").stream()
-        .filter(file -> !file.endsWith("module-info.class"))
-        .map(file -> ClassFacts.read(module, file))
-        .toList();
+    return found;
+  }
+
+  /// The directories of a module's main sources.
+  static List<Path> sourceRoots(String module) {
+    return directories(module).stream().map(each -> each.resolve("src/main/java")).toList();
   }
 
   /// Main sources of all modules.
   static List<Path> mainSources() {
     return MODULES.stream()
-        .flatMap(module -> files(directory(module).resolve("src/main/java"), ".java").stream())
+        .flatMap(module -> sourceRoots(module).stream())
+        .flatMap(root -> files(root, ".java").stream())
         .toList();
   }
 
@@ -101,8 +108,14 @@ final class Project {
     return directory;
   }
 
-  static Path directory(String module) {
-    return ROOT.resolve(DIRECTORIES.get(MODULES.indexOf(module)));
+  private static List<Path> directories(String module) {
+    return DIRECTORIES.stream().filter(each -> nameOf(each).equals(module)).map(ROOT::resolve).toList();
+  }
+
+  /// A module is named after its package, which is the first word of its directory's name. The two
+  /// directories below `sim` share that package.
+  private static String nameOf(Path directory) {
+    return directory.startsWith("sim") ? "sim" : directory.getFileName().toString().replaceFirst("-.*", "");
   }
 
   private static List<Path> directories() {
@@ -112,6 +125,7 @@ final class Project {
         .map((MatchResult module) -> Path.of(module.group(1)))
         // Some artifacts have no code, and the examples are not part of the product.
         .filter(module -> !files(ROOT.resolve(module).resolve("src"), ".java").isEmpty())
+        .filter(module -> !module.endsWith("node-signatures"))
         .toList();
   }
 }

@@ -188,8 +188,7 @@ class TypedFailuresTest {
   private static List<ClassModel> mainClasses() throws IOException {
     List<ClassModel> all = new ArrayList<>();
     for (String module : Project.MODULES) {
-      Path classes = Project.directory(module).resolve("target/classes/dev/dcore");
-      for (Path file : Project.files(classes, ".class")) {
+      for (Path file : Project.classFiles(module)) {
         all.add(ClassFile.of().parse(file));
       }
     }

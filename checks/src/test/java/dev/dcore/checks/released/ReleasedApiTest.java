@@ -8,6 +8,7 @@ import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.released.ReleasedApi;
 import dev.dcore.node.Node;
 import dev.dcore.postgres.SimulatedPostgres;
+import dev.dcore.sim.consensus.RaftScenario;
 import dev.dcore.sim.runtime.Simulation;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,7 @@ class ReleasedApiTest {
         Disk.class,
         WriteAheadLog.class,
         Simulation.class,
+        RaftScenario.class,
         Node.class,
         EtcdDoor.class,
         SimulatedPostgres.class,

@@ -45,7 +45,7 @@ class SimulatedVersionsIT {
   private static final String CLASS_PATH =
       Stream.concat(
               Stream.of(System.getProperty("java.class.path").split(File.pathSeparator)),
-              Stream.of(CHECKOUT.resolve("sim/target/classes").toString()))
+              Stream.of(CHECKOUT.resolve("sim/engine/target/classes").toString()))
           .filter(entry -> !UNUSED.matcher(entry).find())
           .collect(Collectors.joining(File.pathSeparator));
 

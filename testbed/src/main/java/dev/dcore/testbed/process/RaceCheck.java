@@ -26,7 +26,7 @@ public final class RaceCheck {
   public static void simulate(Path checkout, Class<?> main, long firstSeed, int seeds)
       throws TestbedFailed {
     fork(
-        checkout.resolve("sim/target/classes"),
+        checkout.resolve("sim/engine/target/classes"),
         Runs.class.getName(),
         main.getName(),
         String.valueOf(firstSeed),

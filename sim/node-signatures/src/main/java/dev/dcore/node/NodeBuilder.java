@@ -1,0 +1,3 @@
+package dev.dcore.node;
+
+public abstract class NodeBuilder {}
