@@ -45,8 +45,6 @@ module dev.dcore.sim.engine {
       dev.dcore.cli;
   exports dev.dcore.sim.jupiter to
       dev.dcore.cli;
-  exports dev.dcore.sim.guided to
-      dev.dcore.cli;
   exports dev.dcore.sim.loading to
       dev.dcore.cli,
       dev.dcore.sim;

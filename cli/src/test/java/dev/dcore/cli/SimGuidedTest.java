@@ -17,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests `--guided` and `--forks`. The test programs are combination locks that one seed in 262,144
-/// opens, and only branch coverage shows how close a run came.
+/// Tests `--guided` and `--forks`. The saved runs are finds of `--guided` in 0.6, in combination
+/// locks that one seed in 262,144 opens.
 @Tag("slow")
 final class SimGuidedTest {
   @TempDir private Path directory;
@@ -38,7 +38,7 @@ final class SimGuidedTest {
   }
 
   @Test
-  void aFindInAProtocolIsShrunkAndShownLikeASeed() throws IOException {
+  void aSavedFindInAProtocolIsShrunkAndShownLikeASeed() throws IOException {
     String file =
         file(
             """
@@ -71,9 +71,11 @@ final class SimGuidedTest {
             }
             """);
     Path test = directory.resolve("SafeTest.java");
-    String search = "run " + file + " --nodes=1 --faults=none --guided --runs=5000 --json";
+    String saved =
+        " --nodes 1 --faults none --seed 73 --forks"
+            + " 0.001:206,0.011:210,0.961:244,1.012:271,2.012:299,2.200:308,3.012:384,4.012:395";
 
-    Ended ended = sim((search + " --shrink --junit " + test).split(" ", -1));
+    Ended ended = sim(("run " + file + saved + " --json --shrink --junit " + test).split(" ", -1));
 
     assertFails("it is shut", ended);
     String command = JsonObject.parse(ended.out()).object("shrunk").text("replay");
@@ -83,7 +85,7 @@ final class SimGuidedTest {
   }
 
   @Test
-  void aFindInAProgramReplays() throws IOException {
+  void aSavedFindInAProgramReplays() throws IOException {
     String file =
         file(
             """
@@ -97,10 +99,21 @@ final class SimGuidedTest {
             }
             """);
 
-    Ended ended = sim("run", file, "--faults=none", "--guided", "--runs=5000");
+    String forks = "--forks=2.000:133,2.001:146,3.001:237,3.688:240,5.001:245";
 
+    assertFails("it is open", sim("run", file, "--faults=none", "--seed=23", forks));
+  }
+
+  @Test
+  void aSearchStopsAtItsFirstFind() throws IOException {
+    String file = file("void main() { assert new Random().nextInt(8) != 3 : \"it is open\"; }");
+
+    Ended ended = sim("run", file, "--faults=none", "--guided", "--jobs=1", "--json");
+
+    JsonObject json = JsonObject.parse(ended.out());
     assertFails("it is open", ended);
-    assertFails("it is open", replay(ended.out().replaceFirst("(?s).*again: ", "").strip()));
+    assertEquals(json.number("runs"), json.object("guided").number("runs"));
+    assertTrue(json.number("runs") < 100, ended.out());
   }
 
   @Test
@@ -112,7 +125,7 @@ final class SimGuidedTest {
     JsonObject search = JsonObject.parse(ended.out()).object("guided");
     assertEquals(5, search.number("firstSeed"));
     assertEquals(3, search.number("runs"));
-    assertTrue(search.number("states") > 100, ended.out());
+    assertEquals(0, search.number("forked") + search.number("states"));
   }
 
   @Test
@@ -127,11 +140,8 @@ final class SimGuidedTest {
 
   @ParameterizedTest
   @CsvSource({
-    "run Safe.java --guided --shard 1/2, use --guided or --shard",
-    "raft --guided --forks 1.000:1, leave out --guided",
     "raft --forks 7, expected a fork such as 3.211:41",
-    "crash --guided, leave out --guided",
-    "run Safe.java --guided --verify, use --guided or --verify"
+    "crash --guided, leave out --guided"
   })
   void optionsThatDoNotFitAreRefused(String words, String sentence) {
     Ended ended = sim(words.split(" ", -1));

@@ -9,9 +9,7 @@ import dev.dcore.cli.sim.lessons.LessonsCommand;
 import dev.dcore.cli.sim.lessons.NewProtocolCommand;
 import dev.dcore.cli.sim.measure.MeasureCommand;
 import dev.dcore.cli.sim.options.CampaignOptions;
-import dev.dcore.cli.sim.options.GuidedOptions;
 import dev.dcore.cli.sim.options.ShrinkOptions;
-import dev.dcore.cli.sim.reports.GuidedReport;
 import dev.dcore.cli.sim.reports.ResultJson;
 import dev.dcore.cli.sim.reports.SimReport;
 import dev.dcore.cli.sim.run.MergeCommand;
@@ -28,7 +26,6 @@ import dev.dcore.sim.campaign.FinalReport;
 import dev.dcore.sim.campaign.Progress;
 import dev.dcore.sim.campaign.SeedRunner;
 import dev.dcore.sim.campaign.Shard;
-import dev.dcore.sim.guided.Variant;
 import dev.dcore.sim.runner.Shrunk;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
@@ -114,7 +111,6 @@ public final class SimCommand implements Callable<Integer> {
   private @Nullable Path picture;
 
   @Mixin private CampaignOptions limits = new CampaignOptions();
-  @Mixin private GuidedOptions guided = new GuidedOptions();
   @Mixin private ShrinkOptions shrinking = new ShrinkOptions();
 
   @Option(
@@ -141,15 +137,12 @@ public final class SimCommand implements Callable<Integer> {
           !shrinking.isEnabled() && !shrinking.writesTest(),
           "--shrink and --junit do not apply to crash: each failure is already a single crash");
       require(
-          !guided.isEnabled(),
+          !limits.isGuided(),
           "the crash scenario already tries every crash point: leave out --guided");
       require(!limits.isSet(), "--for, --jobs and --fail-fast do not apply to crash: use --runs");
       return crash();
     }
     ScenarioPlan plan = plan(scenario);
-    if (guided.isEnabled()) {
-      return search(plan);
-    }
     if (isCampaign()) {
       return campaign(plan, runs == null ? TIMED_RUNS_MAX : runs);
     }
@@ -162,19 +155,15 @@ public final class SimCommand implements Callable<Integer> {
   }
 
   private ScenarioPlan plan(String name) throws CommandFailed {
-    limits.check();
-    ScenarioPlan plan = options.plan(name, isCampaign() || guided.isEnabled());
-    guided.check(plan.draws().only() != null || !plan.draws().forks().isEmpty());
-    require(
-        !guided.isEnabled() || (choices == null && picture == null),
-        "--choices and --picture work with a single run: leave out --guided");
+    limits.check(runs != null);
+    ScenarioPlan plan = options.plan(name, isCampaign());
     require(runs == null || runs > 0, "--runs takes a positive number");
     require(
         !isCampaign() || choices == null,
-        "--choices works with a single run: leave out --runs and --for");
+        "--choices works with a single run: leave out --runs, --for and --guided");
     require(
         !isCampaign() || picture == null,
-        "--picture works with a single run: leave out --runs and --for");
+        "--picture works with a single run: leave out --runs, --for and --guided");
     require(
         picture == null || plan.scenario() == SimScenario.RAFT, "--picture works with raft only");
     require(choices == null || !shrinking.isEnabled(), "use --choices or --shrink, not both");
@@ -266,7 +255,7 @@ public final class SimCommand implements Callable<Integer> {
           shrinking.isEnabled() && !failed.isEmpty()
               ? plan.shrink(failed.getFirst().seed(), limits.jobs(false))
               : null;
-      SimReport report = summary.report();
+      SimReport report = limits.isGuided() ? searchReport(plan, summary) : summary.report();
       finalReport.print(
           () -> {
             shrinking.print(output, report, shrunk, "no run failed");
@@ -276,30 +265,14 @@ public final class SimCommand implements Callable<Integer> {
     }
   }
 
-  /// Implements `--guided`: searches for a failing run, and replays it for the report.
-  private int search(ScenarioPlan plan) throws CommandFailed {
-    GuidedReport search =
-        guided.search(seed, runs, limits.time(), limits.jobs(false), plan::passes);
-    String name = plan.scenario().word();
-    Variant failingVariant = search.status().failure().orElse(null);
-    if (failingVariant == null) {
-      JsonObject json = new JsonObject().with("scenario", name).with("nodes", plan.nodes());
-      shrinking.print(output, search.report(plan.subject(), json), null, "no run failed");
-      return 0;
+  /// With `--guided`, only a failing run fails the command, and the JSON describes that run.
+  private SimReport searchReport(ScenarioPlan plan, ScenarioSummary summary) {
+    List<ScenarioResult> failed = summary.failed();
+    SimReport report = summary.report().withVerdict(failed.isEmpty());
+    if (!failed.isEmpty()) {
+      report = report.withAll(ScenarioReport.of(plan, failed.getFirst(), summary.wallSeconds()).json());
     }
-    ScenarioPlan forked = plan.withForks(failingVariant.forks());
-    long startNanos = System.nanoTime();
-    ScenarioResult result = forked.run(failingVariant.seed());
-    SimReport report = ScenarioReport.of(forked, result, (System.nanoTime() - startNanos) / 1e9);
-    Shrunk<ScenarioPlan> shrunk =
-        shrinking.isEnabled() ? forked.shrink(failingVariant.seed(), limits.jobs(false)) : null;
-    shrinking.print(
-        output,
-        search.report(plan.subject(), report.json()).append(ScenarioReport.failure(forked, result)),
-        shrunk,
-        "the failure could not be reproduced");
-    shrinking.write(shrunk, ScenarioPlan::test);
-    return 1;
+    return limits.withSearch(report, seed, summary.results().size(), summary.wallSeconds());
   }
 
   private int shrink(ScenarioPlan plan) throws CommandFailed {

@@ -26,7 +26,7 @@ public final class Surprises {
       names = "--forks",
       paramLabel = "FORKS",
       description =
-          "Replays a run that --guided found. Takes the list that it prints with the seed, "
+          "Replays a run that --guided found in release 0.6 or earlier. Takes its list of forks, "
               + "such as 3.211:41,5.049:77.")
   private @Nullable String forks;
 
@@ -38,7 +38,7 @@ public final class Surprises {
     try {
       return forks == null ? Forks.NONE : Forks.parse(forks);
     } catch (IllegalArgumentException e) {
-      throw CommandFailed.usage("--forks takes what --guided prints: " + e.getMessage());
+      throw CommandFailed.usage("--forks is malformed: " + e.getMessage());
     }
   }
 

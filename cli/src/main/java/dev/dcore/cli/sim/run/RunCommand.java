@@ -7,11 +7,9 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.cli.sim.options.CampaignOptions;
 import dev.dcore.cli.sim.options.ClassPathOption;
 import dev.dcore.cli.sim.options.FaultOptions;
-import dev.dcore.cli.sim.options.GuidedOptions;
 import dev.dcore.cli.sim.options.ShrinkOptions;
 import dev.dcore.cli.sim.options.Surprises;
 import dev.dcore.cli.sim.reports.EvidenceJson;
-import dev.dcore.cli.sim.reports.GuidedReport;
 import dev.dcore.cli.sim.reports.ReportFile;
 import dev.dcore.cli.sim.reports.ResultJson;
 import dev.dcore.cli.sim.reports.SimReport;
@@ -26,7 +24,6 @@ import dev.dcore.sim.campaign.SeedList;
 import dev.dcore.sim.campaign.Shard;
 import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.chaos.FaultChoice;
-import dev.dcore.sim.guided.Variant;
 import dev.dcore.sim.runner.Campaign;
 import dev.dcore.sim.runner.Dialect;
 import dev.dcore.sim.runner.Findings;
@@ -38,6 +35,7 @@ import dev.dcore.sim.runner.Shrunk;
 import dev.dcore.sim.runner.Summary;
 import dev.dcore.sim.runner.Target;
 import dev.dcore.sim.runner.TargetPlan;
+import dev.dcore.sim.runner.Totals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -149,7 +147,6 @@ public final class RunCommand implements Callable<Integer> {
   private @Nullable String shard;
 
   @Mixin private CampaignOptions limits = new CampaignOptions();
-  @Mixin private GuidedOptions guided = new GuidedOptions();
 
   /// The options that restrict or reseed a run's random choices, such as `--only`.
   @Mixin private Surprises drawOptions = new Surprises();
@@ -193,11 +190,8 @@ public final class RunCommand implements Callable<Integer> {
     require(messages == null || messages >= 0, "--messages takes 0 or more");
     ReportFile.requireDirectory(report);
     shrinking.check(drawOptions.only());
-    limits.check();
+    limits.check(runs != null);
     Shard _ = shard();
-    require(!guided.isEnabled() || shard == null, "use --guided or --shard, not both");
-    guided.check(drawOptions.isSet());
-    require(!guided.isEnabled() || !verify, "use --guided or --verify, not both");
     require(!watch || !shrinking.writesTest(), "use --watch or --junit, not both");
     String[] fileAndTest = file.toString().split("(?<=\\.java)#", 2);
     test = fileAndTest.length == 2 ? fileAndTest[1] : null;
@@ -248,80 +242,11 @@ public final class RunCommand implements Callable<Integer> {
             choice,
             faults.preemption(),
             drawOptions.draws());
-    return guided.isEnabled() ? search(loaded, plan) : runSeeds(loaded, plan, origin);
+    return runSeeds(loaded, plan, origin);
   }
 
   private Target target(SourceFile loaded) {
     return noReuse ? loaded.target().withoutReuse() : loaded.target();
-  }
-
-  /// Prints the result of a guided search in which no run failed, and returns the exit code.
-  private int printWithoutFailure(
-      GuidedReport search, TargetPlan plan, String name, Findings findings) throws CommandFailed {
-    Gaps gaps = new Gaps(findings);
-    List<String> warnings = new ArrayList<>(findings.runWarnings());
-    gaps.noSuccessWarning().ifPresent(warning -> warnings.add(warning.text()));
-    warnings.forEach(Warnings::print);
-    JsonObject json =
-        new JsonObject()
-            .with("file", name)
-            .with("unreached", gaps.unreached())
-            .with("unexplored", gaps.unexplored())
-            .with("evidence", EvidenceJson.of(findings.evidence()))
-            .with("warnings", warnings);
-    SimReport result =
-        search
-            .report(plan.subject(), json)
-            .withVerdict(findings.whyVacuous().isEmpty())
-            .append(gaps.text() + new FindingsText(findings).vacuity());
-    shrinking.print(output, result, null, "no run failed");
-    if (report != null) {
-      System.err.println("dcore: " + report + " was not written: no run failed");
-    }
-    return result.exitCode();
-  }
-
-  /// Runs a coverage-guided search for a failure (`--guided`), and returns the exit code.
-  private int search(SourceFile loaded, TargetPlan plan) throws CommandFailed {
-    GuidedReport search;
-    Findings findings;
-    Target instrumented = target(SourceFile.of(loaded.source().probed(), test));
-    try (RunLimit runLimit = new RunLimit(plan.with(instrumented), runTimeout())) {
-      GuidedFile guidedFile = new GuidedFile(plan, runLimit);
-      search =
-          guided.search(
-              seed == null ? 1 : seed,
-              runs,
-              limits.time(),
-              limits.jobs(!(loaded instanceof ProtocolFile)),
-              guidedFile);
-      findings = guidedFile.findings();
-    }
-    String name = loaded.source().name();
-    Variant failingVariant = search.status().failure().orElse(null);
-    if (failingVariant == null) {
-      return printWithoutFailure(search, plan, name, findings);
-    }
-    // Replay the failure. Its forks are the times at which the search reseeded the random choices.
-    TargetPlan forked = plan.withForks(failingVariant.forks());
-    int messagesToPrint = messages == null ? 0 : messages;
-    Summary replaySummary =
-        new Campaign(
-                forked, limits.scope(failingVariant.seed(), 1, Shard.ALL, plan.isProgram()), null)
-            .run(runTimeout(), messagesToPrint, false);
-    SimReport rerun = result(replaySummary);
-    StringBuilder text = new StringBuilder("\n" + rerun.text());
-    if (replaySummary.passed()) {
-      text.append("\nThe failure could not be reproduced. ");
-      text.append(plan.target().difference(forked, failingVariant.seed(), null)).append('\n');
-    }
-    text.append("  again: ").append(forked.replay(failingVariant.seed())).append('\n');
-    Shrunk<TargetPlan> shrunk = shrink(replaySummary);
-    SimReport failed = search.report(plan.subject(), rerun.json()).append(text.toString());
-    shrinking.print(output, failed, shrunk, whyNoRun(replaySummary));
-    shrinking.write(shrunk, each -> FileReplay.test(loaded, each));
-    writeReport(replaySummary.with(shrunk, runTimeout()));
-    return 1;
   }
 
   /// Returns the wall-clock timeout of a run. The default is longer for programs with libraries,
@@ -395,7 +320,12 @@ public final class RunCommand implements Callable<Integer> {
     if (!summary.cause().isEmpty()) {
       json.put("cause", summary.cause());
     }
-    return new SimReport(summary.passed(), json, summary.text(report != null));
+    Totals totals = summary.findings().totals();
+    return limits.withSearch(
+        new SimReport(summary.passed(), json, summary.text(report != null)),
+        totals.firstSeed(),
+        totals.runs(),
+        summary.wallSeconds());
   }
 
   private @Nullable Shrunk<TargetPlan> shrink(Summary summary) {

@@ -4,8 +4,6 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.cli.sim.reports.Launcher;
 import dev.dcore.cli.sim.reports.ReplayTest;
 import dev.dcore.kernel.base.Invariant;
-import dev.dcore.sim.guided.Coverage;
-import dev.dcore.sim.guided.Variant;
 import dev.dcore.sim.runner.Dialect;
 import dev.dcore.sim.runner.Draws;
 import dev.dcore.sim.runner.Plan;
@@ -127,17 +125,6 @@ public record ScenarioPlan(
       List<String> violations = run(seed, newChoices(choices, _ -> false), watch).violations();
       return violations.isEmpty() ? "" : violations.getFirst();
     };
-  }
-
-  /// Performs one run of a coverage-guided search, and returns whether it passed.
-  public boolean passes(Variant variant, Coverage coverage) {
-    ScenarioPlan forked = withForks(variant.forks());
-    try {
-      return forked.run(variant.seed(), forked.newChoices(_ -> false), coverage::watch).passed();
-    } catch (RuntimeException e) {
-      throw new IllegalStateException(
-          "a run threw an exception; replay it with: " + forked.replay(variant.seed()), e);
-    }
   }
 
   private boolean isSettled(String label) {

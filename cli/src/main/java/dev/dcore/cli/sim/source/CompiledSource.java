@@ -44,16 +44,7 @@ public final class CompiledSource {
   private final Map<Preemption, Map<String, Resettable.Code>> preemptibleClasses =
       new ConcurrentSkipListMap<>();
 
-  /// Instruments the given classes.
-  ///
-  /// @param extraTransform a function that takes a class name and returns an additional
-  ///   transformation for the methods of that class
-  private CompiledSource(
-      String name,
-      String text,
-      Map<String, byte[]> classes,
-      Libraries libraries,
-      Function<String, CodeTransform> extraTransform) {
+  private CompiledSource(String name, String text, Map<String, byte[]> classes, Libraries libraries) {
     this.libraries = libraries;
     this.name = name;
     this.text = text;
@@ -63,7 +54,7 @@ public final class CompiledSource {
       guardedClasses.put(
           each,
           Resettable.Code.unchanged(
-              LoopGuard.guarded(classes, libraryLoader, each, extraTransform.apply(each))));
+              LoopGuard.guarded(classes, libraryLoader, each)));
     }
   }
 
@@ -81,8 +72,7 @@ public final class CompiledSource {
             String.valueOf(source.getFileName()),
             text,
             compiled,
-            new Libraries(libraries, compiled),
-            _ -> CodeTransform.ACCEPT_ALL);
+            new Libraries(libraries, compiled));
       } finally {
         PrivateFiles.deleteTree(classes);
       }
@@ -100,11 +90,6 @@ public final class CompiledSource {
       }
     }
     return bytecodeByName;
-  }
-
-  /// Returns a copy whose classes also report their code coverage through [BranchProbes].
-  public CompiledSource probed() {
-    return new CompiledSource(name, text, classes, libraries, BranchProbes::of);
   }
 
   /// The file's name, without its directory.
@@ -126,7 +111,7 @@ public final class CompiledSource {
   /// @param check a callback that runs on each method entry and loop iteration; see [LoopGuard]
   public ClassLoader loader(Runnable check) {
     return new LoopGuard.Loader(guardedClasses, libraries, libraries.newLoader(), null)
-        .reportingTo(check, BranchProbes.listener());
+        .reportingTo(check);
   }
 
   /// Like [#loader], but also adds preemption points, at which the simulator may switch threads.
@@ -135,7 +120,6 @@ public final class CompiledSource {
   Supplier<ClassLoader> forMain(Preemption preemption, Runnable check) {
     Map<String, Resettable.Code> instrumentedClasses =
         preemptibleClasses.computeIfAbsent(preemption, this::addPreemptionPoints);
-    IntConsumer coverageListener = BranchProbes.listener();
     return () -> {
       ClassLoader parent = libraries.forMain(preemption);
       return LoaderPool.take(
@@ -143,7 +127,7 @@ public final class CompiledSource {
               List.of(this, preemption),
               idle -> parent.equals(idle.getParent()),
               () -> new LoopGuard.Loader(instrumentedClasses, libraries, parent, preemption))
-          .reportingTo(check, coverageListener);
+          .reportingTo(check);
     };
   }
 

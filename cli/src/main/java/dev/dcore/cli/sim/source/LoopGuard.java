@@ -48,10 +48,6 @@ public final class LoopGuard implements CodeTransform {
     private final Libraries libraries;
     private Runnable check = () -> {};
 
-    /// Called whenever the loaded code enters a basic block, provided that the code was
-    /// instrumented with [BranchProbes].
-    IntConsumer blockListener = _ -> {};
-
     Loader(
         Map<String, Resettable.Code> classes,
         Libraries libraries,
@@ -63,12 +59,11 @@ public final class LoopGuard implements CodeTransform {
       setDefaultAssertionStatus(true);
     }
 
-    /// Sets the callbacks that the instrumented code calls, and returns this loader.
+    /// Sets the callback that the instrumented code calls, and returns this loader.
     ///
     /// @param check a callback that throws `RunStopped` when the calling code must stop
-    Loader reportingTo(Runnable check, IntConsumer blockListener) {
+    Loader reportingTo(Runnable check) {
       this.check = check;
-      this.blockListener = blockListener;
       return this;
     }
 
@@ -124,12 +119,10 @@ public final class LoopGuard implements CodeTransform {
   ///
   /// @param classes all classes of the program, by name
   /// @param name the class to instrument
-  /// @param earlierTransform another transformation, which is applied before the guard
   static byte[] guarded(
       Map<String, byte[]> classes,
       ClassLoader libraries,
-      String name,
-      CodeTransform earlierTransform) {
+      String name) {
     ClassHierarchyResolver programResolver =
         ClassHierarchyResolver.ofResourceParsing(
             descriptor -> {
@@ -147,7 +140,7 @@ public final class LoopGuard implements CodeTransform {
     CodeTransform guard = CodeTransform.ofStateful(() -> new LoopGuard(type));
     return file.transformClass(
         file.parse(classes.get(name)),
-        ClassTransform.transformingMethodBodies(earlierTransform.andThen(guard)));
+        ClassTransform.transformingMethodBodies(guard));
   }
 
   private static String name(ClassDesc type) {

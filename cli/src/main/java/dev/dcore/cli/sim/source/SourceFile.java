@@ -39,20 +39,14 @@ public sealed interface SourceFile permits ProtocolFile, ProgramFile, TestFile {
     return load(source, List.of(), null);
   }
 
-  /// Compiles and loads a source file.
+  /// Compiles a source file, and loads it as a protocol or a program, depending on its entry point.
   ///
   /// @param libraries the class path entries that the file needs
   /// @param test the name of one of the file's tests, or null
   /// @throws CommandFailed if the file does not compile, or has no entry point
   static SourceFile load(Path source, List<Path> libraries, @Nullable String test)
       throws CommandFailed {
-    return of(CompiledSource.of(source, libraries), test);
-  }
-
-  /// Loads a compiled file as a protocol or a program, depending on its entry point.
-  ///
-  /// @throws CommandFailed if the file has no entry point
-  static SourceFile of(CompiledSource compiled, @Nullable String test) throws CommandFailed {
+    CompiledSource compiled = CompiledSource.of(source, libraries);
     try {
       SourceFile protocol = test != null ? null : ProtocolFile.find(compiled);
       SourceFile found = protocol != null ? protocol : TestFile.orProgram(compiled, test);

@@ -130,9 +130,7 @@ public final class FaultSchedule {
       Choices choices = draws.of("fault-" + (first + slot++));
       simulation.queue().at(at, () -> runSlot(choices));
     }
-    // A guided search forks a run that has reached a rare state, which means that it continues from
-    // that state with new random numbers. Add an extra slot at the time of each fork, because the
-    // rare state seldom lasts until the next regular slot.
+    // A saved run has an extra slot at each of its forks.
     long endNanos = Math.min(plan.endNanos(), plan.beginNanos() + slot * plan.slotNanos());
     for (long at : simulation.log().forks().nanos()) {
       if (at >= plan.beginNanos() && at < endNanos) {

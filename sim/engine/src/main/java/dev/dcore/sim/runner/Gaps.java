@@ -33,7 +33,7 @@ public final class Gaps {
     return Stream.concat(noFaultsWarning().stream(), noSuccessWarning().stream()).toList();
   }
 
-  public Optional<Findings.Warning> noSuccessWarning() {
+  private Optional<Findings.Warning> noSuccessWarning() {
     return findings.failed() == 0 && findings.evidence().hasOnlyFailedRequests()
         ? Optional.of(
             new Findings.Warning(

@@ -1,6 +1,5 @@
 package dev.dcore.sim.runner;
 
-import dev.dcore.sim.runtime.Forks;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,11 +28,6 @@ public interface Plan<P extends Plan<P>> {
   /// Returns a copy in which only the listed draws may differ from their fault-free values.
   default P withOnly(List<String> drawLabels) {
     return with(new Draws(drawLabels, draws().forks()));
-  }
-
-  /// Returns a copy that reseeds its draws at the given points in virtual time.
-  default P withForks(Forks forks) {
-    return with(new Draws(draws().only(), forks));
   }
 
   default String title(long seed) {

@@ -8,12 +8,10 @@ import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// An immutable list of *forks*: points in virtual time at which a simulated run is reseeded. Forks
-/// let a guided search replay a run up to an interesting state, and then try different
-/// continuations. A fork during the fault injection phase may also start one extra fault.
+/// An immutable list of *forks*: points in virtual time at which a simulated run is reseeded. Runs
+/// that `--guided` saved in release 0.6 or earlier have them. A fork during the fault injection phase may also start one extra fault.
 ///
 /// In text form, `3.211:41,5.049:77` means "reseed with 41 at 3.211 s, and with 77 at 5.049 s".
-/// When a guided search finds a failure, it prints this text along with the run's original seed.
 @Internal
 public final class Forks {
   /// No forks: the seed alone determines the run.
