@@ -61,13 +61,12 @@ public final class AimedFaults implements Exchange.Listener {
   private static final List<AimedFault> AT_STATEMENT =
       List.of(PAUSE_AFTER, STALLED_REPLY, LATE_REPLY);
 
-  private static final double MINOR_IMPORTANCE = 0.15;
-
   private final Simulation simulation;
   private final FaultChoice faults;
   private final IpNetwork network;
   private final Places places = new Places();
   private final Stalls stalls = new Stalls();
+  private final Tuning tuning;
   private final Selection selection;
   private final BitSet databases = new BitSet();
   private final Set<String> diskUsers = new TreeSet<>();
@@ -80,12 +79,13 @@ public final class AimedFaults implements Exchange.Listener {
     this.simulation = simulation;
     this.faults = faults;
     this.network = network;
-    this.selection = new Selection(simulation, faults.strength(), evidence);
+    this.tuning = Tuning.of(simulation.seed());
+    this.selection = new Selection(simulation, tuning, faults.strength(), evidence);
   }
 
-  /// Every fourth seed has only random faults.
+  /// Whether this seed has aimed faults, besides random ones.
   public static boolean aimsIn(long seed) {
-    return Math.floorMod(seed, 4) != 1;
+    return Tuning.aimsIn(seed);
   }
 
   /// Whether this run aims faults at all.
@@ -95,7 +95,7 @@ public final class AimedFaults implements Exchange.Listener {
 
   /// Aims faults until `lastNanos`, and counts them with those of the schedule.
   public void begin(FaultSchedule schedule, long lastNanos) {
-    injector = areEnabled() ? new Injector(simulation, faults, schedule, lastNanos) : null;
+    injector = areEnabled() ? new Injector(simulation, tuning, faults, schedule, lastNanos) : null;
   }
 
   public void heal() {
@@ -122,14 +122,14 @@ public final class AimedFaults implements Exchange.Listener {
     // A lookup announces a request, and comes before the first target is known.
     boolean isLookup = kind == FaultKind.DNS_FAILURE || kind == FaultKind.SLOW_DNS;
     return injector != null
-        && (faults.kinds().isEmpty() || isEager())
+        && (faults.kinds().isEmpty() || tuning.isEager())
         && faults.strength() != FaultChoice.Strength.HEAVY
         && (selection.hasTargets() || (isLookup && faults.kinds().isEmpty()))
         && injector.hasHeadStart();
   }
 
-  boolean isEager() {
-    return Focus.of(simulation.seed()).isEager();
+  Tuning tuning() {
+    return tuning;
   }
 
   boolean usesDisk(String machine) {
@@ -254,7 +254,7 @@ public final class AimedFaults implements Exchange.Listener {
         if (period == null || !period.allows(fault) || !isPossible(fault)) {
           continue;
         }
-        Strike strike = selection.visit(place, fault, importance(fault), period);
+        Strike strike = selection.visit(place, fault, Tuning.importance(fault, call()), period);
         if (strike != null) {
           inject(period, strike);
           return;
@@ -262,24 +262,13 @@ public final class AimedFaults implements Exchange.Listener {
       }
     }
 
-    private double importance(AimedFault fault) {
-      if (isToDatabase && !hasCommitted && !place.leadsToCommit) {
-        // Delaying a transaction's commit does all that delaying one of its statements does.
-        return fault.family == AimedFault.Family.DELAY ? MINOR_IMPORTANCE / 5 : MINOR_IMPORTANCE;
-      }
-      boolean isRead = Places.isRead(detail);
-      return switch (fault) {
-        // What a caller has read goes stale while it waits, but a late read is still correct.
-        case LATE_REPLY, PAUSE_AFTER -> isRead ? 5 : 0.7;
-        case PAUSE_BEFORE -> isRead ? MINOR_IMPORTANCE : 1;
-        // A late request matters most if another can overtake it.
-        case LATE_REQUEST -> isRead ? MINOR_IMPORTANCE : place.isConcurrent ? 2 : 0.4;
-        // The processes hardly notice what happens to the test's connections.
-        case LOST_REQUEST, LOST_REPLY -> connection.clientMachine() == IpNetwork.OUTSIDE ? 0.4 : 1;
-        // HTTP libraries notice a truncated reply.
-        case SERVER_CRASH_HALFWAY -> Places.isHttp(detail) ? MINOR_IMPORTANCE : 1;
-        default -> 1;
-      };
+    private Tuning.Call call() {
+      return new Tuning.Call(
+          isToDatabase && !hasCommitted && !place.leadsToCommit,
+          Places.isRead(detail),
+          Places.isHttp(detail),
+          place.isConcurrent,
+          connection.clientMachine() == IpNetwork.OUTSIDE);
     }
 
     private boolean isPossible(AimedFault fault) {

@@ -2,6 +2,7 @@ package dev.dcore.sim.aim;
 
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.sim.aim.Selection.Strike;
+import dev.dcore.sim.aim.Tuning.Range;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultSchedule;
@@ -10,7 +11,6 @@ import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.sockets.Connection;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -18,29 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Injects the aimed faults of one period of faults, and heals them at its end.
 final class Injector {
-  /// The bounds of a duration, which is log-uniform because the program's timeouts are unknown.
-  private record Range(long millisMin, long millisMax) {}
-
-  /// A supervisor's quick restart. Random crashes provide the long outages.
-  private static final Range DOWNTIME = new Range(300, 1_500);
-
-  /// TCP retransmits after 1.4, 3 or 6.2 seconds. After a longer delay, most callers have given up,
-  /// as they do when a reply stalls.
-  private static final Range DELAY = new Range(1_100, 4_000);
-
-  /// In eager seeds, an absence outlasts common timeouts.
-  private static final Range SHORT_ABSENCE = new Range(3_000, 12_000);
-
-  /// In patient seeds, it outlasts common leases of 10, 15 or 30 seconds.
-  private static final Range LONG_ABSENCE = new Range(12_000, 45_000);
-
-  private static final long LIGHT_NANOS_MAX = Duration.ofSeconds(3).toNanos();
-
-  /// Long enough for one sync to complete.
-  private static final long SYNC_NANOS = Duration.ofMillis(50).toNanos();
-
-  private static final long HEAD_START_NANOS_MAX = Duration.ofSeconds(20).toNanos();
-
   private final Simulation simulation;
   private final FaultChoice faults;
   private final FaultSchedule schedule;
@@ -57,13 +34,13 @@ final class Injector {
   private @Nullable Strike delegated;
 
   /// @param lastNanos the time after which no fault begins
-  Injector(Simulation simulation, FaultChoice faults, FaultSchedule schedule, long lastNanos) {
+  Injector(Simulation simulation, Tuning tuning, FaultChoice faults, FaultSchedule schedule, long lastNanos) {
     this.simulation = simulation;
     this.faults = faults;
     this.schedule = schedule;
     this.beginNanos = simulation.queue().nowNanos();
     this.lastNanos = lastNanos;
-    this.absence = Focus.of(simulation.seed()).isEager() ? SHORT_ABSENCE : LONG_ABSENCE;
+    this.absence = tuning.absence();
   }
 
   boolean isActive() {
@@ -80,11 +57,10 @@ final class Injector {
         .toList();
   }
 
-  /// Returns the elapsed fraction of the *head start*: the first two thirds of the period, which
-  /// belong to the aimed faults.
+  /// Returns the elapsed fraction of the head start.
   double headStartElapsed() {
     return (now() - beginNanos)
-        / Math.clamp((lastNanos - beginNanos) * 2.0 / 3, 1, (double) HEAD_START_NANOS_MAX);
+        / Math.clamp((lastNanos - beginNanos) * Tuning.HEAD_START_FRACTION, 1, (double) Tuning.HEAD_START_NANOS_MAX);
   }
 
   /// The head start also covers each aimed fault. It does not end once a reply has stalled, because
@@ -111,7 +87,7 @@ final class Injector {
   ///
   /// @param what `request` or `reply`
   void delay(Strike strike, Connection connection, String what) {
-    long nanos = nanos(strike, DELAY);
+    long nanos = nanos(strike, Tuning.LATENESS);
     report(
         strike,
         Fault.NETWORK,
@@ -139,8 +115,8 @@ final class Injector {
   void crash(Strike strike, SimProcess victim, boolean hasFiles) {
     List<FaultKind> kinds = enabledKinds(strike.fault());
     boolean losesPower =
-        hasFiles && kinds.size() > 1 && (hasFailedSync || draw(strike, "power").chance(0.6));
-    delegate(strike, kinds.get(losesPower ? 1 : 0), victim, nanos(strike, DOWNTIME));
+        hasFiles && kinds.size() > 1 && (hasFailedSync || draw(strike, "power").chance(Tuning.POWER_LOSS_PROBABILITY));
+    delegate(strike, kinds.get(losesPower ? 1 : 0), victim, nanos(strike, Tuning.DOWNTIME));
   }
 
   void pause(Strike strike, SimProcess victim) {
@@ -160,10 +136,10 @@ final class Injector {
   }
 
   void failSync(Strike strike, SimProcess victim) {
-    report(strike, victim.name(), victim + " has disk errors", SYNC_NANOS);
+    report(strike, victim.name(), victim + " has disk errors", Tuning.FAILED_SYNC_NANOS);
     hasFailedSync = true;
     victim.disk().failWith(new DiskFaults(0, 0, 1, 0, 0, 0));
-    repairAfter(SYNC_NANOS, () -> victim.disk().failWith(DiskFaults.NONE));
+    repairAfter(Tuning.FAILED_SYNC_NANOS, () -> victim.disk().failWith(DiskFaults.NONE));
   }
 
   private void delegate(Strike strike, FaultKind kind, SimProcess victim, long nanos) {
@@ -216,10 +192,10 @@ final class Injector {
 
   private long nanos(Strike strike, Range range) {
     double fraction = draw(strike, "duration").below(1_000) / 1_000.0;
-    double factor = StrictMath.pow((double) range.millisMax / range.millisMin, fraction);
-    long nanos = (long) (range.millisMin * factor * 1e6);
+    double factor = StrictMath.pow((double) range.millisMax() / range.millisMin(), fraction);
+    long nanos = (long) (range.millisMin() * factor * 1e6);
     return faults.strength() == FaultChoice.Strength.LIGHT
-        ? Math.min(nanos, LIGHT_NANOS_MAX)
+        ? Math.min(nanos, Tuning.LIGHT_NANOS_MAX)
         : nanos;
   }
 

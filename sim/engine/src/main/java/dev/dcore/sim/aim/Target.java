@@ -7,15 +7,6 @@ import dev.dcore.sim.runtime.Simulation;
 final class Target {
   private static final long SECOND_NANOS = 1_000_000_000;
 
-  /// How long other targets wait for this one, for each second in which it was visited. A step of
-  /// the startup is soon forgotten, but regular work is awaited while the program is stuck.
-  private static final long AWAITED_NANOS = 3 * SECOND_NANOS;
-
-  private static final long AWAITED_NANOS_MAX = 12 * SECOND_NANOS;
-
-  /// After this many visits, a target in a hurry waits only for those that are visited as often.
-  private static final int HURRIED_VISITS = 5;
-
   final String label;
 
   /// Has one draw for each visit, which is a surprise if the fault strikes.
@@ -47,7 +38,7 @@ final class Target {
 
   void onVisit(long nowNanos, double newWeight) {
     if (visits == 0 || nowNanos / SECOND_NANOS > lastVisitNanos / SECOND_NANOS) {
-      awaitedNanos = Math.min(awaitedNanos + AWAITED_NANOS, AWAITED_NANOS_MAX);
+      awaitedNanos = Math.min(awaitedNanos + Tuning.AWAITED_NANOS, Tuning.AWAITED_NANOS_MAX);
     }
     previousVisitNanos = lastVisitNanos;
     lastVisitNanos = nowNanos;
@@ -74,7 +65,7 @@ final class Target {
   /// Whether the current visit must be spared for a target that is ahead in the queue, and that the
   /// program will probably reach again.
   boolean yieldsTo(Target other, boolean isHurried) {
-    boolean mayWait = !isHurried || visits <= HURRIED_VISITS;
+    boolean mayWait = !isHurried || visits <= Tuning.HURRIED_VISITS;
     return other.position() < position()
         && (other.lastVisitNanos >= previousVisitNanos
             || (mayWait && lastVisitNanos - other.lastVisitNanos < other.awaitedNanos));

@@ -3,7 +3,7 @@
 ///
 /// Start with [AimedFaults], which knows what can go wrong at each [Place]. [Selection] decides
 /// which visits are struck, and [Injector] strikes them. [RandomFaultFilter] keeps the random
-/// faults out of the way.
+/// faults out of the way. [Tuning] has all their numbers.
 ///
 /// Invariant: this package never keeps state between runs, so a seed alone repeats its run.
 @NullMarked
