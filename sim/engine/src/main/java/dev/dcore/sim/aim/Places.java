@@ -1,6 +1,7 @@
 package dev.dcore.sim.aim;
 
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.sockets.HttpMessage;
 import dev.dcore.sim.threads.Stacks;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +34,7 @@ final class Places {
   /// Matches an HTTP method with its path, a Redis command, or the first word of a text protocol.
   private static final Pattern COMMAND =
       Pattern.compile(
-          "([A-Z]{3,7} /[!-~&&[^?;]]*)|\\*\\d+\r\n\\$\\d+\r\n([A-Za-z]+)\r"
+          "(" + HttpMessage.METHOD + " /[!-~&&[^?;]]*)|\\*\\d+\r\n\\$\\d+\r\n([A-Za-z]+)\r"
               + "|([A-Z]{3,16}|[a-z]{3,16})[ \r\n]");
 
   private static final Pattern ID = Pattern.compile("(?<![\\w%-])[\\w%-]*\\d[\\w%-]*");

@@ -96,16 +96,16 @@ public final class Connection {
 
   /// Gives faults an opportunity before one end writes. They may suspend the calling thread.
   ///
-  /// @param beginsMessage whether the write begins a request or a reply; see [Exchange]
-  void beforeWrite(TcpEnd writer, boolean beginsMessage, ByteBuffer bytes) {
+  /// @param beginsTurn see [RequestSplitter]
+  void beforeWrite(TcpEnd writer, boolean beginsTurn, ByteBuffer bytes) {
     IpNetwork network = writer.owner.network();
     if (writer.equals(client)) {
-      if (beginsMessage) {
+      if (beginsTurn) {
         exchange = isIntact() ? network.requests().beforeRequest(this, bytes) : Exchange.IGNORED;
       }
-    } else if (beginsMessage && network.losesReply(this)) {
+    } else if (beginsTurn && network.losesReply(this)) {
       reset();
-    } else if (isIntact() && beginsMessage) {
+    } else if (isIntact() && beginsTurn) {
       exchange.beforeReply();
     } else if (isIntact()) {
       exchange.duringReply();

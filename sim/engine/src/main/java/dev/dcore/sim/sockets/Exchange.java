@@ -4,8 +4,7 @@ import java.nio.ByteBuffer;
 
 /// Follows one request on a [Connection] until the next one, in order to inject faults.
 ///
-/// No protocol is parsed. A *request* begins with the client's first write, and with each write
-/// that follows a read. A *reply* begins with a write of the server that follows a read.
+/// Faults strike at the [turns][RequestSplitter] of the two ends, so pipelined requests count as one.
 public interface Exchange {
   Exchange IGNORED = new Exchange() {};
 

@@ -61,6 +61,15 @@ final class HttpFraming {
     return body.toByteArray();
   }
 
+  /// Whether the connection has carried anything else, such as TLS or HTTP/2.
+  boolean hasGivenUp() {
+    return expected == Expected.NOTHING;
+  }
+
+  boolean isBetweenMessages() {
+    return expected == Expected.FIRST_LINE && bytesToSkip == 0 && line.isEmpty();
+  }
+
   void accept(byte[] bytes, int offset, int length) {
     for (int at = offset, end = offset + length; at < end && expected != Expected.NOTHING; ) {
       if (bytesToSkip > 0) {

@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the start of one HTTP/1 message, for a report.
 public final class HttpMessage {
-  static final Pattern REQUEST = Pattern.compile("([A-Z]{3,16}) (\\S+) HTTP/1\\.[01]");
+  /// A regular expression for a method.
+  public static final String METHOD = "[A-Z]{3,16}";
+
+  static final Pattern REQUEST = Pattern.compile("(" + METHOD + ") (\\S+) HTTP/1\\.[01]");
   static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] (\\d{3})");
 
   private HttpMessage() {}

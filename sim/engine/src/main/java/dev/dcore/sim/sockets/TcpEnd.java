@@ -88,8 +88,8 @@ final class TcpEnd implements ThreadObserver.Socket {
   /// The handle through which faults break the connection; null if both ends are on the same host.
   private @Nullable Connection connection;
 
-  /// Null except at the client's end of an accepted connection.
-  private @Nullable HttpReader http;
+  /// Shared by both ends. Null until a listener has received the SYN.
+  private @Nullable RequestSplitter requests;
 
   private int sendBufferBytes;
   private int receiveBufferBytes;
@@ -102,9 +102,6 @@ final class TcpEnd implements ThreadObserver.Socket {
 
   /// Whether this end sent its FIN before receiving the peer's, and so enters TIME_WAIT.
   private boolean sentFinFirst;
-
-  /// Whether the next write begins a request or a reply; see [Exchange].
-  private boolean beginsMessage;
 
   private int retransmissions;
   private boolean isServerEnd;
@@ -145,7 +142,6 @@ final class TcpEnd implements ThreadObserver.Socket {
     var local = new InetSocketAddress(owner.sourceFor(remote), localPort);
     TcpEnd client = new TcpEnd(owner, local, remote, options);
     client.holdsPort = port != 0;
-    client.beginsMessage = true;
     client.send(Kind.SYN);
     return client;
   }
@@ -291,11 +287,12 @@ final class TcpEnd implements ThreadObserver.Socket {
         received.removeFirst();
       }
     }
-    if (count > 0 && peer != null) {
-      beginsMessage = true;
+    if (count > 0 && peer != null && requests != null) {
       peer.onRead(count);
-      if (http != null) {
-        http.responses.accept(into, offset, count);
+      if (isServerEnd) {
+        requests.onServerRead(count);
+      } else {
+        requests.onClientRead(into, offset, count);
       }
     } else if (inputEnded || (writeFailed && !readFailed && !owner.host().isShared())) {
       count = -1;
@@ -317,14 +314,15 @@ final class TcpEnd implements ThreadObserver.Socket {
     int count = Math.min(length, windowBytes());
     unreadBytes += count;
     Home.onEmitted("sends", from, offset, count);
-    ThreadObserver.current().onWrite(this, from, offset, count);
-    if (http != null) {
-      http.requests.accept(from, offset, count);
-    }
-    if (connection != null && count > 0) {
-      boolean begins = beginsMessage;
-      beginsMessage = false;
-      connection.beforeWrite(this, begins, ByteBuffer.wrap(from, offset, count));
+    if (count > 0 && requests != null) {
+      RequestSplitter.Write write =
+          isServerEnd
+              ? requests.onServerWrite()
+              : requests.onClientWrite(network.queue().nowNanos(), from, offset, count);
+      ThreadObserver.current().onWrite(this, write.beginsRequest(), from, offset, count);
+      if (connection != null) {
+        connection.beforeWrite(this, write.beginsTurn(), ByteBuffer.wrap(from, offset, count));
+      }
     }
     ThreadObserver.current().onWritten();
     if (failure != null || closed) {
@@ -615,7 +613,8 @@ final class TcpEnd implements ThreadObserver.Socket {
     peer = server;
     server.peer = this;
     network.onHandshake(otherMachine(), remote.getPort(), true);
-    http = new HttpReader(server.owner.host().name, network.calls());
+    requests = new RequestSplitter(server.owner.host().name, network.calls());
+    server.requests = requests;
     server.isServerEnd = true;
     server.holdsPort = true;
     server.established = true;

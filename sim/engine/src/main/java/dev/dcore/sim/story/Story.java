@@ -13,6 +13,7 @@ import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.sockets.HttpMessage;
 import dev.dcore.sim.spans.Explanation;
 import dev.dcore.sim.spans.Span;
 import dev.dcore.sim.spans.Span.Kind;
@@ -67,7 +68,7 @@ public final class Story implements Observer {
   /// Matches a number or an id, such as an order id, but not a source line number.
   private static final Pattern NUMBER = Pattern.compile("(?<!\\.java:)\\b\\w*\\d\\w*");
 
-  private static final Pattern HTTP_METHOD = Pattern.compile("[A-Z]+ ");
+  private static final Pattern HTTP_METHOD = Pattern.compile(HttpMessage.METHOD + " ");
 
   /// One line of the timeline.
   ///

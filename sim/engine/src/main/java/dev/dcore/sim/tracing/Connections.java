@@ -130,7 +130,7 @@ final class Connections {
     return callers.current();
   }
 
-  void onWrite(Socket socket, byte[] bytes, int offset, int length) {
+  void onWrite(Socket socket, boolean beginsRequest, byte[] bytes, int offset, int length) {
     writes.put(callers.thread().number(), new Write(callers.thread().home().name(), socket));
     if (isToDatabase(socket)) {
       databaseClient(socket.client()).onWrite(callers.current());
@@ -144,7 +144,7 @@ final class Connections {
     if (socket.isServerEnd()) {
       conversation.onServerWrite(bytes, offset, length);
     } else {
-      conversation.onClientWrite(bytes, offset, length, this::senderOf);
+      conversation.onClientWrite(beginsRequest, bytes, offset, length, this::senderOf);
     }
   }
 

@@ -11,15 +11,9 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Splits the traffic of one TCP connection into requests and replies.
-///
-/// An HTTP request begins with its request line. In any other protocol, a request is what the
-/// client writes in one go, and its reply is what the server writes before it reads the next
-/// request.
+/// Records the requests of one TCP connection as spans. A reply is what the server writes before it
+/// reads the next request.
 final class Conversation {
-  /// A client that pauses for longer begins a new request.
-  private static final long BURST_NANOS = 10_000_000;
-
   /// A request and its reply.
   private static final class Exchange {
     final Span request;
@@ -70,22 +64,17 @@ final class Conversation {
   }
 
   /// @param sender returns who sends a new request that starts like this
-  void onClientWrite(byte[] bytes, int offset, int length, Function<Payload, Caller> sender) {
-    Payload written = Payload.of(bytes, offset, length);
-    if (lastSent == null || written.head() != null || isComplete(lastSent)) {
+  void onClientWrite(boolean beginsRequest, byte[] bytes, int offset, int length, Function<Payload, Caller> sender) {
+    if (lastSent == null || beginsRequest) {
       if (lastSent != null && !lastSent.isAwaited && lastSent.answer.length() == 0) {
         lastSent.request.finish(); // A one-way message.
       }
-      lastSent = new Exchange(spans.start(Kind.REQUEST, sender.apply(written), server));
+      Caller caller = sender.apply(Payload.of(bytes, offset, length));
+      lastSent = new Exchange(spans.start(Kind.REQUEST, caller, server));
     }
     lastSent.question.add(bytes, offset, length);
     lastSent.request.describe(lastSent.question + " to " + server, lastSent.question.values());
     enqueue(unreadQuestions, lastSent);
-  }
-
-  private boolean isComplete(Exchange exchange) {
-    long age = spans.nowNanos() - exchange.request.start().nanos();
-    return exchange.answer.length() > 0 || (exchange.question.head() == null && age > BURST_NANOS);
   }
 
   private static void enqueue(Deque<Exchange> unread, Exchange exchange) {

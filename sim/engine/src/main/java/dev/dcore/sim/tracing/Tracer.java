@@ -341,10 +341,8 @@ public final class Tracer implements Observer, ThreadObserver {
   }
 
   @Override
-  public void onWrite(Socket socket, byte[] bytes, int offset, int length) {
-    if (length > 0) {
-      onThread(() -> connections.onWrite(socket, bytes, offset, length));
-    }
+  public void onWrite(Socket socket, boolean beginsRequest, byte[] bytes, int offset, int length) {
+    onThread(() -> connections.onWrite(socket, beginsRequest, bytes, offset, length));
   }
 
   @Override
