@@ -373,8 +373,8 @@ final class SimProgramTest {
           }
 
           void main() throws Exception {
-            dev.dcore.sim.program.Simulated.heal();
             LocalCluster cluster = LocalCluster.start(1, node -> node.application(this));
+            cluster.heal();
             spin = true;
             while (!inside) { Thread.sleep(1); }
             spin = false;

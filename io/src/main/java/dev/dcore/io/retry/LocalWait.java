@@ -1,10 +1,12 @@
 package dev.dcore.io.retry;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Waits for another thread of this process. A pause of the whole process stops that thread too, so
@@ -23,27 +25,39 @@ public final class LocalWait {
   /// Returns the first result that is not null, or null after the timeout.
   public static <T> @Nullable T poll(Timed<@Nullable T> wait, Duration timeout)
       throws InterruptedException {
-    T result = null;
-    for (int i = 0; i < SLICES && result == null; i++) {
-      result = wait.run(timeout.toNanos() / SLICES, TimeUnit.NANOSECONDS);
-    }
-    return result;
+    return repeat(wait, Objects::nonNull, timeout);
   }
 
   /// Returns whether the wait has returned true before the timeout.
   public static boolean await(Timed<Boolean> wait, Duration timeout) throws InterruptedException {
-    return poll((time, unit) -> wait.run(time, unit) ? wait : null, timeout) != null;
+    return repeat(wait, isDone -> isDone, timeout);
   }
 
   public static <T> T get(Future<T> result, Duration timeout)
       throws ExecutionException, InterruptedException, TimeoutException {
+    Timed<Boolean> end =
+        (time, unit) -> {
+          try {
+            var _ = result.get(time, unit);
+          } catch (TimeoutException _) {
+            return false;
+          } catch (ExecutionException _) {
+            // It is thrown again below.
+          }
+          return true;
+        };
+    if (!await(end, timeout)) {
+      throw new TimeoutException();
+    }
+    return result.get();
+  }
+
+  private static <T extends @Nullable Object> T repeat(
+      Timed<T> wait, Predicate<T> isDone, Duration timeout) throws InterruptedException {
     for (int slice = 1; ; slice++) {
-      try {
-        return result.get(timeout.toNanos() / SLICES, TimeUnit.NANOSECONDS);
-      } catch (TimeoutException e) {
-        if (slice == SLICES) {
-          throw e;
-        }
+      T result = wait.run(timeout.toNanos() / SLICES, TimeUnit.NANOSECONDS);
+      if (isDone.test(result) || slice == SLICES) {
+        return result;
       }
     }
   }
