@@ -1,6 +1,7 @@
 import dev.dcore.kernel.monitoring.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.monitoring.events.ApplicationFailure;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.program.SimulatedMachine;
 import dev.dcore.sim.runtime.Fault;
@@ -8,7 +9,6 @@ import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.service.Trial;
-import dev.dcore.sim.story.ApplicationFailure;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.spring.orders.Auditor;
 import dev.dcore.spring.orders.OrdersV1;

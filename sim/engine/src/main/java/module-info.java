@@ -39,6 +39,10 @@ module dev.dcore.sim.engine {
   exports dev.dcore.sim.service;
   exports dev.dcore.sim.script;
   exports dev.dcore.sim.shrink;
+  exports dev.dcore.sim.base to
+      dev.dcore.cli;
+  exports dev.dcore.sim.tracing to
+      dev.dcore.postgres;
   exports dev.dcore.sim.campaign to
       dev.dcore.cli;
   exports dev.dcore.sim.runner to

@@ -13,7 +13,7 @@ import dev.dcore.cli.logging.Logging;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.base.TypedText;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.sim.campaign.UnsupportedJvm;
+import dev.dcore.sim.base.UnsupportedJvm;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package dev.dcore.checks.agents;
 
 import dev.dcore.kernel.monitoring.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent;
+import dev.dcore.sim.monitoring.events.ApplicationFailure;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
-import dev.dcore.sim.story.ApplicationFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -2,10 +2,10 @@ package dev.dcore.postgres;
 
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.monitoring.events.Caveat;
+import dev.dcore.sim.monitoring.events.Unexplored;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.service.Trial;
-import dev.dcore.sim.story.Caveat;
-import dev.dcore.sim.story.Unexplored;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -7,6 +7,7 @@ import dev.dcore.kernel.testing.Needs;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.spans.Span;
+import dev.dcore.sim.tracing.Waits;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Objects;
@@ -34,7 +35,7 @@ final class SessionStateTest {
           Sql.ask(one, "select pg_advisory_unlock_shared(7)");
           assertState("blocked by \"main #2\"");
           Simulated.machine("db").kill();
-          assertEquals(List.of(), World.current().waits().ofSessions());
+          assertEquals(List.of(), Waits.of(World.current()).ofSessions());
         });
   }
 
@@ -118,14 +119,14 @@ final class SessionStateTest {
   }
 
   private static List<Span> lastStatements() {
-    return World.current().waits().ofSessions().stream()
+    return Waits.of(World.current()).ofSessions().stream()
         .map(each -> each.spans().getFirst())
         .toList();
   }
 
   private static void assertState(String expected) throws InterruptedException {
     Thread.sleep(100);
-    String state = World.current().waits().ofSessions().toString();
+    String state = Waits.of(World.current()).ofSessions().toString();
     assertTrue(state.contains(expected), state);
   }
 }

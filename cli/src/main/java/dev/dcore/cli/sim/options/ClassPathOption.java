@@ -1,8 +1,8 @@
 package dev.dcore.cli.sim.options;
 
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.campaign.Origin;
-import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.loading.ClassPath;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.dcore.cli.sim.source;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.sim.campaign.Warnings;
+import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.jupiter.TestFinder;
 import dev.dcore.sim.runner.ProgramTarget;
 import dev.dcore.sim.runner.Target;

@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.Choices;
 import dev.dcore.postgres.server.Backend;
 import dev.dcore.postgres.server.Backend.State;
 import dev.dcore.sim.spans.SessionSpans;
+import dev.dcore.sim.tracing.Waits;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -74,7 +75,7 @@ final class Session {
     this.client = client;
     this.relay = relay;
     String name = database.realServer.hostOf(client.address) + " #" + number;
-    this.spans = database.realServer.session(client.address, name);
+    this.spans = Waits.session(database.realServer, client.address, name);
     this.transcript =
         new Transcript(
             spans, line -> database.realServer.show(name + ": " + line), database::review);

@@ -3,6 +3,10 @@ package dev.dcore.sim.campaign;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.base.TypedSpan;
+import dev.dcore.sim.base.BuildProperty;
+import dev.dcore.sim.base.Warnings;
+import dev.dcore.sim.loading.Reuse;
+import dev.dcore.sim.threads.races.RaceOptions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -11,7 +15,6 @@ import java.util.Properties;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 
 /// Reads the system properties that control the campaigns of tests. A method throws an
 /// `IllegalArgumentException` if a property that it needs is invalid.
@@ -19,11 +22,7 @@ public final class SeedProperties {
   public static final String SEED = "dcore.seed";
   public static final String TIMES = "dcore.seeds.times";
   public static final String FRESH = "dcore.seeds.fresh";
-  public static final String REUSE = "dcore.seeds.reuse";
   public static final String ORIGIN = "dcore.seeds.origin";
-  public static final String RACES = "dcore.races";
-  public static final String RACE_PACKAGES = "dcore.races.packages";
-  public static final String ACCEPTED_RACES = "dcore.races.accept";
   private static final String SHARD = "dcore.seeds.shard";
   private static final String FOR = "dcore.seeds.for";
   private static final String SHRINK = "dcore.seeds.shrink";
@@ -41,15 +40,12 @@ public final class SeedProperties {
           SHRINK,
           ONLY,
           TIMEOUT,
-          REUSE,
+          Reuse.PROPERTY,
           ORIGIN,
           QUIET,
-          RACES,
-          RACE_PACKAGES,
-          ACCEPTED_RACES);
-
-  /// What Maven and Gradle pass when a build forwards a property that is not set.
-  private static final Pattern UNSET = Pattern.compile("|null|\\$\\{.*}");
+          RaceOptions.MODE,
+          RaceOptions.PACKAGES,
+          RaceOptions.ACCEPTED);
 
   /// The range from which the first fresh seed is chosen. These numbers are far from the fixed
   /// seeds, but still short enough to type.
@@ -230,8 +226,7 @@ public final class SeedProperties {
 
   /// Returns the value of a property, unless it counts as unset.
   public Optional<String> text(String name) {
-    return Optional.of(properties.getProperty(name, "").strip())
-        .filter(UNSET.asMatchPredicate().negate());
+    return BuildProperty.text(properties, name);
   }
 
   private IllegalArgumentException invalid(String name, String expected) {

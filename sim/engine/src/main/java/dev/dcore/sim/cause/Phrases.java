@@ -1,6 +1,6 @@
 package dev.dcore.sim.cause;
 
-import dev.dcore.sim.campaign.Decimals;
+import dev.dcore.sim.base.Decimals;
 import dev.dcore.sim.spans.Explanation;
 import dev.dcore.sim.spans.Explanation.Row;
 import dev.dcore.sim.spans.Span;

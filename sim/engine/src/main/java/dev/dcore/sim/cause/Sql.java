@@ -1,6 +1,6 @@
 package dev.dcore.sim.cause;
 
-import dev.dcore.sim.campaign.Plural;
+import dev.dcore.sim.base.Plural;
 import dev.dcore.sim.spans.Span;
 import dev.dcore.sim.spans.Span.Kind;
 import dev.dcore.sim.spans.Words;

@@ -1,6 +1,6 @@
 package dev.dcore.sim.junit;
 
-import dev.dcore.sim.campaign.Warnings;
+import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.loading.Reuse;
 import dev.dcore.sim.loading.ReuseGuard;
 import dev.dcore.sim.machines.RunListener;

@@ -1,9 +1,9 @@
 package dev.dcore.sim.junit;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.campaign.Origin;
 import dev.dcore.sim.campaign.SeedProperties;
-import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.runner.ReplayCommand;
 import dev.dcore.sim.threads.Carrier;

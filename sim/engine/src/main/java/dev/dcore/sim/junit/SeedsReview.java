@@ -1,7 +1,7 @@
 package dev.dcore.sim.junit;
 
+import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.campaign.SeedProperties;
-import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.machines.RunListener;
 import dev.dcore.sim.runner.Dialect;

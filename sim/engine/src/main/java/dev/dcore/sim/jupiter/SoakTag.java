@@ -1,6 +1,6 @@
 package dev.dcore.sim.jupiter;
 
-import dev.dcore.sim.campaign.Warnings;
+import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.junit.Seeds;
 import java.util.LinkedHashSet;
 import java.util.Set;

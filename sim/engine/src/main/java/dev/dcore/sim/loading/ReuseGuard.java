@@ -1,6 +1,6 @@
 package dev.dcore.sim.loading;
 
-import dev.dcore.sim.shrink.Attempt;
+import dev.dcore.sim.base.Reasons;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -132,12 +132,12 @@ public final class ReuseGuard {
   private boolean isDue(Verdict verdict) {
     return verdict.why == null
         ? passes.getAndIncrement() % PASSES_PER_CHECK == 0
-        : !confirmed.contains(Attempt.reason(verdict.why));
+        : !confirmed.contains(Reasons.of(verdict.why));
   }
 
   private void confirm(Verdict verdict) {
     if (verdict.why != null && confirmed.size() < KINDS_MAX) {
-      confirmed.add(Attempt.reason(verdict.why));
+      confirmed.add(Reasons.of(verdict.why));
     }
   }
 

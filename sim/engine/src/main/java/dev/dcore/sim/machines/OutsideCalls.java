@@ -1,7 +1,7 @@
 package dev.dcore.sim.machines;
 
+import dev.dcore.sim.monitoring.events.ApplicationFailure;
 import dev.dcore.sim.runtime.Observer;
-import dev.dcore.sim.story.ApplicationFailure;
 import dev.dcore.sim.threads.Stacks;
 import java.util.Set;
 import java.util.TreeSet;

@@ -3,7 +3,7 @@ package dev.dcore.sim.machines;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.ShownText;
-import dev.dcore.sim.campaign.Decimals;
+import dev.dcore.sim.base.Decimals;
 import dev.dcore.sim.loading.OwnFrames;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.SimProcess;

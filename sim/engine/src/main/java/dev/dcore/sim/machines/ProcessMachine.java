@@ -11,12 +11,12 @@ import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.loading.MainMethod;
 import dev.dcore.sim.loading.OwnFrames;
 import dev.dcore.sim.loading.ReusableLoader;
+import dev.dcore.sim.monitoring.events.ApplicationFailure;
+import dev.dcore.sim.monitoring.events.DiskActivity;
+import dev.dcore.sim.monitoring.events.Unexplored;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.sockets.Host;
-import dev.dcore.sim.story.ApplicationFailure;
-import dev.dcore.sim.story.DiskActivity;
-import dev.dcore.sim.story.Unexplored;
 import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.jvm.Jvm;
 import java.io.IOException;
@@ -252,7 +252,6 @@ public final class ProcessMachine extends Machine {
   public void stop() {
     incarnation().end();
     files.onProcessEnded();
-    world.waits().onStopped(process.name());
     if (!simulation.network().hasPower(process.index())) {
       tree.losePower(this::onDataLoss);
       host.onPowerLoss();

@@ -3,13 +3,11 @@ package dev.dcore.sim.machines;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.evidence.Count;
+import dev.dcore.sim.monitoring.events.Unexplored;
 import dev.dcore.sim.sockets.Connection;
-import dev.dcore.sim.spans.Lane;
-import dev.dcore.sim.spans.SessionSpans;
-import dev.dcore.sim.story.Unexplored;
 import dev.dcore.sim.threads.Order;
 import dev.dcore.sim.threads.RealThread;
-import dev.dcore.sim.tracing.Tracer;
+import dev.dcore.sim.threads.ThreadObserver;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Arrays;
@@ -33,10 +31,7 @@ public final class RealServer {
     this.world = world;
     this.machine = machine;
     this.thread = new RealThread(world.carrier());
-    Tracer tracer = Tracer.current();
-    if (tracer != null) {
-      tracer.onRealServer(machine.process.name());
-    }
+    ThreadObserver.current().onRealServer(name());
     world.programFaults().aimed().addDatabase(machine.process);
   }
 
@@ -47,6 +42,11 @@ public final class RealServer {
     Map<String, T> stateByMachine = world.shared(type, TreeMap::new);
     return stateByMachine.computeIfAbsent(
         machine, _ -> factory.apply(new RealServer(world, world.machine(machine))));
+  }
+
+  /// The name of the server's machine.
+  public String name() {
+    return machine.process.name();
   }
 
   /// Runs `work` on a real thread while the simulation is paused.
@@ -124,13 +124,6 @@ public final class RealServer {
     return client.getAddress().isLoopbackAddress()
         ? machine.process.name()
         : world.network().nameOf(client.getAddress()).orElse("a client");
-  }
-
-  /// Returns the receiver of a new session's statements. Use it outside [#call].
-  ///
-  /// @param name such as `orders #1`
-  public SessionSpans session(InetSocketAddress client, String name) {
-    return world.waits().session(new Lane(machine.process.name(), name, 0), client, hostOf(client));
   }
 
   /// Adds a reply to the run's trace hash, so that a nondeterministic server is detected.

@@ -18,6 +18,9 @@ import dev.dcore.sim.files.SimFileSystem;
 import dev.dcore.sim.files.SimFiles;
 import dev.dcore.sim.files.StreamHooks;
 import dev.dcore.sim.loading.LatePoints;
+import dev.dcore.sim.monitoring.events.Caveat;
+import dev.dcore.sim.monitoring.events.Content;
+import dev.dcore.sim.monitoring.events.Traffic;
 import dev.dcore.sim.persistence.SimDisk;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.Preemption;
@@ -28,15 +31,11 @@ import dev.dcore.sim.sockets.AddressHooks;
 import dev.dcore.sim.sockets.ClientHooks;
 import dev.dcore.sim.sockets.IpNetwork;
 import dev.dcore.sim.sockets.SocketHooks;
-import dev.dcore.sim.story.Caveat;
-import dev.dcore.sim.story.Content;
-import dev.dcore.sim.story.Traffic;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.SharedState;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.time.EventQueue;
-import dev.dcore.sim.tracing.Waits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -128,7 +127,6 @@ public final class World {
   private final ProgramFaults programFaults;
   private final Incarnation main;
   private final LeftoverThreads leftovers;
-  private final Waits waits;
   private boolean stuck;
   private Preemption preemption = Preemption.SYNCHRONIZATION;
   private long memoryBytes = 256L << 20;
@@ -167,7 +165,6 @@ public final class World {
         new ProgramFaults(simulation, faults, machines, effects, network, evidence);
     this.main = new Incarnation(this, null, "main", new SimClock(queue, 0));
     this.leftovers = new LeftoverThreads(this, main);
-    this.waits = new Waits(carrier, queue::nowNanos);
     simulation.observe(Observer.both(simulation.observer(), programFaults));
     network.tap(this::onPacket);
     network.observeCalls(new CallCounter(evidence));
@@ -209,10 +206,6 @@ public final class World {
 
   public LeftoverThreads leftovers() {
     return leftovers;
-  }
-
-  public Waits waits() {
-    return waits;
   }
 
   /// Whether the run has failed because it could not continue, or did not end.

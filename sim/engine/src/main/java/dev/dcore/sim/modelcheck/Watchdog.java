@@ -1,6 +1,6 @@
 package dev.dcore.sim.modelcheck;
 
-import dev.dcore.sim.campaign.Debugger;
+import dev.dcore.sim.base.Debugger;
 import dev.dcore.sim.check.NotCheckable;
 import org.jspecify.annotations.Nullable;
 

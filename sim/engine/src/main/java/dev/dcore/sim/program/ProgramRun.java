@@ -1,8 +1,8 @@
 package dev.dcore.sim.program;
 
+import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.calls.Recorder;
 import dev.dcore.sim.campaign.Assumption;
-import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.loading.Delegating;
@@ -11,16 +11,17 @@ import dev.dcore.sim.loading.Reuse;
 import dev.dcore.sim.loading.SharedProbes;
 import dev.dcore.sim.machines.RunListener;
 import dev.dcore.sim.machines.World;
+import dev.dcore.sim.monitoring.events.RunEnded;
+import dev.dcore.sim.monitoring.events.Unexplored;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.service.Trial;
 import dev.dcore.sim.spans.Explanation.Clue;
-import dev.dcore.sim.story.RunEnded;
 import dev.dcore.sim.story.Story;
-import dev.dcore.sim.story.Unexplored;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.install.Installation;
 import dev.dcore.sim.tracing.Tracer;
+import dev.dcore.sim.tracing.Waits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -92,6 +93,7 @@ final class ProgramRun {
     onEnded = listener.onStarted(simulation);
     World world = new World(simulation, trial.faults(), recorderFactory.apply(simulation));
     startedWorld = world;
+    Waits _ = Waits.of(world); // Its classes must not be loaded by a simulated thread.
     world.run(this::runMain);
     carrier.unexplored().forEach(gap -> simulation.observer().noted(new Unexplored(gap)));
     world.leftovers().report(Delegating.originOf(main));
@@ -183,7 +185,7 @@ final class ProgramRun {
     Carrier.Failure failure = carrier.failure();
     boolean isDeadlock = failure != null && failure.isDeadlock();
     List<Clue> waits =
-        new ArrayList<>(hangs(world) || isDeadlock ? world.waits().ofSessions() : List.of());
+        new ArrayList<>(hangs(world) || isDeadlock ? Waits.of(world).ofSessions() : List.of());
     Tracer tracer = Tracer.current();
     if (tracer == null || carrier.isAbandoned()) {
       return waits.stream().map(each -> each.text() + "\n").collect(Collectors.joining()) + details;
@@ -195,7 +197,7 @@ final class ProgramRun {
         hangs(world) && !carrier.hasFailedEarly() && listener.equals(RunListener.NONE);
     try {
       if (hangs(world) || isDeadlock) {
-        waits.addAll(world.waits().ofThreads(program));
+        waits.addAll(Waits.of(world).ofThreads(program));
       }
       tracer.explain(message, waits, movesStacks ? details : "", program);
       return movesStacks ? "" : details;

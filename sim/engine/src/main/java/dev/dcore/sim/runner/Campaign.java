@@ -1,7 +1,7 @@
 package dev.dcore.sim.runner;
 
+import dev.dcore.sim.base.Reasons;
 import dev.dcore.sim.campaign.FinalReport;
-import dev.dcore.sim.campaign.FirstFailures;
 import dev.dcore.sim.campaign.Origin;
 import dev.dcore.sim.campaign.SeedRunner;
 import dev.dcore.sim.loading.Reuse;
@@ -216,7 +216,7 @@ public final class Campaign {
   synchronized Optional<String> whyAllSkipped() {
     return Optional.ofNullable(firstRun)
         .filter(_ -> findings.totals().skipped() == findings.totals().runs())
-        .map(run -> FirstFailures.headline(run.details()));
+        .map(run -> Reasons.headline(run.details()));
   }
 
   /// Summarizes the finished runs during JVM shutdown, when there is no time to replay any.

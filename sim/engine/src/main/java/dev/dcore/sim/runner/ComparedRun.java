@@ -1,12 +1,12 @@
 package dev.dcore.sim.runner;
 
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.sim.campaign.Plural;
+import dev.dcore.sim.base.Plural;
 import dev.dcore.sim.monitoring.TraceHash;
+import dev.dcore.sim.monitoring.events.Content;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
-import dev.dcore.sim.story.Content;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

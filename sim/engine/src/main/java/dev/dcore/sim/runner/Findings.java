@@ -1,13 +1,13 @@
 package dev.dcore.sim.runner;
 
-import dev.dcore.sim.campaign.Plural;
+import dev.dcore.sim.base.Plural;
+import dev.dcore.sim.base.Reasons;
+import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.campaign.SeedRunner;
-import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.evidence.Evidence;
 import dev.dcore.sim.runtime.Preemption;
-import dev.dcore.sim.shrink.Attempt;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -144,11 +144,11 @@ public final class Findings {
   }
 
   public void add(Failure failure) {
-    failures.merge(Attempt.reason(failure.first.run.failure()), failure, Failure::merge);
+    failures.merge(Reasons.of(failure.first.run.failure()), failure, Failure::merge);
   }
 
   public void add(Restarts more) {
-    restarts.merge(Attempt.reason(more.why()), more, Restarts::merge);
+    restarts.merge(Reasons.of(more.why()), more, Restarts::merge);
   }
 
   /// Adds the runs of another shard, whose findings must not be used afterwards.

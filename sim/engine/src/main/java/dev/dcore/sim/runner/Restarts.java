@@ -1,6 +1,6 @@
 package dev.dcore.sim.runner;
 
-import dev.dcore.sim.campaign.Plural;
+import dev.dcore.sim.base.Plural;
 import java.util.List;
 import java.util.SortedSet;
 

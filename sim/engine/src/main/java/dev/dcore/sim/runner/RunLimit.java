@@ -1,7 +1,7 @@
 package dev.dcore.sim.runner;
 
 import dev.dcore.kernel.base.TypedSpan;
-import dev.dcore.sim.campaign.Debugger;
+import dev.dcore.sim.base.Debugger;
 import dev.dcore.sim.campaign.Progress;
 import dev.dcore.sim.service.Trial;
 import java.lang.management.ManagementFactory;

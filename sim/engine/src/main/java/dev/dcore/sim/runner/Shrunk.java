@@ -1,6 +1,6 @@
 package dev.dcore.sim.runner;
 
-import dev.dcore.sim.campaign.Plural;
+import dev.dcore.sim.base.Plural;
 import dev.dcore.sim.campaign.Progress;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.RunChoices;

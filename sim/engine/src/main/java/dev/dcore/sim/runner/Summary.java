@@ -1,11 +1,10 @@
 package dev.dcore.sim.runner;
 
-import dev.dcore.sim.campaign.Debugger;
+import dev.dcore.sim.base.Debugger;
+import dev.dcore.sim.base.Plural;
+import dev.dcore.sim.base.Reasons;
 import dev.dcore.sim.campaign.FinalReport;
-import dev.dcore.sim.campaign.FirstFailures;
-import dev.dcore.sim.campaign.Plural;
 import dev.dcore.sim.campaign.SeedRunner;
-import dev.dcore.sim.shrink.Attempt;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -94,8 +93,8 @@ public record Summary(
     try (RunLimit runLimit =
         new RunLimit(isBrief ? plan : plan.with(plan.target().withoutReuse()), limit)) {
       ShownRun shown = ShownRun.of(shrunk.seed(), shrunk.plan(), runLimit);
-      String reason = Attempt.reason(chosen().orElseThrow().run().violation());
-      return !Attempt.reason(shown.run().violation()).equals(reason)
+      String reason = Reasons.of(chosen().orElseThrow().run().violation());
+      return !Reasons.of(shown.run().violation()).equals(reason)
           ? this
           : new Summary(
               plan,
@@ -188,7 +187,7 @@ public record Summary(
       RunResult run = each.shortest().run();
       text.append("  ").append(Plural.of(each.seeds().size(), "run"));
       text.append(", ").append(plan.dialect().option("seed", run.seed())).append(": ");
-      text.append(FirstFailures.headline(run.failure())).append('\n');
+      text.append(Reasons.headline(run.failure())).append('\n');
     }
     return text
         + (others.size() > REASONS_LISTED

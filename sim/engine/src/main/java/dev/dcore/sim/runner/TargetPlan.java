@@ -1,7 +1,7 @@
 package dev.dcore.sim.runner;
 
-import dev.dcore.sim.campaign.Plural;
-import dev.dcore.sim.campaign.Warnings;
+import dev.dcore.sim.base.Plural;
+import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.runtime.Preemption;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.runner;
 
 import dev.dcore.kernel.base.ShownText;
-import dev.dcore.sim.campaign.Debugger;
+import dev.dcore.sim.base.Debugger;
 import dev.dcore.sim.campaign.Origin;
 import dev.dcore.sim.campaign.SeedProperties;
 import dev.dcore.sim.chaos.FaultChoice;

@@ -2,12 +2,12 @@ package dev.dcore.sim.runtime;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.base.Reasons;
+import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.campaign.Assumption;
-import dev.dcore.sim.campaign.FirstFailures;
 import dev.dcore.sim.campaign.SeedProperties;
 import dev.dcore.sim.campaign.SeedRunner;
 import dev.dcore.sim.campaign.ShellWords;
-import dev.dcore.sim.campaign.Warnings;
 import dev.dcore.sim.campaign.Workers;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -93,7 +93,7 @@ public final class ParallelSeeds {
 
   private record Failure(long seed, Throwable cause) {
     String headline() {
-      return FirstFailures.headline(cause.toString());
+      return Reasons.headline(cause.toString());
     }
 
     /// Returns the exception with a one-line message, because the report already has the full text.
@@ -124,7 +124,7 @@ public final class ParallelSeeds {
     Map<String, Throwable> reasons = new LinkedHashMap<>();
     StringBuilder text = new StringBuilder(failures.size() + " of " + seeds + " seeds fail:");
     for (Failure failure : failures) {
-      reasons.putIfAbsent(FirstFailures.reason(failure.headline()), failure.cause);
+      reasons.putIfAbsent(Reasons.of(failure.headline()), failure.cause);
       text.append("\n  seed ").append(failure.seed).append(": ");
       text.append(failure.seed == first.seed ? failure.cause.toString() : failure.headline());
       text.append("\n    again with: ").append(replay.apply(failure.seed));

@@ -2,7 +2,7 @@ package dev.dcore.sim.runtime;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.ChoiceLog;
-import dev.dcore.sim.campaign.Warnings;
+import dev.dcore.sim.base.Warnings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;

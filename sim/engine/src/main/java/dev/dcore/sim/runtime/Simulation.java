@@ -15,7 +15,7 @@ import dev.dcore.kernel.runtime.NodeConfig;
 import dev.dcore.kernel.runtime.RuntimeTrace;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.MalformedFrame;
-import dev.dcore.sim.campaign.Decimals;
+import dev.dcore.sim.base.Decimals;
 import dev.dcore.sim.costs.Costs;
 import dev.dcore.sim.costs.Hardware;
 import dev.dcore.sim.monitoring.TraceHash;

@@ -2,14 +2,14 @@ package dev.dcore.sim.shrink;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.sim.campaign.FirstFailures;
+import dev.dcore.sim.base.Reasons;
+import dev.dcore.sim.monitoring.events.DiskActivity;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.RunChoices.Drawn;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
-import dev.dcore.sim.story.DiskActivity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -214,25 +214,11 @@ public record Attempt(
   /// Returns the timeline, followed by the violation.
   public List<Happened> wholeStory() {
     List<Happened> whole = new ArrayList<>(story);
-    whole.add(new Happened(endNanos, "BROKEN: " + withoutTime()));
+    whole.add(new Happened(endNanos, "BROKEN: " + Reasons.withoutTime(violation)));
     return whole;
   }
 
-  private String withoutTime() {
-    return withoutTime(violation);
-  }
-
-  private static String withoutTime(String violation) {
-    return violation.replaceFirst("^(at )?[0-9.]+ s:? ", "");
-  }
-
   String reason() {
-    return reason(violation);
-  }
-
-  /// Normalizes a violation so that equivalent failures compare equal. It removes times, numbers
-  /// and node names, but keeps source line numbers.
-  public static String reason(String violation) {
-    return FirstFailures.reason(withoutTime(violation));
+    return Reasons.of(violation);
   }
 }

@@ -1,6 +1,6 @@
 package dev.dcore.sim.threads;
 
-import dev.dcore.sim.campaign.Debugger;
+import dev.dcore.sim.base.Debugger;
 import dev.dcore.sim.threads.agent.Locking;
 import dev.dcore.sim.threads.races.Detector;
 import dev.dcore.sim.threads.races.Race;

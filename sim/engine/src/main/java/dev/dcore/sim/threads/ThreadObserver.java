@@ -31,6 +31,9 @@ public interface ThreadObserver {
     return carrier == null ? NONE : carrier.observer;
   }
 
+  /// Called when a machine's threads begin to relay to a real server.
+  default void onRealServer(String machine) {}
+
   /// Called when the thread has passed the preemption point with this id.
   default void onPoint(int site) {}
 

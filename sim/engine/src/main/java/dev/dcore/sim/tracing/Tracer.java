@@ -4,6 +4,8 @@ import dev.dcore.kernel.monitoring.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.sim.cause.Cause;
 import dev.dcore.sim.loading.OwnFrames;
+import dev.dcore.sim.monitoring.events.ApplicationFailure;
+import dev.dcore.sim.monitoring.events.DiskActivity;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
@@ -15,8 +17,6 @@ import dev.dcore.sim.spans.Span;
 import dev.dcore.sim.spans.Span.Kind;
 import dev.dcore.sim.spans.Spans;
 import dev.dcore.sim.spans.Words;
-import dev.dcore.sim.story.ApplicationFailure;
-import dev.dcore.sim.story.DiskActivity;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.ThreadObserver;
 import dev.dcore.sim.threads.Where;
@@ -124,6 +124,7 @@ public final class Tracer implements Observer, ThreadObserver {
   }
 
   /// Ignores the machine's threads from now on, because they only relay to a real server.
+  @Override
   public void onRealServer(String machine) {
     realServers.add(machine);
   }

@@ -1,9 +1,14 @@
 package dev.dcore.sim.tracing;
 
 import dev.dcore.kernel.base.ShownText;
-import dev.dcore.sim.campaign.Plural;
+import dev.dcore.sim.base.Plural;
 import dev.dcore.sim.cause.Phrases;
 import dev.dcore.sim.loading.OwnFrames;
+import dev.dcore.sim.machines.RealServer;
+import dev.dcore.sim.machines.World;
+import dev.dcore.sim.runtime.Observer;
+import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.spans.Caller;
 import dev.dcore.sim.spans.Explanation.Clue;
 import dev.dcore.sim.spans.Lane;
@@ -15,20 +20,20 @@ import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Spinners;
 import dev.dcore.sim.threads.Stacks;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Describes a hang: who waits for whom, across threads, sockets and database locks. The state of
 /// database sessions is known in every run, and the rest only if the run is traced.
-public final class Waits {
+public final class Waits implements Observer {
   /// The number of sentences about threads, and about sessions.
   private static final int SHOWN_MAX = 12;
 
@@ -37,15 +42,25 @@ public final class Waits {
   private final @Nullable Tracer tracer = Tracer.current();
   private final List<SessionSpans> sessions = new ArrayList<>();
 
-  public Waits(Carrier carrier, LongSupplier clock) {
-    this.carrier = carrier;
-    this.spans = tracer == null ? new Spans(clock) : tracer.spans();
+  private Waits(Simulation simulation) {
+    this.carrier = Objects.requireNonNull(Carrier.current());
+    this.spans = tracer == null ? new Spans(simulation.queue()::nowNanos) : tracer.spans();
+    simulation.observe(Observer.both(this, simulation.observer()));
   }
 
-  /// Adds a database session.
+  public static Waits of(World world) {
+    return world.shared(Waits.class, () -> new Waits(world.simulation()));
+  }
+
+  /// Returns the receiver of a new session's statements. Use it outside [RealServer#call].
   ///
+  /// @param name such as `orders #1`
+  public static SessionSpans session(RealServer server, InetSocketAddress client, String name) {
+    return of(World.current()).add(new Lane(server.name(), name, 0), client, server.hostOf(client));
+  }
+
   /// @param host the name of the client's machine
-  public SessionSpans session(Lane lane, SocketAddress client, String host) {
+  private SessionSpans add(Lane lane, SocketAddress client, String host) {
     Caller unknown = Caller.on(host);
     DatabaseClient end =
         tracer == null ? new DatabaseClient() : tracer.connections().databaseClient(client);
@@ -57,9 +72,10 @@ public final class Waits {
   }
 
   /// Ends the sessions of a machine whose process has stopped.
-  public void onStopped(String machine) {
+  @Override
+  public void stopped(SimProcess process) {
     sessions.stream()
-        .filter(each -> each.lane().machine().equals(machine))
+        .filter(each -> each.lane().machine().equals(process.name()))
         .forEach(each -> each.onClosed("the server crashes"));
   }
 

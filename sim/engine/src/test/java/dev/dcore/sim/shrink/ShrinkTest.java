@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Choice;
+import dev.dcore.sim.base.Reasons;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.Simulation;
@@ -81,19 +82,19 @@ final class ShrinkTest {
 
   @Test
   void anotherLineIsAnotherReason() {
-    assertEquals(Attempt.reason("at 1.5 s: n1 lost 7"), Attempt.reason("2.25 s: n2 lost 12"));
-    assertNotEquals(Attempt.reason("A.java:7: no"), Attempt.reason("A.java:12: no"));
+    assertEquals(Reasons.of("at 1.5 s: n1 lost 7"), Reasons.of("2.25 s: n2 lost 12"));
+    assertNotEquals(Reasons.of("A.java:7: no"), Reasons.of("A.java:12: no"));
   }
 
   @Test
   void reasonsIgnoreMachineNamesAndIds() {
     assertEquals(
-        Attempt.reason(
+        Reasons.of(
             "zk1 lacks 0x1F of log_7 at -1 after 30ms in 0e1b5c7a-abcd-4bcd-8f00-0123456789ab"),
-        Attempt.reason(
+        Reasons.of(
             "zk3 lacks 0x200 of log_12 at 4 after 1.5s in 9e1b5c7a-12cd-4bcd-afff-0123456789ab"));
-    assertNotEquals(Attempt.reason("anomaly G0"), Attempt.reason("anomaly G1c"));
-    assertNotEquals(Attempt.reason("no; a (A.java:7)"), Attempt.reason("no; a (A.java:12)"));
+    assertNotEquals(Reasons.of("anomaly G0"), Reasons.of("anomaly G1c"));
+    assertNotEquals(Reasons.of("no; a (A.java:7)"), Reasons.of("no; a (A.java:12)"));
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.dcore.sim.story;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.kernel.monitoring.Remark;
+import dev.dcore.sim.monitoring.events.ApplicationFailure;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.SimProcess;

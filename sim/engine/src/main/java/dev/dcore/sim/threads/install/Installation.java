@@ -1,6 +1,6 @@
 package dev.dcore.sim.threads.install;
 
-import dev.dcore.sim.campaign.UnsupportedJvm;
+import dev.dcore.sim.base.UnsupportedJvm;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Internals;
 import dev.dcore.sim.threads.OwnLoader;

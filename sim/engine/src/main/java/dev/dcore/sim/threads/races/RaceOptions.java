@@ -1,12 +1,13 @@
 package dev.dcore.sim.threads.races;
 
-import dev.dcore.sim.campaign.SeedProperties;
-import dev.dcore.sim.campaign.UnsupportedJvm;
-import dev.dcore.sim.campaign.Warnings;
+import dev.dcore.sim.base.BuildProperty;
+import dev.dcore.sim.base.UnsupportedJvm;
+import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.threads.agent.Privates;
 import dev.dcore.sim.threads.patching.Prefixes;
 import java.util.List;
 import java.util.Locale;
+import java.util.Properties;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 /// @param packages prefixes of the classes that are checked in addition to the user's own
 /// @param accepted the [names][Race#isNamed] of the races that no run reports
 public record RaceOptions(String mode, List<String> packages, List<String> accepted) {
+  public static final String MODE = "dcore.races";
+  public static final String PACKAGES = "dcore.races.packages";
+  public static final String ACCEPTED = "dcore.races.accept";
+
 
   /// The options of the collectors that move objects while the program runs. See [Shadows].
   private static final List<String> CONCURRENT_COLLECTORS =
@@ -28,7 +33,7 @@ public record RaceOptions(String mode, List<String> packages, List<String> accep
   public static RaceOptions ofJvm() {
     RaceOptions options = ofJvm;
     if (options == null) {
-      options = read(SeedProperties.ofSystem());
+      options = read(System.getProperties());
       ofJvm = options;
     }
     return options;
@@ -46,23 +51,23 @@ public record RaceOptions(String mode, List<String> packages, List<String> accep
     }
   }
 
-  static RaceOptions read(SeedProperties properties) {
-    String typed = properties.text(SeedProperties.RACES).orElse("warn");
+  static RaceOptions read(Properties properties) {
+    String typed = BuildProperty.text(properties, MODE).orElse("warn");
     String mode = typed.toLowerCase(Locale.ROOT);
     if (!List.of("warn", "fail", "off").contains(mode)) {
-      throw invalid(SeedProperties.RACES, "warn, fail or off", typed);
+      throw invalid(MODE, "warn, fail or off", typed);
     }
     return new RaceOptions(
         mode,
-        names(properties, SeedProperties.RACE_PACKAGES, "com.example").stream()
+        names(properties, PACKAGES, "com.example").stream()
             .map(each -> each + ".")
             .toList(),
-        names(properties, SeedProperties.ACCEPTED_RACES, "Stats.hits"));
+        names(properties, ACCEPTED, "Stats.hits"));
   }
 
-  private static List<String> names(SeedProperties properties, String property, String example) {
+  private static List<String> names(Properties properties, String property, String example) {
     List<String> names =
-        Stream.of(properties.text(property).orElse("").split(",", -1))
+        Stream.of(BuildProperty.text(properties, property).orElse("").split(",", -1))
             .map(String::strip)
             .filter(each -> !each.isEmpty())
             .toList();

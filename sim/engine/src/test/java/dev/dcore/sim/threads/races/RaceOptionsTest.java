@@ -4,8 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.sim.campaign.SeedProperties;
-import dev.dcore.sim.campaign.UnsupportedJvm;
+import dev.dcore.sim.base.UnsupportedJvm;
 import dev.dcore.sim.runner.ReplayCommand;
 import java.util.List;
 import java.util.Properties;
@@ -19,7 +18,7 @@ final class RaceOptionsTest {
 
   private RaceOptions with(String name, String value) {
     properties.setProperty(name, value);
-    return RaceOptions.read(new SeedProperties(properties));
+    return RaceOptions.read(properties);
   }
 
   @Test

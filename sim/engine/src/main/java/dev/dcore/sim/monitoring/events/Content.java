@@ -1,4 +1,4 @@
-package dev.dcore.sim.story;
+package dev.dcore.sim.monitoring.events;
 
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.TraceFields;

@@ -1,4 +1,4 @@
-package dev.dcore.sim.campaign;
+package dev.dcore.sim.base;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,4 +1,4 @@
-package dev.dcore.sim.story;
+package dev.dcore.sim.base;
 
 import java.util.Map;
 import java.util.TreeMap;

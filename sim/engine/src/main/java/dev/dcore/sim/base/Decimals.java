@@ -1,4 +1,4 @@
-package dev.dcore.sim.campaign;
+package dev.dcore.sim.base;
 
 /// Formats the timestamps in a run's report. Every line that a program logs needs a timestamp, and
 /// `String.format` would be too slow for that.

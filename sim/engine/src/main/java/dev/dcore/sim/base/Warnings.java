@@ -1,4 +1,4 @@
-package dev.dcore.sim.campaign;
+package dev.dcore.sim.base;
 
 import dev.dcore.kernel.base.ShownText;
 import java.io.PrintStream;

@@ -1,4 +1,4 @@
-package dev.dcore.sim.campaign;
+package dev.dcore.sim.base;
 
 import java.lang.management.ManagementFactory;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.dcore.sim.campaign;
+package dev.dcore.sim.base;
 
 /// Counts things in a report.
 public final class Plural {

@@ -1,0 +1,18 @@
+package dev.dcore.sim.base;
+
+import java.util.Optional;
+import java.util.Properties;
+import java.util.regex.Pattern;
+
+/// Reads a property that a build may have forwarded to its tests.
+public final class BuildProperty {
+  /// What Maven and Gradle pass when a build forwards a property that is not set.
+  private static final Pattern UNSET = Pattern.compile("|null|\\$\\{.*}");
+
+  private BuildProperty() {}
+
+  public static Optional<String> text(Properties properties, String name) {
+    return Optional.of(properties.getProperty(name, "").strip())
+        .filter(UNSET.asMatchPredicate().negate());
+  }
+}
