@@ -41,13 +41,13 @@ module dev.dcore.sim.engine {
   exports dev.dcore.sim.shrink;
   exports dev.dcore.sim.base to
       dev.dcore.cli;
-  exports dev.dcore.sim.tracing to
+  exports dev.dcore.sim.explain.tracing to
       dev.dcore.postgres;
-  exports dev.dcore.sim.campaign to
+  exports dev.dcore.sim.campaign.seeds to
       dev.dcore.cli;
-  exports dev.dcore.sim.runner to
+  exports dev.dcore.sim.campaign.runner to
       dev.dcore.cli;
-  exports dev.dcore.sim.jupiter to
+  exports dev.dcore.sim.campaign.jupiter to
       dev.dcore.cli;
   exports dev.dcore.sim.loading to
       dev.dcore.cli,
@@ -55,11 +55,11 @@ module dev.dcore.sim.engine {
   exports dev.dcore.sim.machines to
       dev.dcore.postgres,
       dev.dcore.sim;
-  exports dev.dcore.sim.evidence to
+  exports dev.dcore.sim.monitoring.evidence to
       dev.dcore.cli;
-  exports dev.dcore.sim.spans to
+  exports dev.dcore.sim.explain.spans to
       dev.dcore.cli,
       dev.dcore.postgres;
-  exports dev.dcore.sim.story to
+  exports dev.dcore.sim.explain.story to
       dev.dcore.cli;
 }

@@ -27,7 +27,7 @@ record Rule(
   /// iteration, so their order cannot be observed. `IdentityHashes` makes the identity hashes of
   /// simulated programs deterministic.
   private static final List<String> USE_HASHES =
-      List.of("dev.dcore.sim.modelcheck.Lookup", "dev.dcore.sim.threads.jvm.IdentityHashes");
+      List.of("dev.dcore.sim.check.model.Lookup", "dev.dcore.sim.threads.jvm.IdentityHashes");
 
   static final List<Rule> ALL =
       List.of(

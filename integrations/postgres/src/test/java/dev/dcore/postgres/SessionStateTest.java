@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.testing.Needs;
+import dev.dcore.sim.explain.spans.Span;
+import dev.dcore.sim.explain.tracing.Waits;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;
-import dev.dcore.sim.spans.Span;
-import dev.dcore.sim.tracing.Waits;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Objects;

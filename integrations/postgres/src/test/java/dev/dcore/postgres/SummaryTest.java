@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.testing.Needs;
-import dev.dcore.sim.evidence.Count;
 import dev.dcore.sim.machines.World;
+import dev.dcore.sim.monitoring.evidence.Count;
 import dev.dcore.sim.program.Simulated;
 import java.sql.Connection;
 import java.util.List;

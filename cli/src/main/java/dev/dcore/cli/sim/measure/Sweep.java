@@ -1,7 +1,7 @@
 package dev.dcore.cli.sim.measure;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.sim.campaign.SeedRunner;
+import dev.dcore.sim.campaign.seeds.SeedRunner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

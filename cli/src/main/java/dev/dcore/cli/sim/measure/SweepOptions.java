@@ -2,13 +2,13 @@ package dev.dcore.cli.sim.measure;
 
 import dev.dcore.cli.command.Spelling;
 import dev.dcore.kernel.base.TypedText;
+import dev.dcore.sim.campaign.runner.TargetPlan;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.costs.Costs;
 import dev.dcore.sim.costs.Regions;
 import dev.dcore.sim.experiment.Load;
 import dev.dcore.sim.experiment.Measurement;
 import dev.dcore.sim.experiment.TimedFault;
-import dev.dcore.sim.runner.TargetPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

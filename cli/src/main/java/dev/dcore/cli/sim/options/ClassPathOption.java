@@ -2,7 +2,7 @@ package dev.dcore.cli.sim.options;
 
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.sim.base.Warnings;
-import dev.dcore.sim.campaign.Origin;
+import dev.dcore.sim.campaign.seeds.Origin;
 import dev.dcore.sim.loading.ClassPath;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,10 +3,10 @@ package dev.dcore.cli.sim.options;
 import static dev.dcore.cli.sim.options.Usage.require;
 
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.sim.campaign.runner.TargetPlan;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultChoice.Strength;
 import dev.dcore.sim.chaos.FaultKind;
-import dev.dcore.sim.runner.TargetPlan;
 import dev.dcore.sim.runtime.Preemption;
 import java.util.ArrayList;
 import java.util.EnumSet;

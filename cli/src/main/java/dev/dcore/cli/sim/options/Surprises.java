@@ -1,8 +1,8 @@
 package dev.dcore.cli.sim.options;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.sim.runner.Dialect;
-import dev.dcore.sim.runner.Draws;
+import dev.dcore.sim.campaign.runner.Dialect;
+import dev.dcore.sim.campaign.runner.Draws;
 import dev.dcore.sim.runtime.Forks;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

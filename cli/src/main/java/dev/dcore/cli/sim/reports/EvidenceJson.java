@@ -1,10 +1,10 @@
 package dev.dcore.cli.sim.reports;
 
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.sim.campaign.runner.TargetPlan;
 import dev.dcore.sim.chaos.FaultKind;
-import dev.dcore.sim.evidence.Count;
-import dev.dcore.sim.evidence.Evidence;
-import dev.dcore.sim.runner.TargetPlan;
+import dev.dcore.sim.monitoring.evidence.Count;
+import dev.dcore.sim.monitoring.evidence.Evidence;
 import java.io.IOException;
 import java.util.function.BiConsumer;
 

@@ -1,8 +1,8 @@
 package dev.dcore.cli.sim.reports;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.sim.runner.Plan;
-import dev.dcore.sim.runner.Shrunk;
+import dev.dcore.sim.campaign.runner.Plan;
+import dev.dcore.sim.campaign.runner.Shrunk;
 import dev.dcore.sim.runtime.Forks;
 import dev.dcore.sim.shrink.Attempt;
 import java.util.stream.Collectors;

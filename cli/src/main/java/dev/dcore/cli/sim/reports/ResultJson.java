@@ -1,13 +1,13 @@
 package dev.dcore.cli.sim.reports;
 
 import dev.dcore.node.admin.JsonObject;
-import dev.dcore.sim.runner.Findings;
-import dev.dcore.sim.runner.Gaps;
-import dev.dcore.sim.runner.Restarts;
-import dev.dcore.sim.runner.RunResult;
-import dev.dcore.sim.runner.Shrunk;
-import dev.dcore.sim.runner.TargetPlan;
-import dev.dcore.sim.runner.Totals;
+import dev.dcore.sim.campaign.runner.Findings;
+import dev.dcore.sim.campaign.runner.Gaps;
+import dev.dcore.sim.campaign.runner.Restarts;
+import dev.dcore.sim.campaign.runner.RunResult;
+import dev.dcore.sim.campaign.runner.Shrunk;
+import dev.dcore.sim.campaign.runner.TargetPlan;
+import dev.dcore.sim.campaign.runner.Totals;
 import dev.dcore.sim.shrink.Attempt;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

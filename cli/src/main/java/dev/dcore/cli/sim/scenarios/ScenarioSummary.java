@@ -4,7 +4,7 @@ import static dev.dcore.sim.cluster.MembershipScenario.MUST_AGREE;
 
 import dev.dcore.cli.sim.reports.SimReport;
 import dev.dcore.node.admin.JsonObject;
-import dev.dcore.sim.campaign.FinalReport;
+import dev.dcore.sim.campaign.seeds.FinalReport;
 import dev.dcore.sim.runtime.ScenarioResult;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.dcore.cli.sim.scenarios;
 import dev.dcore.cli.sim.reports.Launcher;
 import dev.dcore.cli.sim.reports.SimReport;
 import dev.dcore.node.admin.JsonObject;
-import dev.dcore.sim.campaign.Progress;
+import dev.dcore.sim.campaign.seeds.Progress;
 import dev.dcore.sim.crash.CrashMatrix;
 import dev.dcore.sim.crash.CrashReport;
 import dev.dcore.sim.persistence.DiskFault;

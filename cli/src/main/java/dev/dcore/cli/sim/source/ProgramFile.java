@@ -1,11 +1,11 @@
 package dev.dcore.cli.sim.source;
 
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.sim.campaign.runner.ProgramTarget;
+import dev.dcore.sim.campaign.runner.Target;
 import dev.dcore.sim.loading.Delegating;
 import dev.dcore.sim.loading.MainMethod;
 import dev.dcore.sim.program.Simulated;
-import dev.dcore.sim.runner.ProgramTarget;
-import dev.dcore.sim.runner.Target;
 import dev.dcore.sim.runtime.Preemption;
 import java.util.List;
 import java.util.function.Supplier;

@@ -1,17 +1,17 @@
 package dev.dcore.cli.sim.source;
 
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.sim.campaign.runner.RunResult;
+import dev.dcore.sim.campaign.runner.RunStopped;
+import dev.dcore.sim.campaign.runner.Target;
+import dev.dcore.sim.campaign.runner.TargetPlan;
 import dev.dcore.sim.check.Bounds;
 import dev.dcore.sim.check.CheckResult;
 import dev.dcore.sim.check.Effort;
 import dev.dcore.sim.check.NotCheckable;
 import dev.dcore.sim.check.SearchProgress;
-import dev.dcore.sim.evidence.Evidence;
 import dev.dcore.sim.loading.Delegating;
-import dev.dcore.sim.runner.RunResult;
-import dev.dcore.sim.runner.RunStopped;
-import dev.dcore.sim.runner.Target;
-import dev.dcore.sim.runner.TargetPlan;
+import dev.dcore.sim.monitoring.evidence.Evidence;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.service.ModelCheck;
 import dev.dcore.sim.service.RunFailed;

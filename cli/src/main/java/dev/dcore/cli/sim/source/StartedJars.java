@@ -1,6 +1,6 @@
 package dev.dcore.cli.sim.source;
 
-import dev.dcore.sim.campaign.Origin;
+import dev.dcore.sim.campaign.seeds.Origin;
 import dev.dcore.sim.loading.ExecutableJar;
 import java.io.File;
 import java.lang.classfile.ClassFile;

@@ -2,9 +2,9 @@ package dev.dcore.cli.sim.source;
 
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.sim.base.Warnings;
-import dev.dcore.sim.jupiter.TestFinder;
-import dev.dcore.sim.runner.ProgramTarget;
-import dev.dcore.sim.runner.Target;
+import dev.dcore.sim.campaign.jupiter.TestFinder;
+import dev.dcore.sim.campaign.runner.ProgramTarget;
+import dev.dcore.sim.campaign.runner.Target;
 import dev.dcore.sim.runtime.Preemption;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;

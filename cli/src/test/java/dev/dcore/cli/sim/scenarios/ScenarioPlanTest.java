@@ -2,8 +2,8 @@ package dev.dcore.cli.sim.scenarios;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.dcore.sim.runner.Draws;
-import dev.dcore.sim.runner.Shrunk;
+import dev.dcore.sim.campaign.runner.Draws;
+import dev.dcore.sim.campaign.runner.Shrunk;
 import dev.dcore.sim.shrink.Attempt;
 import java.net.URL;
 import java.net.URLClassLoader;

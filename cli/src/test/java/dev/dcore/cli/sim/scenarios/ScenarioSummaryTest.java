@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.cli.sim.reports.SimReport;
+import dev.dcore.sim.campaign.runner.Draws;
 import dev.dcore.sim.cluster.MembershipScenario;
-import dev.dcore.sim.runner.Draws;
 import dev.dcore.sim.runtime.ScenarioResult;
 import java.time.Duration;
 import java.util.ArrayList;

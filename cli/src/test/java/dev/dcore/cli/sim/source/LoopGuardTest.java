@@ -3,12 +3,12 @@ package dev.dcore.cli.sim.source;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.sim.campaign.runner.Dialect;
+import dev.dcore.sim.campaign.runner.Draws;
+import dev.dcore.sim.campaign.runner.RunLimit;
+import dev.dcore.sim.campaign.runner.RunResult;
+import dev.dcore.sim.campaign.runner.TargetPlan;
 import dev.dcore.sim.chaos.FaultChoice;
-import dev.dcore.sim.runner.Dialect;
-import dev.dcore.sim.runner.Draws;
-import dev.dcore.sim.runner.RunLimit;
-import dev.dcore.sim.runner.RunResult;
-import dev.dcore.sim.runner.TargetPlan;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.service.Trial;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package dev.dcore.postgres.relay;
 
 import dev.dcore.postgres.server.Backend;
-import dev.dcore.sim.spans.SessionSpans;
-import dev.dcore.sim.spans.Span;
+import dev.dcore.sim.explain.spans.SessionSpans;
+import dev.dcore.sim.explain.spans.Span;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.postgres.SimulatedPostgres;
+import dev.dcore.sim.explain.spans.Caller;
+import dev.dcore.sim.explain.spans.Lane;
+import dev.dcore.sim.explain.spans.SessionSpans;
+import dev.dcore.sim.explain.spans.Spans;
 import dev.dcore.sim.program.Simulated;
-import dev.dcore.sim.spans.Caller;
-import dev.dcore.sim.spans.Lane;
-import dev.dcore.sim.spans.SessionSpans;
-import dev.dcore.sim.spans.Spans;
 import java.nio.ByteBuffer;
 import java.sql.DriverManager;
 import java.sql.ResultSet;

@@ -3,7 +3,7 @@ package dev.dcore.sim.aim;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultSchedule;
-import dev.dcore.sim.evidence.Evidence;
+import dev.dcore.sim.monitoring.evidence.Evidence;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;

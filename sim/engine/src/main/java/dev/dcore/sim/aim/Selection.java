@@ -6,7 +6,7 @@ import static dev.dcore.sim.aim.AimedFault.Family.ERROR;
 import dev.dcore.kernel.base.Mix;
 import dev.dcore.sim.aim.AimedFault.Family;
 import dev.dcore.sim.chaos.FaultChoice.Strength;
-import dev.dcore.sim.evidence.Evidence;
+import dev.dcore.sim.monitoring.evidence.Evidence;
 import dev.dcore.sim.runtime.Simulation;
 import java.util.ArrayList;
 import java.util.EnumMap;

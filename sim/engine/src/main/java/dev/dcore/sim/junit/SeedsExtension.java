@@ -2,10 +2,10 @@ package dev.dcore.sim.junit;
 
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.sim.base.Warnings;
-import dev.dcore.sim.campaign.Origin;
-import dev.dcore.sim.campaign.SeedProperties;
+import dev.dcore.sim.campaign.runner.ReplayCommand;
+import dev.dcore.sim.campaign.seeds.Origin;
+import dev.dcore.sim.campaign.seeds.SeedProperties;
 import dev.dcore.sim.machines.World;
-import dev.dcore.sim.runner.ReplayCommand;
 import dev.dcore.sim.threads.Carrier;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -2,8 +2,8 @@ package dev.dcore.sim.machines;
 
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.ShownText;
-import dev.dcore.sim.evidence.Count;
 import dev.dcore.sim.monitoring.events.Unexplored;
+import dev.dcore.sim.monitoring.evidence.Count;
 import dev.dcore.sim.sockets.Connection;
 import dev.dcore.sim.threads.Order;
 import dev.dcore.sim.threads.RealThread;

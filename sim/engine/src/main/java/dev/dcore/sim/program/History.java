@@ -1,9 +1,9 @@
 package dev.dcore.sim.program;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.sim.calls.Action;
-import dev.dcore.sim.calls.Recorder;
-import dev.dcore.sim.calls.Value;
+import dev.dcore.sim.check.calls.Action;
+import dev.dcore.sim.check.calls.Recorder;
+import dev.dcore.sim.check.calls.Value;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;

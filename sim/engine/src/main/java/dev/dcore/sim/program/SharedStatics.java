@@ -1,6 +1,6 @@
 package dev.dcore.sim.program;
 
-import dev.dcore.sim.modelcheck.OwnClasses;
+import dev.dcore.sim.check.model.OwnClasses;
 import dev.dcore.sim.threads.classes.Mirrors;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

@@ -6,9 +6,9 @@ import dev.dcore.sim.check.Bounds;
 import dev.dcore.sim.check.CheckResult;
 import dev.dcore.sim.check.Effort;
 import dev.dcore.sim.check.SearchProgress;
+import dev.dcore.sim.check.model.Search;
+import dev.dcore.sim.check.model.Subject;
 import dev.dcore.sim.loading.Delegating;
-import dev.dcore.sim.modelcheck.Search;
-import dev.dcore.sim.modelcheck.Subject;
 import java.util.function.Consumer;
 
 /// A model checker. It tries every possible run of a protocol within given bounds, whereas a

@@ -6,7 +6,7 @@ import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.check.NotCheckable;
-import dev.dcore.sim.modelcheck.Subject;
+import dev.dcore.sim.check.model.Subject;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.Simulation;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.dcore.sim.shrink;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.sim.campaign.Workers;
+import dev.dcore.sim.campaign.seeds.Workers;
 import dev.dcore.sim.runtime.ParallelSeeds;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

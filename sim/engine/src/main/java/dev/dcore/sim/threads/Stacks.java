@@ -32,8 +32,8 @@ public final class Stacks {
           "dev.dcore.sim.sockets.",
           "dev.dcore.sim.loading.",
           "dev.dcore.sim.persistence.DirectFiles",
-          "dev.dcore.sim.tracing.",
-          "dev.dcore.sim.runner.ProgramTarget",
+          "dev.dcore.sim.explain.tracing.",
+          "dev.dcore.sim.campaign.runner.ProgramTarget",
           "dev.dcore.sim.program.Simulated",
           "dev.dcore.sim.program.ProgramRun",
           "dev.dcore.sim.program.Replay");

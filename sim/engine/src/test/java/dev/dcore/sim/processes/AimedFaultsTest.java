@@ -11,13 +11,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.explain.tracing.Tracer;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.service.Trial;
-import dev.dcore.sim.tracing.Tracer;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;

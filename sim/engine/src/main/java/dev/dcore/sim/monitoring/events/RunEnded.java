@@ -2,7 +2,7 @@ package dev.dcore.sim.monitoring.events;
 
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.TraceFields;
-import dev.dcore.sim.evidence.Evidence;
+import dev.dcore.sim.monitoring.evidence.Evidence;
 import java.time.Instant;
 
 /// Reports the end of a program's run. It is not part of the run's trace.

@@ -30,7 +30,7 @@ final class Housekeeping implements Function<Stream<StackFrame>, Boolean> {
   private static final List<String> KEEPERS =
       List.of(
           "dev.dcore.sim.loading.",
-          "dev.dcore.sim.runner.",
+          "dev.dcore.sim.campaign.runner.",
           "dev.dcore.sim.threads.Lineage",
           "dev.dcore.sim.threads.agent.",
           "dev.dcore.sim.threads.classes.",

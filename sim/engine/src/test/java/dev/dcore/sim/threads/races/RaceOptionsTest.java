@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.sim.base.UnsupportedJvm;
-import dev.dcore.sim.runner.ReplayCommand;
+import dev.dcore.sim.campaign.runner.ReplayCommand;
 import java.util.List;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;

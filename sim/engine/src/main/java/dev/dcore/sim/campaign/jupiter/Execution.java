@@ -1,0 +1,82 @@
+package dev.dcore.sim.campaign.jupiter;
+
+import dev.dcore.sim.campaign.runner.TestCampaign;
+import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.junit.Seeds;
+import dev.dcore.sim.junit.SimulatedTest;
+import dev.dcore.sim.loading.ClassPath;
+import dev.dcore.sim.runtime.Preemption;
+import java.util.Optional;
+import org.junit.jupiter.api.Disabled;
+import org.junit.platform.engine.ConfigurationParameters;
+import org.junit.platform.engine.EngineExecutionListener;
+import org.junit.platform.engine.TestDescriptor;
+import org.junit.platform.engine.support.hierarchical.OpenTest4JAwareThrowableCollector;
+import org.junit.platform.engine.support.hierarchical.ThrowableCollector;
+import org.junit.platform.launcher.TestIdentifier;
+import org.opentest4j.TestAbortedException;
+
+/// Runs a campaign for each test of a tree, and reports the results to JUnit. Tests run one at a
+/// time, because a campaign already uses all processors.
+record Execution(EngineExecutionListener listener, ConfigurationParameters parameters) {
+  void execute(TestDescriptor node) {
+    Optional<String> whyDisabled =
+        node instanceof TestNode test ? whyDisabled(test) : Optional.empty();
+    if (whyDisabled.isPresent()) {
+      listener.executionSkipped(node, whyDisabled.get());
+      return;
+    }
+    listener.executionStarted(node);
+    ThrowableCollector result = new OpenTest4JAwareThrowableCollector();
+    result.execute(() -> run(node));
+    listener.executionFinished(node, result.toTestExecutionResult());
+  }
+
+  /// Saves the seeds of a `@Disabled` test. Jupiter evaluates all other conditions inside each run,
+  /// and this one too if an IDE may have deactivated it.
+  private Optional<String> whyDisabled(TestNode node) {
+    return node.nearest(Disabled.class)
+        .filter(_ -> parameters.get("junit.jupiter.conditions.deactivate").isEmpty())
+        .map(it -> it.value().isBlank() ? node.getDisplayName() + " is @Disabled" : it.value());
+  }
+
+  private void run(TestDescriptor node) {
+    if (!(node instanceof TestNode test && test.isMethod())) {
+      node.getChildren().forEach(this::execute);
+      return;
+    }
+    if (test.nearest(SimulatedTest.class).isEmpty()) {
+      throw new IllegalStateException(
+          test.method().getClassName()
+              + " does not inherit @SimulatedTest: annotate a static nested class itself, or move it out");
+    }
+    TestProgram program =
+        test.program(ClassPath.of(test.method().getJavaClass()), Jupiter.settingsOf(parameters));
+    if (test.isTest()) {
+      runSeeds(test, program);
+      return;
+    }
+    for (TestIdentifier each : program.invocations()) {
+      TestNode invocation = test.add(each);
+      listener.dynamicTestRegistered(invocation);
+      execute(invocation);
+    }
+  }
+
+  private static void runSeeds(TestNode test, TestProgram program) {
+    Optional<Seeds> older = test.nearest(Seeds.class);
+    int count =
+        older.map(Seeds::value).orElse(test.nearest(SimulatedTest.class).orElseThrow().seeds());
+    if (count <= 0) {
+      throw new IllegalArgumentException("@SimulatedTest needs at least one seed, not " + count);
+    }
+    long first = older.map(Seeds::first).orElse(1L);
+    Optional<String> whySkipped =
+        new TestCampaign(
+                program.className(), test.method().getMethodName(), program.target(test.name()))
+            .run(first, count, FaultChoice.DRAWN, Preemption.SYNCHRONIZATION);
+    if (whySkipped.isPresent()) {
+      throw new TestAbortedException(whySkipped.get());
+    }
+  }
+}

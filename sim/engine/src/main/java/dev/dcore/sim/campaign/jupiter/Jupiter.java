@@ -1,0 +1,113 @@
+package dev.dcore.sim.campaign.jupiter;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.platform.engine.ConfigurationParameters;
+import org.junit.platform.engine.EngineDiscoveryListener;
+import org.junit.platform.engine.EngineDiscoveryRequest;
+import org.junit.platform.engine.TestDescriptor;
+import org.junit.platform.engine.TestEngine;
+import org.junit.platform.engine.UniqueId;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.core.LauncherConfig;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+
+/// Calls the user's own JUnit Jupiter, which can be any version from 5.10 on.
+final class Jupiter {
+  static final String ID = "junit-jupiter";
+
+  private static final ClassLoader LOADER = Jupiter.class.getClassLoader();
+
+  /// The settings that concern the real JVM. Default timeouts are meant for real time.
+  private static final Pattern NOT_INHERITED =
+      Pattern.compile("junit\\.(platform|jupiter\\.execution\\.(parallel|timeout))\\..*");
+
+  /// JUnit's static caches, which would keep all classes of earlier runs in memory.
+  private static final List<Map<?, ?>> CACHES =
+      Stream.concat(
+              cache("AnnotationUtils", "repeatableAnnotationContainerCache"),
+              cache("ReflectionUtils", "interfaceMethodCache"))
+          .toList();
+
+  private Jupiter() {}
+
+  /// Returns the tests that Jupiter finds for a request, with IDs below `root`.
+  static TestDescriptor discover(EngineDiscoveryRequest request, UniqueId root) {
+    // Jupiter's own discovery already reports any problems. This is a proxy because the request's
+    // methods differ between versions of JUnit.
+    InvocationHandler withoutListener =
+        (_, method, arguments) ->
+            method.getName().equals("getDiscoveryListener")
+                ? EngineDiscoveryListener.NOOP
+                : method.invoke(request, arguments);
+    Class<?>[] type = {EngineDiscoveryRequest.class};
+    return engine()
+        .discover(
+            (EngineDiscoveryRequest) Proxy.newProxyInstance(LOADER, type, withoutListener), root);
+  }
+
+  /// Returns those of the build's settings that also apply inside a run.
+  static Map<String, String> settingsOf(ConfigurationParameters build) {
+    Map<String, String> settings = new TreeMap<>();
+    for (String key : build.keySet()) {
+      if (!key.isBlank() && !NOT_INHERITED.matcher(key).matches()) {
+        build.get(key).ifPresent(value -> settings.put(key, value));
+      }
+    }
+    // The simulator trims stack traces itself.
+    settings.put("junit.platform.stacktrace.pruning.enabled", "false");
+    return settings;
+  }
+
+  /// Executes a test on the calling thread, with the classes of its context class loader.
+  static void execute(UniqueId test, Map<String, String> settings, TestExecutionListener listener) {
+    CACHES.forEach(Map::clear);
+    LauncherConfig onlyJupiter =
+        LauncherConfig.builder()
+            .enableTestEngineAutoRegistration(false)
+            .enableLauncherSessionListenerAutoRegistration(false)
+            .enableLauncherDiscoveryListenerAutoRegistration(false)
+            .enablePostDiscoveryFilterAutoRegistration(false)
+            .enableTestExecutionListenerAutoRegistration(false)
+            .addTestEngines(engine())
+            .build();
+    LauncherFactory.create(onlyJupiter)
+        .execute(
+            LauncherDiscoveryRequestBuilder.request()
+                .selectors(DiscoverySelectors.selectUniqueId(test))
+                .enableImplicitConfigurationParameters(false)
+                .configurationParameters(settings)
+                .build(),
+            listener);
+  }
+
+  private static Stream<Map<?, ?>> cache(String type, String name) {
+    try {
+      Field field = Class.forName("org.junit.platform.commons.util." + type).getDeclaredField(name);
+      return field.trySetAccessible() && field.get(null) instanceof Map<?, ?> cache
+          ? Stream.of(cache)
+          : Stream.empty();
+    } catch (ReflectiveOperationException _) {
+      return Stream.empty(); // This version of JUnit has no such cache.
+    }
+  }
+
+  private static TestEngine engine() {
+    try {
+      return Class.forName("org.junit.jupiter.engine.JupiterTestEngine")
+          .asSubclass(TestEngine.class)
+          .getConstructor()
+          .newInstance();
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("junit-jupiter-engine is not on the class path", e);
+    }
+  }
+}

@@ -1,0 +1,181 @@
+package dev.dcore.sim.campaign.jupiter;
+
+import dev.dcore.sim.junit.Seeds;
+import dev.dcore.sim.junit.SimulatedTest;
+import dev.dcore.sim.loading.ClassPath;
+import java.lang.annotation.Annotation;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.TestTemplate;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.engine.TestDescriptor;
+import org.junit.platform.engine.TestTag;
+import org.junit.platform.engine.UniqueId;
+import org.junit.platform.engine.support.descriptor.AbstractTestDescriptor;
+import org.junit.platform.engine.support.descriptor.ClassSource;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.TestIdentifier;
+
+/// A class, a method or an invocation in the tree of simulated tests. It has the name, the source
+/// and the tags that Jupiter gave it, so builds and IDEs select and show it as usual.
+final class TestNode extends AbstractTestDescriptor {
+  /// What Jupiter has discovered. For an invocation, this is its method.
+  private final TestDescriptor original;
+
+  private final TestIdentifier names;
+  private final Type type;
+
+  private TestNode(UniqueId id, TestDescriptor original, TestIdentifier names, Type type) {
+    super(id, names.getDisplayName(), original.getSource().orElse(null));
+    this.original = original;
+    this.names = names;
+    this.type = type;
+  }
+
+  /// Copies the selected methods below `from`, and the classes that contain them.
+  static void copy(TestDescriptor from, TestDescriptor to, Predicate<TestNode> isSelected) {
+    for (TestDescriptor each : from.getChildren()) {
+      Type type = isOneTest(each) ? Type.TEST : Type.CONTAINER;
+      TestNode node = new TestNode(each.getUniqueId(), each, TestIdentifier.from(each), type);
+      copy(each, node, isSelected);
+      if (node.isMethod() ? isSelected.test(node) && !node.isTwin() : !node.children.isEmpty()) {
+        to.addChild(node);
+      }
+    }
+  }
+
+  private static boolean isOneTest(TestDescriptor test) {
+    return (test.isTest() || nearest(test, Seeds.class).isPresent())
+        && count(test, "class-template") == count(test, "class-template-invocation");
+  }
+
+  private static long count(TestDescriptor test, String segmentType) {
+    return test.getUniqueId().getSegments().stream()
+        .filter(segment -> segment.getType().endsWith(segmentType))
+        .count();
+  }
+
+  /// `@SimulatedTest` implies `@Test`, so Jupiter finds a parameterized method with it twice.
+  private boolean isTwin() {
+    return original.isTest() && nearest(TestTemplate.class).isPresent();
+  }
+
+  boolean isMethod() {
+    return getSource().orElse(null) instanceof MethodSource;
+  }
+
+  MethodSource method() {
+    return (MethodSource) getSource().orElseThrow();
+  }
+
+  /// Returns the name of a method or an invocation, such as `WalletTest.withdraws[2]`. An
+  /// overloaded method also has its parameter types.
+  String name() {
+    StringBuilder name = new StringBuilder();
+    StringBuilder indexes = new StringBuilder();
+    for (UniqueId.Segment segment : getUniqueId().getSegments()) {
+      String value = segment.getValue();
+      if (value.startsWith("#")) {
+        indexes.append('[').append(value.substring(1)).append(']');
+      } else if (segment.getType().contains("class")) {
+        name.append(value.substring(value.lastIndexOf('.') + 1)).append('.');
+      }
+    }
+    String parameters = isOverloaded() ? "(" + method().getMethodParameterTypes() + ")" : "";
+    return name + method().getMethodName() + parameters + indexes;
+  }
+
+  private boolean isOverloaded() {
+    return original.getParent().orElseThrow().getChildren().stream()
+        .anyMatch(
+            each ->
+                each.getSource().orElse(null) instanceof MethodSource other
+                    && other.getMethodName().equals(method().getMethodName())
+                    && !other.equals(method()));
+  }
+
+  /// Finds an annotation on this node, or else on the classes around it.
+  <A extends Annotation> Optional<A> nearest(Class<A> annotation) {
+    return nearest(original, annotation);
+  }
+
+  private static <A extends Annotation> Optional<A> nearest(TestDescriptor test, Class<A> type) {
+    Optional<A> own =
+        switch (test.getSource().orElse(null)) {
+          case MethodSource it -> AnnotationSupport.findAnnotation(it.getJavaMethod(), type);
+          case ClassSource it -> AnnotationSupport.findAnnotation(it.getJavaClass(), type);
+          case null, default -> Optional.empty();
+        };
+    return own.or(() -> test.getParent().flatMap(parent -> nearest(parent, type)));
+  }
+
+  /// Whether the method is in a class that an annotated class encloses. JUnit treats a static
+  /// nested class as unrelated, so [#nearest] may not find that annotation.
+  boolean isEnclosedBy(Class<? extends Annotation> annotation) {
+    return Stream.<Class<?>>iterate(
+            method().getJavaClass(), Objects::nonNull, Class::getEnclosingClass)
+        .anyMatch(each -> AnnotationSupport.isAnnotated(each, annotation));
+  }
+
+  TestProgram program(ClassPath path, Map<String, String> settings) {
+    UniqueId id = moved(getUniqueId(), UniqueId.forEngine(Jupiter.ID));
+    return new TestProgram(
+        path,
+        method().getClassName(),
+        id,
+        settings,
+        nearest(SimulatedTest.class).isPresent() || nearest(Seeds.class).isEmpty());
+  }
+
+  /// Adds one of this method's [invocations][TestProgram#invocations], and returns it.
+  TestNode add(TestIdentifier invocation) {
+    UniqueId id = moved(invocation.getUniqueIdObject(), engineOf(getUniqueId()));
+    TestNode node = new TestNode(id, original, invocation, Type.TEST);
+    addChild(node);
+    return node;
+  }
+
+  /// Returns the ID that Jupiter's own discovery gives to this test.
+  UniqueId idInJupiter() {
+    return UniqueId.parse(getUniqueId().toString().replace(SimulatorEngine.ID, Jupiter.ID));
+  }
+
+  private static UniqueId moved(UniqueId id, UniqueId engine) {
+    List<UniqueId.Segment> segments = id.getSegments();
+    UniqueId result = engine;
+    for (int i = engineOf(id).getSegments().size(); i < segments.size(); i++) {
+      result = result.append(segments.get(i));
+    }
+    return result;
+  }
+
+  /// Returns the innermost engine. In a `@Suite`, that is not the first segment.
+  static UniqueId engineOf(UniqueId id) {
+    return id.getLastSegment().getType().equals("engine") ? id : engineOf(id.removeLastSegment());
+  }
+
+  @Override
+  public Type getType() {
+    return type;
+  }
+
+  @Override
+  public boolean mayRegisterTests() {
+    return isMethod() && !isTest();
+  }
+
+  @Override
+  public Set<TestTag> getTags() {
+    return names.getTags();
+  }
+
+  @Override
+  public String getLegacyReportingName() {
+    return names.getLegacyReportingName();
+  }
+}

@@ -1,0 +1,125 @@
+package dev.dcore.sim.campaign.jupiter;
+
+import dev.dcore.sim.campaign.runner.ProgramTarget;
+import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.loading.ClassPath;
+import dev.dcore.sim.machines.TestProcess;
+import dev.dcore.sim.program.Simulated;
+import dev.dcore.sim.runtime.Preemption;
+import dev.dcore.sim.service.Trial;
+import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.Stacks;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.UniqueId;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
+import org.opentest4j.TestAbortedException;
+
+/// One JUnit test as a simulated program. Each run executes its whole lifecycle, from `@BeforeAll`
+/// to `@AfterAll`, on the run's own copy of its classes.
+///
+/// @param id Jupiter's ID of the test
+/// @param settings JUnit's configuration parameters
+/// @param failsOnRaces false for a `@Seeds` method, in which a data race is only a warning
+record TestProgram(
+    ClassPath path,
+    String className,
+    UniqueId id,
+    Map<String, String> settings,
+    boolean failsOnRaces) {
+  ProgramTarget target(String name) {
+    return IsolatedTest.target(name, path, className, _ -> run());
+  }
+
+  private void run() {
+    if (failsOnRaces) {
+      Simulated.failOnRaces();
+    }
+    Results results = new Results();
+    Jupiter.execute(id, settings, results);
+    results.requireNotSkipped();
+    if (results.tests.isEmpty()) {
+      throw new AssertionError(
+          "JUnit does not find this test in the run: its arguments must not depend on the seed,"
+              + " and it cannot be a suspending function");
+    }
+  }
+
+  /// Returns the invocations of a parameterized, repeated or dynamic test. The user's code provides
+  /// them, so this takes a run of its own.
+  List<TestIdentifier> invocations() {
+    Map<String, String> listing = new TreeMap<>(settings);
+    listing.put(TestProcess.LISTING, "true");
+    Results results = new Results();
+    TestProcess.Body list =
+        _ -> {
+          Simulated.preempt(Preemption.NONE);
+          Simulated.heal();
+          Jupiter.execute(id, listing, results);
+        };
+    Simulated.Outcome outcome =
+        Simulated.attempt(
+            new Trial(1, 0, FaultChoice.DRAWN, _ -> {}),
+            new IsolatedTest(path, className, Preemption.SYNCHRONIZATION, list));
+    if (!outcome.why().isEmpty()) {
+      throw new AssertionError(outcome.why() + "\n" + outcome.details());
+    } else if (results.tests.isEmpty()) {
+      results.requireNotSkipped();
+    }
+    return results.tests;
+  }
+
+  /// Collects what Jupiter reports, and fails the run at the first failure.
+  private static final class Results implements TestExecutionListener {
+    final List<TestIdentifier> tests = new ArrayList<>();
+    private @Nullable String whySkipped;
+
+    @Override
+    public void executionSkipped(TestIdentifier node, String reason) {
+      note(node);
+      whySkipped = reason;
+    }
+
+    @Override
+    public void executionFinished(TestIdentifier node, TestExecutionResult result) {
+      note(node);
+      if (result.getStatus() == TestExecutionResult.Status.FAILED) {
+        fail(result.getThrowable().orElseThrow());
+      } else if (result.getStatus() == TestExecutionResult.Status.ABORTED) {
+        whySkipped = result.getThrowable().map(Throwable::getMessage).orElse("the test is aborted");
+      }
+    }
+
+    private static void fail(Throwable thrown) {
+      Carrier carrier = Objects.requireNonNull(Carrier.current());
+      if (Stream.of(thrown.getStackTrace()).anyMatch(Stacks::isUsers)) {
+        carrier.fail(thrown);
+        return;
+      }
+      // JUnit or an extension has thrown it. For a timeout, the suppressed interrupt has the line.
+      Throwable[] suppressed = thrown.getSuppressed();
+      String line =
+          suppressed.length == 0 ? "" : " (" + Stacks.line(suppressed[0].getStackTrace()) + ")";
+      carrier.fail(thrown + line, thrown);
+    }
+
+    private void note(TestIdentifier node) {
+      if (node.isTest()) {
+        tests.add(node);
+      }
+    }
+
+    void requireNotSkipped() {
+      if (whySkipped != null) {
+        throw new TestAbortedException(whySkipped);
+      }
+    }
+  }
+}

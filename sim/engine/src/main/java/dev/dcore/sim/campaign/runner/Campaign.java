@@ -1,0 +1,235 @@
+package dev.dcore.sim.campaign.runner;
+
+import dev.dcore.sim.base.Reasons;
+import dev.dcore.sim.campaign.seeds.FinalReport;
+import dev.dcore.sim.campaign.seeds.Origin;
+import dev.dcore.sim.campaign.seeds.SeedRunner;
+import dev.dcore.sim.loading.Reuse;
+import dev.dcore.sim.loading.ReuseGuard;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A *campaign* of `dcore sim run` or of a test: runs a [Target] with many seeds, and then replays
+/// the runs that the report shows. An instance can be used once.
+///
+/// For speed, runs reuse the classes of earlier runs. [ReuseGuard] repeats suspicious runs on
+/// freshly loaded classes, in case static state has leaked.
+public final class Campaign {
+  /// Maximum number of distinct failures to show in detail. Additional failures usually have the
+  /// same root cause.
+  static final int REASONS_SHOWN = 3;
+
+  /// How many extra times a run is repeated if the target uses a source of nondeterminism, such as
+  /// a real clock. A single repetition might give the same result by chance.
+  private static final int REPETITIONS = 5;
+
+  private final TargetPlan plan;
+  private final SeedRunner.Scope scope;
+  private final @Nullable Supplier<Origin> origin;
+  private final SeedRunner runner;
+  private final SortedSet<Long> nondeterministicSeeds = new ConcurrentSkipListSet<>();
+  private final ReuseGuard guard;
+
+  // The results so far. Guarded by `this`. Workers stop updating them once the JVM is shutting
+  // down.
+  private final Findings findings;
+  private @Nullable RunResult firstRun;
+
+  /// Describes where two runs of the same seed diverged under `--verify`. If that happened for
+  /// several seeds, it describes the lowest one.
+  private @Nullable String seenDifference;
+
+  /// @param origin the JDK and class path to name in replay commands, or null. Only a failure asks
+  ///   for it
+  public Campaign(TargetPlan plan, SeedRunner.Scope scope, @Nullable Supplier<Origin> origin) {
+    this.plan = plan;
+    this.scope = scope;
+    this.origin = origin;
+    this.guard =
+        new ReuseGuard(
+            plan.dialect().either("--no-reuse", "-D" + Reuse.PROPERTY + "=false"), this::warn);
+    this.runner = new SeedRunner(scope);
+    this.findings = new Findings(Findings.Subject.of(plan));
+    findings.limitTo(scope);
+  }
+
+  /// Runs the campaign. It ends early if a run does not finish and has to be stopped.
+  ///
+  /// @param limit the real time that one run may take
+  /// @param messages how many messages the report prints from the end of each run that it shows
+  /// @param verify whether each seed runs twice
+  public Summary run(Duration limit, int messages, boolean verify) {
+    try (RunLimit runLimit = new RunLimit(plan, limit)) {
+      runner.run(seed -> record(verify ? runTwice(seed, runLimit) : runSeed(seed, runLimit)));
+      List<ShownRun> shown = FinalReport.isInterrupted() ? List.of() : replayForReport(runLimit);
+      if (!nondeterministicSeeds.isEmpty()) {
+        recordDifference(
+            plan.target().difference(plan, nondeterministicSeeds.first(), seenDifference));
+      }
+      return new Summary(plan, scope, findings, runner.wallSeconds(), shown, messages, null);
+    }
+  }
+
+  private RunResult runSeed(long seed, RunLimit runLimit) {
+    return freshResult(
+        seed, guard.run(seed, () -> runLimit.run(plan.trial(seed)), Campaign::verdict));
+  }
+
+  /// Returns the result from freshly loaded classes, because that is what a user who replays the
+  /// seed will see. Also records the seed if the program proved nondeterministic.
+  private <T> T freshResult(long seed, ReuseGuard.Checked<T> checked) {
+    if (checked.cause() == ReuseGuard.Cause.PROGRAM) {
+      nondeterministicSeeds.add(seed);
+    }
+    return checked.fresh();
+  }
+
+  /// Runs a seed on fresh classes, and then on reused ones. A difference counts as nondeterminism
+  /// unless it is proven to come from leaked state.
+  private RunResult runTwice(long seed, RunLimit runLimit) {
+    Supplier<ComparedRun> work = () -> ComparedRun.of(seed, plan, runLimit);
+    ComparedRun fresh = Reuse.onFreshClasses(work);
+    if (fresh.run().timedOut()) {
+      return fresh.run();
+    }
+    Predicate<ComparedRun> differs = each -> !each.run().timedOut() && !fresh.equalTo(each);
+    ComparedRun rerun = guard.run(seed, work, each -> verdict(each.run()), differs).result();
+    if (rerun.run().timedOut()) {
+      return rerun.run(); // It cannot be compared, so the seed must not pass.
+    }
+    onCompared(seed, fresh, rerun);
+    return fresh.run();
+  }
+
+  private synchronized void onCompared(long seed, ComparedRun fresh, ComparedRun rerun) {
+    if (FinalReport.isInterrupted()) {
+      return;
+    }
+    if (fresh.equalTo(rerun)) {
+      findings.add(Totals.ONE_VERIFIED);
+    } else {
+      nondeterministicSeeds.add(seed);
+      if (nondeterministicSeeds.first() == seed) {
+        seenDifference = fresh.difference(rerun).orElse(null);
+      }
+    }
+  }
+
+  private static ReuseGuard.Verdict verdict(RunResult run) {
+    return new ReuseGuard.Verdict(run.why(), run.timedOut() || FinalReport.isInterrupted());
+  }
+
+  private synchronized void warn(String warning) {
+    if (!FinalReport.isInterrupted()) {
+      findings.addWarning(warning);
+    }
+  }
+
+  private boolean checkSameResult(RunResult run, RunResult rerun) {
+    boolean same = run.equalTo(rerun);
+    if (!same && !FinalReport.isInterrupted()) {
+      nondeterministicSeeds.add(run.seed());
+    }
+    return same;
+  }
+
+  /// Adds a finished run to the findings. Returns whether the campaign should continue.
+  private synchronized boolean record(RunResult run) {
+    if (FinalReport.isInterrupted()) {
+      return false;
+    }
+    findings.add(run);
+    firstRun = run.seed() == findings.totals().firstSeed() ? run : firstRun;
+    if (!run.passed()) {
+      // A failure has two examples. The first appears in the JSON output, and its replay command
+      // omits `--origin` to stay compatible with earlier releases.
+      String replayWithoutOrigin = plan.replay(run.seed());
+      String replay =
+          origin == null
+              ? replayWithoutOrigin
+              : replayWithoutOrigin + " " + plan.dialect().option("origin", origin.get());
+      findings.add(
+          new Findings.Failure(
+              new Findings.Example(run, replayWithoutOrigin),
+              new Findings.Example(run, replay),
+              new TreeSet<>(List.of(run.seed()))));
+      runner.onFailure(run.seed(), run.failure(), replay);
+    }
+    return !run.timedOut() && !(scope.failFast() && !nondeterministicSeeds.isEmpty());
+  }
+
+  private synchronized void recordDifference(String description) {
+    findings.addNondeterminism(
+        "Seed " + nondeterministicSeeds.first() + " gave two different runs. " + description);
+  }
+
+  /// Replays the shortest run of each of the most common failures. If no run failed, checks that
+  /// the first run is reproducible.
+  private List<ShownRun> replayForReport(RunLimit runLimit) {
+    List<RunResult> runs = shortestFailingRuns().stream().limit(REASONS_SHOWN).toList();
+    List<ShownRun> shown = new ArrayList<>();
+    int repetitions = plan.target().mayBeNondeterministic() ? REPETITIONS : 0;
+    for (RunResult run : runs.isEmpty() && firstRun != null ? List.of(firstRun) : runs) {
+      ShownRun rerun = show(run, runLimit);
+      boolean same = checkSameResult(run, rerun.run());
+      for (int i = 0; same && i < repetitions; i++) {
+        same = checkSameResult(run, runLimit.run(plan.trial(run.seed())));
+      }
+      if (!rerun.run().passed() || scope.isSingleSeed()) {
+        shown.add(rerun);
+      }
+    }
+    return shown;
+  }
+
+  /// Replays a run and records its events for the report. When a campaign has several failures,
+  /// some may have been seen only on reused classes. In that case the failure is also confirmed on
+  /// freshly loaded classes.
+  private ShownRun show(RunResult run, RunLimit runLimit) {
+    boolean isShown = !run.passed() || scope.isSingleSeed();
+    boolean needsConfirmation = !run.passed() && findings.failed() > 1;
+    return freshResult(
+        run.seed(),
+        guard.run(
+            run.seed(),
+            () ->
+                isShown
+                    ? ShownRun.replay(run, plan, runLimit)
+                    : new ShownRun(runLimit.run(plan.trial(run.seed())), null),
+            rerun -> verdict(rerun.run()),
+            rerun -> needsConfirmation || !run.equalTo(rerun.run())));
+  }
+
+  private List<RunResult> shortestFailingRuns() {
+    return findings.failures().stream().map(each -> each.shortest().run()).toList();
+  }
+
+  /// Returns why the first seed was skipped, if all seeds were.
+  synchronized Optional<String> whyAllSkipped() {
+    return Optional.ofNullable(firstRun)
+        .filter(_ -> findings.totals().skipped() == findings.totals().runs())
+        .map(run -> Reasons.headline(run.details()));
+  }
+
+  /// Summarizes the finished runs during JVM shutdown, when there is no time to replay any.
+  public synchronized Summary interrupted() {
+    findings.markIncomplete();
+    if (!nondeterministicSeeds.isEmpty()) {
+      recordDifference("Run it with --verify to see where they differ.");
+    }
+    List<ShownRun> shown =
+        shortestFailingRuns().stream()
+            .limit(REASONS_SHOWN)
+            .map(run -> new ShownRun(run, null))
+            .toList();
+    return new Summary(plan, scope, findings, runner.wallSeconds(), shown, 0, null);
+  }
+}

@@ -1,0 +1,52 @@
+package dev.dcore.sim.campaign.runner;
+
+import dev.dcore.sim.runtime.Preemption;
+import dev.dcore.sim.service.Trial;
+import org.jspecify.annotations.Nullable;
+
+/// The code that a campaign tests: a *protocol*, whose nodes the simulator starts, or a *program*,
+/// which starts its own. A JUnit test is a program.
+public interface Target {
+  /// One run, which [RunLimit] watches from another thread.
+  interface Running {
+    /// Runs to completion, or until the calling thread is interrupted.
+    RunResult run();
+
+    long virtualNanos();
+
+    /// Returns whether only the simulator has been busy since the last call, for example with
+    /// loading classes. If so, the user's code is not to blame if virtual time has stalled.
+    boolean isSimulatorBusy();
+
+    /// Returns the thread that executes the run.
+    Thread worker();
+  }
+
+  /// The name in reports, such as `Lease.java`.
+  String name();
+
+  /// Returns the user's innermost line in the stack of the thread that called [Running#run], or an
+  /// empty string if there is none.
+  default String line(StackTraceElement... stack) {
+    return "";
+  }
+
+  /// Returns a copy that loads its classes afresh for every run. A protocol is unaffected.
+  default Target withoutReuse() {
+    return this;
+  }
+
+  /// Prepares a run. Call this on the thread that will execute the run.
+  ///
+  /// @param preemption how a program's threads are preempted. A protocol has no threads, and
+  ///   ignores this
+  Running prepare(Trial trial, Preemption preemption);
+
+  /// Whether the code uses a known source of nondeterminism.
+  boolean mayBeNondeterministic();
+
+  /// Explains in a few sentences how or why two runs of one seed differ.
+  ///
+  /// @param observedDifference describes where the runs diverged; null if that was not observed
+  String difference(TargetPlan plan, long seed, @Nullable String observedDifference);
+}

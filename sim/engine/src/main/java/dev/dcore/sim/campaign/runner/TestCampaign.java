@@ -1,0 +1,154 @@
+package dev.dcore.sim.campaign.runner;
+
+import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.base.Debugger;
+import dev.dcore.sim.campaign.seeds.Origin;
+import dev.dcore.sim.campaign.seeds.SeedProperties;
+import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.runtime.Forks;
+import dev.dcore.sim.runtime.Preemption;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the [Campaign] of one test, as the system properties direct. A failure is shrunk, and drawn
+/// in the build's directory.
+public final class TestCampaign {
+  /// The first runs of a framework can take minutes on a busy machine.
+  private static final Duration TIMEOUT_DEFAULT = Duration.ofMinutes(10);
+
+  /// How many of its last messages or lines of output a replay prints.
+  private static final int REPLAY_MESSAGES = 40;
+
+  /// File systems allow 255 bytes in a name.
+  private static final int FILE_NAME_MAX = 200;
+
+  private final String type;
+  private final String method;
+  private final Target target;
+  private final SeedProperties properties;
+  private final ReplayCommand build;
+
+  /// @param type the binary name of the test's class
+  /// @param target its name must differ from that of other tests in the package, because it names
+  ///   the report
+  public TestCampaign(String type, String method, Target target) {
+    this(type, method, target, System.getProperties());
+  }
+
+  TestCampaign(String type, String method, Target target, Properties properties) {
+    this.type = type;
+    this.method = method;
+    this.target = target;
+    this.properties = new SeedProperties(properties);
+    this.build = new ReplayCommand(properties);
+  }
+
+  /// Runs the seeds, and prints the summary if they pass.
+  ///
+  /// @param count the number of seeds, unless the properties change it
+  /// @return why the test is skipped, if no seed ran to its end
+  /// @throws AssertionError with the report, if the campaign fails
+  /// @throws IllegalArgumentException if a property is mistyped
+  public Optional<String> run(
+      long firstSeed, int count, FaultChoice faults, Preemption preemption) {
+    properties.checkNames(
+        unknown -> {
+          throw new IllegalArgumentException(unknown);
+        });
+    properties.checkOrigin();
+    TargetPlan plan = plan(faults, preemption);
+    Duration timeout = properties.timeout().orElse(TIMEOUT_DEFAULT);
+    Duration shrinkBudget = shrinkBudget();
+    List<Long> seeds = properties.seedsForBudget(firstSeed, count);
+    if (seeds.isEmpty()) {
+      return Optional.of(properties.whyNoSeeds());
+    }
+
+    Campaign campaign = new Campaign(plan, properties.scope(seeds), Origin::ofThisJvm);
+    Summary summary = campaign.run(timeout, properties.isReplay() ? REPLAY_MESSAGES : 0, false);
+    summary.findings().printWarnings();
+    Shrunk<TargetPlan> shrunk =
+        Duration.ZERO.equals(shrinkBudget) ? null : summary.shrink(timeout, shrinkBudget);
+    Summary explained = summary.with(shrunk, timeout);
+    String report =
+        ShownText.lines(
+            explained.text(true)
+                + (shrunk == null ? "" : describe(shrunk, explained))
+                + save(explained));
+    if (!summary.passed()) {
+      throw new AssertionError(report.stripTrailing());
+    }
+    System.err.print("dcore: " + report);
+    return campaign.whyAllSkipped();
+  }
+
+  /// The list of surprises would only repeat an explanation, or bury it.
+  private static String describe(Shrunk<TargetPlan> shrunk, Summary summary) {
+    return summary.detailedRuns().stream().anyMatch(summary::showsShrunk)
+        ? shrunk.replay()
+        : "\n" + shrunk.text();
+  }
+
+  private TargetPlan plan(FaultChoice faults, Preemption preemption) {
+    List<String> only =
+        properties.only().map(text -> Draws.parseOnly(text, Dialect.JUNIT)).orElse(null);
+    return new TargetPlan(
+        target,
+        Dialect.JUNIT,
+        build.of(type, method),
+        TargetPlan.NODES_SET_BY_PROGRAM,
+        faults,
+        preemption,
+        new Draws(only, Forks.NONE));
+  }
+
+  /// Returns zero for no shrinking, and null for the default. A replay, or a test under a debugger,
+  /// is shrunk only on request, since each attempt would stop at the user's breakpoints.
+  private @Nullable Duration shrinkBudget() {
+    Duration budget =
+        properties
+            .shrinkBudget()
+            .orElse(properties.isReplay() || Debugger.isEnabled() ? Duration.ZERO : null);
+    return properties.only().isPresent() ? Duration.ZERO : budget;
+  }
+
+  /// Writes the report in each format, and returns the line that names the page. Without a run to
+  /// show, it deletes the reports of an earlier failure. An error here must not replace the test's
+  /// verdict.
+  private String save(Summary summary) {
+    Path directory = build.buildDirectory().toAbsolutePath().resolve("dcore-reports");
+    String line = "";
+    for (ReportFormat format : ReportFormat.values()) {
+      Path file = directory.resolve(fileName() + format.extension());
+      String content = summary.report(format);
+      try {
+        if (content == null) {
+          Files.deleteIfExists(file);
+        } else {
+          Files.createDirectories(directory);
+          Files.write(file, content.getBytes(StandardCharsets.UTF_8));
+          line = format == ReportFormat.HTML ? "  report: " + file + "\n" : line;
+        }
+      } catch (IOException e) {
+        return content == null
+            ? ""
+            : line + "  the report cannot be written to " + file + " (" + e + ")\n";
+      }
+    }
+    return line;
+  }
+
+  private String fileName() {
+    String name = type.substring(0, type.lastIndexOf('.') + 1) + target.name();
+    String safe =
+        name.substring(0, Math.min(name.length(), FILE_NAME_MAX)).replaceAll("[^\\w.]+", "-");
+    return safe.equals(name) ? name : safe + Integer.toHexString(name.hashCode());
+  }
+}

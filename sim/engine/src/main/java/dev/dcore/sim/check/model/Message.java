@@ -1,0 +1,27 @@
+package dev.dcore.sim.check.model;
+
+import dev.dcore.kernel.messaging.Outcome;
+import java.util.function.Supplier;
+
+/// A message in the model checker's network. Nodes are indexed from 0.
+///
+/// @param stream true if the message travels on an ordered stream, and false if it is a datagram
+/// @param text a function that describes the message for the user
+record Message(int from, int to, boolean stream, Payload payload, Supplier<String> text) {
+  sealed interface Payload {}
+
+  /// An encoded message that a service sent on a `Channel`, with its type code.
+  record Frame(int code, byte[] body) implements Payload {}
+
+  /// An RPC request.
+  ///
+  /// @param call the call's id, or 0 if no response is expected
+  record Request(String subject, long call, byte[] body) implements Payload {}
+
+  record Response(long call, Outcome outcome) implements Payload {}
+
+  /// Returns the type code of a [Frame], or -1 for a request or response.
+  int type() {
+    return payload instanceof Frame frame ? frame.code : -1;
+  }
+}

@@ -1,0 +1,71 @@
+package dev.dcore.sim.campaign.jupiter;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
+
+import dev.dcore.samples.Samples;
+import dev.dcore.sim.junit.Seeds;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.platform.engine.TestDescriptor;
+import org.junit.platform.engine.UniqueId;
+import org.junit.platform.engine.support.descriptor.AbstractTestDescriptor;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.TagFilter;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+
+@Tag("soak")
+@Isolated // It replaces System.err.
+final class SelectionTest {
+  static final class Seeded {
+    @Seeds(1)
+    void holds(long seed) {}
+  }
+
+  @Test
+  void aBuildIsWarnedIfOnlyTheTagSoakExcludesATest() {
+    assertEquals("", warningsWithout("soak & !dcore-seeds"));
+    assertEquals("", warningsWithout("dcore-seeds"));
+    assertTrue(warningsWithout("soak").contains("this build skips @Seeds tests"));
+  }
+
+  @Test
+  void anAnnotatedTestOfAnotherEngineIsRefused() {
+    UniqueId id = UniqueId.forEngine("junit-vintage").append("test", "withdraws");
+    TestDescriptor test =
+        new AbstractTestDescriptor(
+            id, "withdraws", MethodSource.from(Samples.Race.class.getName(), "withdraws")) {
+          @Override
+          public Type getType() {
+            return Type.TEST;
+          }
+        };
+
+    var error = assertThrows(IllegalStateException.class, () -> new Takeover().apply(test));
+
+    assertTrue(error.getMessage().endsWith("withdraws is a test of junit-vintage"));
+  }
+
+  private static String warningsWithout(String tags) {
+    var request =
+        LauncherDiscoveryRequestBuilder.request()
+            .selectors(selectClass(Seeded.class))
+            .filters(TagFilter.excludeTags(tags));
+    PrintStream previous = System.err;
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(printed, true, UTF_8));
+    try {
+      LauncherFactory.create().discover(request.build());
+    } finally {
+      System.setErr(previous);
+    }
+    return printed.toString(UTF_8);
+  }
+}

@@ -1,0 +1,32 @@
+package dev.dcore.sim.campaign.seeds;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.LongPredicate;
+import org.junit.jupiter.api.Test;
+
+class SeedRunnerTest {
+  @Test
+  void anInterruptOfTheCallerEndsTheCampaign() {
+    Thread caller = Thread.currentThread();
+    SeedRunner runner =
+        new SeedRunner(new SeedRunner.Scope(List.of(1L, 2L), Shard.ALL, null, 1, false));
+    LongPredicate run =
+        seed -> {
+          if (seed == 1) {
+            caller.interrupt();
+            assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+          }
+          return true;
+        };
+
+    assertThrows(IllegalStateException.class, () -> runner.run(run));
+
+    assertTrue(Thread.interrupted());
+    assertEquals(1, runner.finishedRuns());
+  }
+}
