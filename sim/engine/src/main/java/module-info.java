@@ -1,7 +1,7 @@
 import org.jspecify.annotations.NullMarked;
 
-/// The simulator's engine, which runs protocols and ordinary Java in virtual time, under faults that
-/// a seed determines; and the tools that test and measure code on it. Users require
+/// The simulator's engine, which runs protocols and ordinary Java in virtual time, under faults
+/// that a seed determines; and the tools that test and measure code on it. Users require
 /// `dev.dcore.sim`, which adds the product's scenarios.
 @NullMarked
 @SuppressWarnings("module") // The modules that packages are exported to are compiled later.
@@ -40,7 +40,8 @@ module dev.dcore.sim.engine {
   exports dev.dcore.sim.script;
   exports dev.dcore.sim.shrink;
   exports dev.dcore.sim.base to
-      dev.dcore.cli;
+      dev.dcore.cli,
+      dev.dcore.sim;
   exports dev.dcore.sim.explain.tracing to
       dev.dcore.postgres;
   exports dev.dcore.sim.campaign.seeds to
@@ -62,4 +63,6 @@ module dev.dcore.sim.engine {
       dev.dcore.postgres;
   exports dev.dcore.sim.explain.story to
       dev.dcore.cli;
+
+  uses dev.dcore.sim.base.Openings;
 }

@@ -21,4 +21,7 @@ module dev.dcore.sim {
       dev.dcore.cli;
   exports dev.dcore.sim.leaderless to
       dev.dcore.cli;
+
+  provides dev.dcore.sim.base.Openings with
+      dev.dcore.sim.modules.ModuleOpenings;
 }

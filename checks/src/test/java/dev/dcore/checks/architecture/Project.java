@@ -109,13 +109,18 @@ final class Project {
   }
 
   private static List<Path> directories(String module) {
-    return DIRECTORIES.stream().filter(each -> nameOf(each).equals(module)).map(ROOT::resolve).toList();
+    return DIRECTORIES.stream()
+        .filter(each -> nameOf(each).equals(module))
+        .map(ROOT::resolve)
+        .toList();
   }
 
   /// A module is named after its package, which is the first word of its directory's name. The two
   /// directories below `sim` share that package.
   private static String nameOf(Path directory) {
-    return directory.startsWith("sim") ? "sim" : directory.getFileName().toString().replaceFirst("-.*", "");
+    return directory.startsWith("sim")
+        ? "sim"
+        : directory.getFileName().toString().replaceFirst("-.*", "");
   }
 
   private static List<Path> directories() {

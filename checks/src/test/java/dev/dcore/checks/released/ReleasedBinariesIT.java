@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ class ReleasedBinariesIT {
   private static final Path SOURCES = Path.of("src/test/resources/released/binaries");
   private static final Path LIB = Path.of("../cli/target/lib").toAbsolutePath().normalize();
   private static final String NODE = "dev.dcore.node";
+  private static final String SIM = "dev.dcore.sim";
   private static final String PASSED = "passed";
   private static final Duration RUN_MAX = Duration.ofMinutes(4);
 
@@ -47,17 +49,36 @@ class ReleasedBinariesIT {
         List.of("--module-path", ModulePath.of(NODE, Release.of(version).lib())));
 
     String modules = classes + ":" + ModulePath.of(NODE, LIB);
-    // As in Maven, the dependencies of automatic modules go on the class path.
-    String others =
-        ModulePath.jarsIn(LIB).stream()
-            .map(Path::toString)
-            .filter(jar -> !modules.contains(jar))
-            .collect(joining(":"));
+    String others = othersThan(modules);
 
     String plain = run("-cp", modules + ":" + others, main);
     assertTrue(plain.lines().anyMatch(PASSED::equals), "class path: " + plain);
     String modular = run("-p", modules, "-cp", others, "-m", "old/" + main);
     assertTrue(modular.lines().anyMatch(PASSED::equals), "module: " + modular);
+  }
+
+  /// In 0.6 the simulator was one module, to which a project could open its packages.
+  @Test
+  void aModuleThatRequiresTheSimulatorRuns() throws Exception {
+    Path classes = directory.resolve("classes");
+    Javac.compile(
+        List.of(SOURCES.resolveSibling("simulating")),
+        classes,
+        List.of("--module-path", ModulePath.of(SIM, Release.of("0.6").lib())));
+    String modules = classes + ":" + ModulePath.of(SIM, LIB);
+
+    String said =
+        run("-p", modules, "-cp", othersThan(modules), "-m", "simulating/simulating.Main");
+
+    assertEquals(List.of("drawn: true", "raft: true", "stored"), said.lines().toList());
+  }
+
+  /// As in Maven, the dependencies of automatic modules go on the class path.
+  private static String othersThan(String modules) throws IOException {
+    return ModulePath.jarsIn(LIB).stream()
+        .map(Path::toString)
+        .filter(jar -> !modules.contains(jar))
+        .collect(joining(":"));
   }
 
   /// Covers the members that the programs do not call, in every module that ships with the CLI.

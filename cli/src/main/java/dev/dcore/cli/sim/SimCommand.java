@@ -21,7 +21,6 @@ import dev.dcore.cli.sim.scenarios.SimCrash;
 import dev.dcore.cli.sim.scenarios.SimScenario;
 import dev.dcore.cli.sim.script.ScriptCommand;
 import dev.dcore.kernel.base.ShownText;
-import dev.dcore.node.admin.JsonObject;
 import dev.dcore.sim.campaign.runner.Shrunk;
 import dev.dcore.sim.campaign.seeds.FinalReport;
 import dev.dcore.sim.campaign.seeds.Progress;
@@ -270,7 +269,8 @@ public final class SimCommand implements Callable<Integer> {
     List<ScenarioResult> failed = summary.failed();
     SimReport report = summary.report().withVerdict(failed.isEmpty());
     if (!failed.isEmpty()) {
-      report = report.withAll(ScenarioReport.of(plan, failed.getFirst(), summary.wallSeconds()).json());
+      report =
+          report.withAll(ScenarioReport.of(plan, failed.getFirst(), summary.wallSeconds()).json());
     }
     return limits.withSearch(report, seed, summary.results().size(), summary.wallSeconds());
   }

@@ -29,7 +29,7 @@ public final class CongestionWindow {
   private long baseNanos = Long.MAX_VALUE;
 
   /// @param sizeMax the most calls that the client ever has in flight. Halving a larger window
-  ///     would hold back none of them
+  ///   would hold back none of them
   public CongestionWindow(int sizeMax) {
     this.sizeMax = sizeMax;
   }

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
-import java.lang.classfile.CodeTransform;
 import java.lang.classfile.instruction.LineNumber;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,8 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Function;
-import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -44,7 +41,8 @@ public final class CompiledSource {
   private final Map<Preemption, Map<String, Resettable.Code>> preemptibleClasses =
       new ConcurrentSkipListMap<>();
 
-  private CompiledSource(String name, String text, Map<String, byte[]> classes, Libraries libraries) {
+  private CompiledSource(
+      String name, String text, Map<String, byte[]> classes, Libraries libraries) {
     this.libraries = libraries;
     this.name = name;
     this.text = text;
@@ -52,9 +50,7 @@ public final class CompiledSource {
     ClassLoader libraryLoader = libraries.newLoader();
     for (String each : classes.keySet()) {
       guardedClasses.put(
-          each,
-          Resettable.Code.unchanged(
-              LoopGuard.guarded(classes, libraryLoader, each)));
+          each, Resettable.Code.unchanged(LoopGuard.guarded(classes, libraryLoader, each)));
     }
   }
 

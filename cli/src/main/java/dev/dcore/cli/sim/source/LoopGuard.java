@@ -22,7 +22,6 @@ import java.lang.constant.MethodTypeDesc;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Instruments the user's bytecode so that even an infinite loop can be stopped. At each method
@@ -119,10 +118,7 @@ public final class LoopGuard implements CodeTransform {
   ///
   /// @param classes all classes of the program, by name
   /// @param name the class to instrument
-  static byte[] guarded(
-      Map<String, byte[]> classes,
-      ClassLoader libraries,
-      String name) {
+  static byte[] guarded(Map<String, byte[]> classes, ClassLoader libraries, String name) {
     ClassHierarchyResolver programResolver =
         ClassHierarchyResolver.ofResourceParsing(
             descriptor -> {
@@ -139,8 +135,7 @@ public final class LoopGuard implements CodeTransform {
     ClassDesc type = ClassDesc.of(name);
     CodeTransform guard = CodeTransform.ofStateful(() -> new LoopGuard(type));
     return file.transformClass(
-        file.parse(classes.get(name)),
-        ClassTransform.transformingMethodBodies(guard));
+        file.parse(classes.get(name)), ClassTransform.transformingMethodBodies(guard));
   }
 
   private static String name(ClassDesc type) {

@@ -34,7 +34,12 @@ final class Injector {
   private @Nullable Strike delegated;
 
   /// @param lastNanos the time after which no fault begins
-  Injector(Simulation simulation, Tuning tuning, FaultChoice faults, FaultSchedule schedule, long lastNanos) {
+  Injector(
+      Simulation simulation,
+      Tuning tuning,
+      FaultChoice faults,
+      FaultSchedule schedule,
+      long lastNanos) {
     this.simulation = simulation;
     this.faults = faults;
     this.schedule = schedule;
@@ -60,7 +65,10 @@ final class Injector {
   /// Returns the elapsed fraction of the head start.
   double headStartElapsed() {
     return (now() - beginNanos)
-        / Math.clamp((lastNanos - beginNanos) * Tuning.HEAD_START_FRACTION, 1, (double) Tuning.HEAD_START_NANOS_MAX);
+        / Math.clamp(
+            (lastNanos - beginNanos) * Tuning.HEAD_START_FRACTION,
+            1,
+            (double) Tuning.HEAD_START_NANOS_MAX);
   }
 
   /// The head start also covers each aimed fault. It does not end once a reply has stalled, because
@@ -115,7 +123,9 @@ final class Injector {
   void crash(Strike strike, SimProcess victim, boolean hasFiles) {
     List<FaultKind> kinds = enabledKinds(strike.fault());
     boolean losesPower =
-        hasFiles && kinds.size() > 1 && (hasFailedSync || draw(strike, "power").chance(Tuning.POWER_LOSS_PROBABILITY));
+        hasFiles
+            && kinds.size() > 1
+            && (hasFailedSync || draw(strike, "power").chance(Tuning.POWER_LOSS_PROBABILITY));
     delegate(strike, kinds.get(losesPower ? 1 : 0), victim, nanos(strike, Tuning.DOWNTIME));
   }
 

@@ -34,7 +34,9 @@ final class Places {
   /// Matches an HTTP method with its path, a Redis command, or the first word of a text protocol.
   private static final Pattern COMMAND =
       Pattern.compile(
-          "(" + HttpMessage.METHOD + " /[!-~&&[^?;]]*)|\\*\\d+\r\n\\$\\d+\r\n([A-Za-z]+)\r"
+          "("
+              + HttpMessage.METHOD
+              + " /[!-~&&[^?;]]*)|\\*\\d+\r\n\\$\\d+\r\n([A-Za-z]+)\r"
               + "|([A-Z]{3,16}|[a-z]{3,16})[ \r\n]");
 
   private static final Pattern ID = Pattern.compile("(?<![\\w%-])[\\w%-]*\\d[\\w%-]*");

@@ -69,7 +69,8 @@ public final class RandomFaultFilter implements FaultSchedule.Filter {
           case PARTITION, ONE_WAY_CUT, DEAF_OR_MUTE -> 1;
           case CONNECTION_RESET, DNS_FAILURE, SLOW_DNS -> 1;
           // These also stop the program, but no aimed fault takes their place.
-          case LEAVE, LOSS, DISK_STALLS, DISK_FAILURES, DISK_FULL -> aimed.tuning().skipProbability();
+          case LEAVE, LOSS, DISK_STALLS, DISK_FAILURES, DISK_FULL ->
+              aimed.tuning().skipProbability();
           default -> 0;
         };
     return aimed.haveHeadStartOver(kind)

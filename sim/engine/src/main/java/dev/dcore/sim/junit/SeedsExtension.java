@@ -1,6 +1,7 @@
 package dev.dcore.sim.junit;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.sim.base.Openings;
 import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.campaign.runner.ReplayCommand;
 import dev.dcore.sim.campaign.seeds.Origin;
@@ -130,7 +131,7 @@ public final class SeedsExtension implements TestTemplateInvocationContextProvid
         ExtensionContext context) {
       invocation.skip();
       Method testMethod = method.getExecutable();
-      testMethod.setAccessible(true);
+      Openings.access(testMethod);
       Object test = context.getRequiredTestInstance();
       LongFunction<String> command =
           seed ->

@@ -1,5 +1,6 @@
 package dev.dcore.sim.loading;
 
+import dev.dcore.sim.base.Openings;
 import dev.dcore.sim.threads.jvm.JdkStatics;
 import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodHandle;
@@ -85,11 +86,11 @@ public record MainMethod(Class<?> type, Method method) {
     JdkStatics.onLaunch();
     try {
       Class<?> _ = Class.forName(type.getName(), true, type.getClassLoader());
-      method.setAccessible(true);
+      Openings.access(method);
       MethodHandle call = MethodHandles.lookup().unreflect(method).asFixedArity();
       if (!isStatic()) {
         Constructor<?> constructor = type.getDeclaredConstructor();
-        constructor.setAccessible(true);
+        Openings.access(constructor);
         call = call.bindTo(MethodHandles.lookup().unreflectConstructor(constructor).invoke());
       }
       if (method.getParameterCount() == 0) {

@@ -1,5 +1,6 @@
 package dev.dcore.sim.loading;
 
+import dev.dcore.sim.base.BuildProperty;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class Reuse {
   /// If this system property is false, no run reuses classes. If it is true, all runs do, even
   /// those that a [ReuseGuard] cannot safely repeat.
-  public static final String PROPERTY = "dcore.seeds.reuse";
+  public static final String PROPERTY = BuildProperty.REUSE;
 
   private static final ScopedValue<Boolean> FRESH = ScopedValue.newInstance();
   private static final ScopedValue<Watch> WATCH = ScopedValue.newInstance();

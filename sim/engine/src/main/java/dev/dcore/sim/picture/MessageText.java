@@ -3,6 +3,7 @@ package dev.dcore.sim.picture;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.transport.Address;
+import dev.dcore.sim.base.Openings;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.List;
@@ -22,7 +23,7 @@ final class MessageText {
         protected List<Method> computeValue(Class<?> type) {
           return List.of(type.getRecordComponents()).stream()
               .map(RecordComponent::getAccessor)
-              .peek(accessor -> accessor.setAccessible(true))
+              .peek(Openings::access)
               .toList();
         }
       };

@@ -1,5 +1,6 @@
 package dev.dcore.sim.program;
 
+import dev.dcore.sim.base.Openings;
 import dev.dcore.sim.check.model.OwnClasses;
 import dev.dcore.sim.threads.classes.Mirrors;
 import java.lang.reflect.Field;
@@ -70,7 +71,7 @@ final class SharedStatics {
 
   private static boolean isConstant(Field field) {
     try {
-      field.setAccessible(true);
+      Openings.access(field);
       Object value = Modifier.isFinal(field.getModifiers()) ? field.get(null) : null;
       return value != null
           && value

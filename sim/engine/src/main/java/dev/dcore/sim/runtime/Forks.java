@@ -9,7 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// An immutable list of *forks*: points in virtual time at which a simulated run is reseeded. Runs
-/// that `--guided` saved in release 0.6 or earlier have them. A fork during the fault injection phase may also start one extra fault.
+/// that `--guided` saved in release 0.6 or earlier have them. A fork during the fault injection
+/// phase may also start one extra fault.
 ///
 /// In text form, `3.211:41,5.049:77` means "reseed with 41 at 3.211 s, and with 77 at 5.049 s".
 @Internal

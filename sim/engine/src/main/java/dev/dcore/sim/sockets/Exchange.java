@@ -4,7 +4,8 @@ import java.nio.ByteBuffer;
 
 /// Follows one request on a [Connection] until the next one, in order to inject faults.
 ///
-/// Faults strike at the [turns][RequestSplitter] of the two ends, so pipelined requests count as one.
+/// Faults strike at the [turns][RequestSplitter] of the two ends, so pipelined requests count as
+/// one.
 public interface Exchange {
   Exchange IGNORED = new Exchange() {};
 

@@ -53,7 +53,8 @@ public interface ThreadObserver {
   /// Called with a request of the JDK's `HttpClient`, which another thread will write.
   default void onHttpRequest(Object request) {}
 
-  default void onWrite(Socket socket, boolean beginsRequest, byte[] bytes, int offset, int length) {}
+  default void onWrite(
+      Socket socket, boolean beginsRequest, byte[] bytes, int offset, int length) {}
 
   /// Called when the thread has got past the faults that can interrupt its write.
   default void onWritten() {}

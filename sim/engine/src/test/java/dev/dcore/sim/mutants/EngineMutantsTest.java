@@ -84,7 +84,8 @@ class EngineMutantsTest {
 
   private static Case without(String name, String type, String patch, String test) {
     return new Case(
-        new Mutant(name, "sim/engine/src/main/java/dev/dcore/sim/" + type + ".java", patch, "", 1), test);
+        new Mutant(name, "sim/engine/src/main/java/dev/dcore/sim/" + type + ".java", patch, "", 1),
+        test);
   }
 
   static List<Case> tried() {

@@ -42,7 +42,7 @@ final class ScenarioScriptsTest {
     if ("rewrite".equals(System.getProperty("dcore.golden"))) {
       Files.writeString(file, printed);
     } else {
-      assertEquals(text, printed, "to rewrite: ./dcore test -pl sim/scenarios -am -Ddcore.golden=rewrite");
+      assertEquals(text, printed, "to rewrite: ./dcore test -pl sim/engine -Ddcore.golden=rewrite");
     }
   }
 }

@@ -23,7 +23,8 @@ final class FixedMutantsTest {
 
   @Test
   void everyCheckerHasARow() throws IOException {
-    List<String> checkers = new ArrayList<>(classes("src/main/java/dev/dcore/sim", "\\w+Check(er)?"));
+    List<String> checkers =
+        new ArrayList<>(classes("src/main/java/dev/dcore/sim", "\\w+Check(er)?"));
     assertFalse(checkers.isEmpty());
 
     checkers.removeAll(FixedMutants.ROWS.stream().map(FixedMutants.Row::checker).toList());
@@ -75,7 +76,8 @@ final class FixedMutantsTest {
     return all;
   }
 
-  /// The simple names of the top-level classes below a directory of each module that match a pattern.
+  /// The simple names of the top-level classes below a directory of each module that match a
+  /// pattern.
   private static List<String> classes(String directory, String pattern) throws IOException {
     List<String> names = new ArrayList<>();
     for (String module : MODULES) {

@@ -54,7 +54,8 @@ record CodePath(String name, String header) {
       Files.createDirectories(file().getParent());
       Files.writeString(file(), now);
     }
-    assertEquals(read(), now, "to rewrite: ./dcore test -pl sim/scenarios -am -Ddcore.golden=rewrite");
+    assertEquals(
+        read(), now, "to rewrite: ./dcore test -pl sim/scenarios -am -Ddcore.golden=rewrite");
   }
 
   void assertNamesOnlyMethodsThatExist() throws IOException {

@@ -117,8 +117,8 @@ public final class Overloads {
         checker.violations(normal, checker.sample(Thread::sleep)), checker.totals(), locksLost());
   }
 
-  /// Cold members start together on two cores. They must become as quiet as members that had a
-  /// core each.
+  /// Cold members start together on two cores. They must become as quiet as members that had a core
+  /// each.
   public static Recovery start(long seed, int members) {
     RecoveryChecker.Counts normal =
         LargeCluster.simulate(

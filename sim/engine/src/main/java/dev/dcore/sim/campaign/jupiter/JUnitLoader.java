@@ -46,7 +46,8 @@ final class JUnitLoader extends URLClassLoader {
 
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    if (!name.startsWith("dev.dcore.sim.junit.") && !name.startsWith("dev.dcore.sim.campaign.jupiter.")) {
+    if (!name.startsWith("dev.dcore.sim.junit.")
+        && !name.startsWith("dev.dcore.sim.campaign.jupiter.")) {
       return super.loadClass(name, resolve);
     }
     synchronized (getClassLoadingLock(name)) {

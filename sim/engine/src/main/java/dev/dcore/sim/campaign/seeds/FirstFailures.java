@@ -24,7 +24,12 @@ public final class FirstFailures {
     if (reasons.size() < REASONS_MAX && reasons.add(Reasons.of(message))) {
       log.accept(
           ShownText.lines(
-              "dcore: seed " + seed + " fails: " + Reasons.headline(message) + "\n  again: " + replay));
+              "dcore: seed "
+                  + seed
+                  + " fails: "
+                  + Reasons.headline(message)
+                  + "\n  again: "
+                  + replay));
     }
   }
 }

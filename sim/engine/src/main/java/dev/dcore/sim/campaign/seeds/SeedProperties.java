@@ -5,8 +5,6 @@ import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.sim.base.BuildProperty;
 import dev.dcore.sim.base.Warnings;
-import dev.dcore.sim.loading.Reuse;
-import dev.dcore.sim.threads.races.RaceOptions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -40,12 +38,12 @@ public final class SeedProperties {
           SHRINK,
           ONLY,
           TIMEOUT,
-          Reuse.PROPERTY,
+          BuildProperty.REUSE,
           ORIGIN,
           QUIET,
-          RaceOptions.MODE,
-          RaceOptions.PACKAGES,
-          RaceOptions.ACCEPTED);
+          BuildProperty.RACES,
+          BuildProperty.RACE_PACKAGES,
+          BuildProperty.ACCEPTED_RACES);
 
   /// The range from which the first fresh seed is chosen. These numbers are far from the fixed
   /// seeds, but still short enough to type.

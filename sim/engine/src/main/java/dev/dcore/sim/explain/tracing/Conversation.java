@@ -64,7 +64,12 @@ final class Conversation {
   }
 
   /// @param sender returns who sends a new request that starts like this
-  void onClientWrite(boolean beginsRequest, byte[] bytes, int offset, int length, Function<Payload, Caller> sender) {
+  void onClientWrite(
+      boolean beginsRequest,
+      byte[] bytes,
+      int offset,
+      int length,
+      Function<Payload, Caller> sender) {
     if (lastSent == null || beginsRequest) {
       if (lastSent != null && !lastSent.isAwaited && lastSent.answer.length() == 0) {
         lastSent.request.finish(); // A one-way message.

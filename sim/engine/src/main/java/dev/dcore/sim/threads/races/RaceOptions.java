@@ -18,11 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// @param packages prefixes of the classes that are checked in addition to the user's own
 /// @param accepted the [names][Race#isNamed] of the races that no run reports
 public record RaceOptions(String mode, List<String> packages, List<String> accepted) {
-  public static final String MODE = "dcore.races";
-  public static final String PACKAGES = "dcore.races.packages";
-  public static final String ACCEPTED = "dcore.races.accept";
-
-
   /// The options of the collectors that move objects while the program runs. See [Shadows].
   private static final List<String> CONCURRENT_COLLECTORS =
       List.of("-XX:+UseZGC", "-XX:+UseShenandoahGC");
@@ -52,17 +47,17 @@ public record RaceOptions(String mode, List<String> packages, List<String> accep
   }
 
   static RaceOptions read(Properties properties) {
-    String typed = BuildProperty.text(properties, MODE).orElse("warn");
+    String typed = BuildProperty.text(properties, BuildProperty.RACES).orElse("warn");
     String mode = typed.toLowerCase(Locale.ROOT);
     if (!List.of("warn", "fail", "off").contains(mode)) {
-      throw invalid(MODE, "warn, fail or off", typed);
+      throw invalid(BuildProperty.RACES, "warn, fail or off", typed);
     }
     return new RaceOptions(
         mode,
-        names(properties, PACKAGES, "com.example").stream()
+        names(properties, BuildProperty.RACE_PACKAGES, "com.example").stream()
             .map(each -> each + ".")
             .toList(),
-        names(properties, ACCEPTED, "Stats.hits"));
+        names(properties, BuildProperty.ACCEPTED_RACES, "Stats.hits"));
   }
 
   private static List<String> names(Properties properties, String property, String example) {
