@@ -52,6 +52,20 @@ class RandomOperatorIT {
     }
   }
 
+  /// The seed of m8 is gone, so only the restarted servers can find it again.
+  @Test
+  void aMemberAtTheAddressOfADepartedOneIsRemembered() throws Exception {
+    Plan plan =
+        Plan.parse(
+            "expect=1 kind=server agents=false seeds=1 zones=false election=500 grace=3600;"
+                + " add m8 temporary embedded b 4; stop m8; delete m8;"
+                + " add m8 temporary embedded b 4; add s16 lasting embedded c 16;"
+                + " add s17 lasting embedded b 17; check; stop s1; backup; restore; check");
+    try (Judge judge = new Judge(Stage.THIS_BUILD, List.of())) {
+      assertEquals(Optional.empty(), judge.failure(plan, 135_400_807, false));
+    }
+  }
+
   @Test
   void anEmptyReplicaFollowsASecondTakeover() throws Exception {
     try (Stage stage = new Stage(Stage.THIS_BUILD)) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /// Helpers that keep waiting when the thread is interrupted, for use in `close` methods. A thread
@@ -50,7 +51,7 @@ public final class Uninterruptibly {
     return await(
         () -> {
           try {
-            var _ = LocalWait.get(future, timeout);
+            var _ = future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
             return true;
           } catch (ExecutionException | TimeoutException | CancellationException _) {
             return false;

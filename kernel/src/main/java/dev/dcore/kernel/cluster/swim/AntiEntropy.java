@@ -4,6 +4,7 @@ import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.cluster.seeding.MembersSnapshot;
 import dev.dcore.kernel.cluster.seeding.SeedList;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.transport.Address;
@@ -98,6 +99,9 @@ final class AntiEntropy {
 
   /// The seeds that this node had still never met when it last stopped. See [#unmet].
   private List<Address> unmetBefore = List.of();
+
+  /// The members that were alive when this node last stopped.
+  private final Set<NodeId> livingBefore = new LinkedHashSet<>();
 
   private final Admission admission;
 
@@ -605,8 +609,14 @@ final class AntiEntropy {
     noneLost = false;
   }
 
-  /// The seed list also holds addresses that this node remembers from before its restart. This
-  /// removes the ones that are back in the member table.
+  /// Adds the members that were alive when this node last stopped to the seed list.
+  void remember(List<MembersSnapshot.Living> living) {
+    seeds.remember(living.stream().map(MembersSnapshot.Living::address).toList());
+    living.forEach(each -> livingBefore.add(each.id()));
+  }
+
+  /// Removes from the seed list the remembered members that are back in the member table, or whose
+  /// addresses another live member has. A departed predecessor at such an address proves nothing.
   private void forgetRemembered() {
     if (!seeds.remembersOthers()) {
       return;
@@ -614,7 +624,7 @@ final class AntiEntropy {
     MemberTable table = view.table();
     Set<Address> known = new LinkedHashSet<>();
     for (int slot = 0; slot < table.slots(); slot++) {
-      if (table.has(slot)) {
+      if (table.has(slot) && (table.participates(slot) || livingBefore.contains(table.id(slot)))) {
         known.add(table.address(slot));
       }
     }

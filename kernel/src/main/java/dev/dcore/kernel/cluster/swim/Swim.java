@@ -294,7 +294,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   private void onStart(
       Step step, NodeIdentity identity, MembersSnapshot snapshot, boolean wasMember) {
     Invariant.check(!self.started(), "the protocol was started twice");
-    seeds.remember(snapshot.living().stream().map(MembersSnapshot.Living::address).toList());
+    antiEntropy.remember(snapshot.living());
     self.start(identity, snapshot.own().atStart(settings.metadata()));
     SnapshotBuilder.restoreTombstones(snapshot, view.reaper());
     SnapshotBuilder.restoreGoneMembers(step, snapshot, view);
