@@ -2,6 +2,7 @@ package dev.dcore.kernel.cluster.swim;
 
 import dev.dcore.kernel.identity.NodeId;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,9 @@ final class Suspicions {
 
   /// Until when each member that has refuted a suspicion counts as slow, the earliest first.
   private final LinkedHashMap<Integer, Long> slowUntilNanos = new LinkedHashMap<>();
+
+  /// Those of them that have only restarted. They are cold, but show no common shortage.
+  private final BitSet restarted = new BitSet();
 
   private boolean armed;
 
@@ -80,22 +84,29 @@ final class Suspicions {
 
   /// Records that a member was suspected or declared dead, but is alive.
   void onRefuted(Step step, int slot) {
+    restarted.clear(slot);
     slowUntilNanos.putLast(slot, step.nowNanos() + SLOW_PERIODS * config.probe().periodNanos());
     forgetRecovered(step);
   }
 
+  /// Follows [#onRefuted] if the member really was dead, and has started again.
+  void onRestarted(int slot) {
+    restarted.set(slot, slowUntilNanos.containsKey(slot));
+  }
+
   private void forgetRecovered(Step step) {
     while (!slowUntilNanos.isEmpty() && slowUntilNanos.firstEntry().getValue() <= step.nowNanos()) {
-      slowUntilNanos.pollFirstEntry();
+      restarted.clear(slowUntilNanos.pollFirstEntry().getKey());
     }
   }
 
   /// Returns the minimum timeout, which is longer if this node or the suspect has been slow lately.
   private long patienceNanos(Step step, int slot, long minNanos) {
     forgetRecovered(step);
+    int refuters = slowUntilNanos.size() - restarted.cardinality();
     boolean wasSlow =
         config.suspicion().skeptical()
-            && (slowUntilNanos.containsKey(slot) || slowUntilNanos.size() >= MANY_SLOW);
+            && (slowUntilNanos.containsKey(slot) || refuters >= MANY_SLOW);
     // Once another member has refuted too, the shortage is not this node's alone.
     boolean anyWasSlow = !slowUntilNanos.isEmpty();
     return (wasSlow ? SLOW_FACTOR : 1) * minNanos

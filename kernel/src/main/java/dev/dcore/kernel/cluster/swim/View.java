@@ -6,6 +6,7 @@ import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.seeding.MembersSnapshot;
 import dev.dcore.kernel.cluster.swim.Accusation.Verdict;
+import dev.dcore.kernel.identity.Incarnation;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.MalformedFrame;
@@ -302,6 +303,7 @@ final class View {
       Step step, SwimMessage.StateEntry entry, DecodedClaim decoded, boolean gossip) {
     int existingSlot = table.slot(decoded.claim().id());
     boolean wasLive = existingSlot != MemberTable.NONE && table.participates(existingSlot);
+    long bootBefore = existingSlot == MemberTable.NONE ? 0 : Incarnation.boot(table.incarnation(existingSlot));
     MemberEvent.Kind change = table.merge(step.nowNanos(), decoded, entry.state(), entry.accuser());
     if (change == null) {
       return;
@@ -327,6 +329,9 @@ final class View {
       }
     }
     onChanged(step, slot, change);
+    if (Incarnation.boot(decoded.claim().incarnation()) > bootBefore) {
+      suspicions.onRestarted(slot);
+    }
     if (isNew && table.participates(slot)) {
       for (int replaced : table.replacedBy(slot)) {
         step.effects()
