@@ -34,6 +34,8 @@ final class Http2Exchange implements Exchange {
   /// How much of its time the call had left when it was read, if it had to wait for that.
   private long leftNanos = Long.MAX_VALUE;
 
+  private long timeoutNanos;
+
   /// The number of bytes received while reading was stopped, and not yet returned to the window.
   private int withheld;
 
@@ -76,6 +78,7 @@ final class Http2Exchange implements Exchange {
 
   /// Returns whether the call has waited too long to be read. Call it once.
   boolean isLate(long timeoutNanos) {
+    this.timeoutNanos = timeoutNanos;
     long waitNanos = backlog.waitNanos(startNanos);
     leftNanos = waitNanos == 0 ? Long.MAX_VALUE : timeoutNanos - waitNanos;
     return timeoutNanos != CallOptions.NO_TIMEOUT && !backlog.admits(startNanos, timeoutNanos);
@@ -87,7 +90,7 @@ final class Http2Exchange implements Exchange {
 
   void onClosed() {
     if (leftNanos != Long.MAX_VALUE && System.nanoTime() - startNanos > leftNanos) {
-      backlog.onMissed(System.nanoTime());
+      backlog.onMissed(System.nanoTime(), timeoutNanos);
     }
     closed = true;
     if (call != null) {

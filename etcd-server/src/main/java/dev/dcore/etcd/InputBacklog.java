@@ -9,7 +9,7 @@ import java.util.Deque;
 /// of a ping waits in the same buffers, and every call ahead of it is about as old as the ping.
 ///
 /// Shedding begins when a call has failed for its wait, and then keeps the wait at a quarter of the
-/// callers' time. Confined to the event loop.
+/// callers' time. It spares calls that are much more patient than the one that failed. Confined to the event loop.
 final class InputBacklog {
   private static final int CALLS_PER_PING_MIN = 64;
   private static final long PING_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
@@ -27,6 +27,9 @@ final class InputBacklog {
   private long pingedNanos;
   private long shedsUntilNanos;
 
+  /// The longest timeout that a call has missed since shedding began.
+  private long missedTimeoutNanos;
+
   InputBacklog(long nowNanos, Runnable sendPing) {
     this.sendPing = sendPing;
     this.pingedNanos = nowNanos;
@@ -43,12 +46,20 @@ final class InputBacklog {
       pings.add(nowNanos);
       sendPing.run();
     }
-    long limitNanos = nowNanos - shedsUntilNanos < 0 ? timeoutNanos / 4 : timeoutNanos;
-    boolean late = waitNanos(nowNanos) > limitNanos;
-    if (late) {
-      onMissed(nowNanos);
+    long waitNanos = waitNanos(nowNanos);
+    if (waitNanos > timeoutNanos) {
+      onMissed(nowNanos, timeoutNanos);
+      return false;
     }
-    return !late;
+    if (sheds(nowNanos) && timeoutNanos / 2 < missedTimeoutNanos && waitNanos > timeoutNanos / 4) {
+      shedsUntilNanos = nowNanos + CALM_NANOS;
+      return false;
+    }
+    return true;
+  }
+
+  private boolean sheds(long nowNanos) {
+    return nowNanos - shedsUntilNanos < 0;
   }
 
   /// How long the call that is read now has waited.
@@ -57,7 +68,8 @@ final class InputBacklog {
   }
 
   /// Records that a call has failed because of its wait.
-  void onMissed(long nowNanos) {
+  void onMissed(long nowNanos, long timeoutNanos) {
+    missedTimeoutNanos = sheds(nowNanos) ? Math.max(missedTimeoutNanos, timeoutNanos) : timeoutNanos;
     shedsUntilNanos = nowNanos + CALM_NANOS;
   }
 

@@ -1,6 +1,7 @@
 package dev.dcore.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayDeque;
@@ -21,6 +22,16 @@ class InputBacklogTest {
   @Test
   void aBatchThatFitsItsDeadlineLosesNoCall() {
     assertEquals(1_990, successes(1_990, 0));
+  }
+
+  @Test
+  void anImpatientCallThatIsLateShedsNoPatientOne() {
+    for (int i = 0; i < 1_500; i++) {
+      assertTrue(backlog.admits(i * MILLISECOND, TIMEOUT));
+    }
+
+    assertFalse(backlog.admits(1_500 * MILLISECOND, TIMEOUT / 10));
+    assertTrue(backlog.admits(1_500 * MILLISECOND, TIMEOUT));
   }
 
   @Test
