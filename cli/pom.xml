@@ -158,7 +158,25 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeArtifactIds>picocli</excludeArtifactIds>
+              <excludeArtifactIds>picocli,dcore-sim-engine</excludeArtifactIds>
+              <outputDirectory>${project.basedir}/target/lib</outputDirectory>
+            </configuration>
+          </execution>
+          <!-- Under this name, a script that takes lib/dcore-sim-VERSION* gets the whole simulator. -->
+          <execution>
+            <id>copy-engine</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>dev.dcore</groupId>
+                  <artifactId>dcore-sim-engine</artifactId>
+                  <destFileName>dcore-sim-${project.version}-engine.jar</destFileName>
+                </artifactItem>
+              </artifactItems>
               <outputDirectory>${project.basedir}/target/lib</outputDirectory>
             </configuration>
           </execution>

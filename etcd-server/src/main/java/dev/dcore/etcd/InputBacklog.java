@@ -9,7 +9,8 @@ import java.util.Deque;
 /// of a ping waits in the same buffers, and every call ahead of it is about as old as the ping.
 ///
 /// Shedding begins when a call has failed for its wait, and then keeps the wait at a quarter of the
-/// callers' time. It spares calls that are much more patient than the one that failed. Confined to the event loop.
+/// callers' time. It spares calls that are much more patient than the one that failed. Confined to
+/// the event loop.
 final class InputBacklog {
   private static final int CALLS_PER_PING_MIN = 64;
   private static final long PING_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
@@ -69,7 +70,8 @@ final class InputBacklog {
 
   /// Records that a call has failed because of its wait.
   void onMissed(long nowNanos, long timeoutNanos) {
-    missedTimeoutNanos = sheds(nowNanos) ? Math.max(missedTimeoutNanos, timeoutNanos) : timeoutNanos;
+    missedTimeoutNanos =
+        sheds(nowNanos) ? Math.max(missedTimeoutNanos, timeoutNanos) : timeoutNanos;
     shedsUntilNanos = nowNanos + CALM_NANOS;
   }
 

@@ -267,7 +267,7 @@ public final class SimCommand implements Callable<Integer> {
   /// With `--guided`, only a failing run fails the command, and the JSON describes that run.
   private SimReport searchReport(ScenarioPlan plan, ScenarioSummary summary) {
     List<ScenarioResult> failed = summary.failed();
-    SimReport report = summary.report().withVerdict(failed.isEmpty());
+    SimReport report = summary.report(failed.isEmpty());
     if (!failed.isEmpty()) {
       report =
           report.withAll(ScenarioReport.of(plan, failed.getFirst(), summary.wallSeconds()).json());

@@ -119,6 +119,11 @@ public record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, d
   }
 
   public SimReport report() {
+    return report(passed());
+  }
+
+  /// Reports a campaign that has been judged by another rule.
+  public SimReport report(boolean passes) {
     ScenarioReport.Totals totals =
         new ScenarioReport.Totals(
             plan.scenario().word(),
@@ -130,7 +135,7 @@ public record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, d
             wallSeconds,
             results.stream().mapToLong(ScenarioResult::events).sum());
     return totals
-        .report(passed(), text(totals))
+        .report(passes, text(totals, passes))
         .with("faults", faults())
         .with("buggify", buggify())
         .with("neverFired", neverFired())
@@ -153,7 +158,7 @@ public record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, d
         .with("replay", plan.replay(result.seed()));
   }
 
-  private String text(ScenarioReport.Totals totals) {
+  private String text(ScenarioReport.Totals totals, boolean passes) {
     StringBuilder text = new StringBuilder();
     text.append(
         String.format(
@@ -163,7 +168,7 @@ public record ScenarioSummary(ScenarioPlan plan, List<ScenarioResult> results, d
             plan.nodes(),
             results().getFirst().seed(),
             results().getLast().seed(),
-            SimReport.verdict(passed()),
+            SimReport.verdict(passes),
             results().size() - failed().size(),
             results().size()));
     text.append(

@@ -303,7 +303,8 @@ final class View {
       Step step, SwimMessage.StateEntry entry, DecodedClaim decoded, boolean gossip) {
     int existingSlot = table.slot(decoded.claim().id());
     boolean wasLive = existingSlot != MemberTable.NONE && table.participates(existingSlot);
-    long bootBefore = existingSlot == MemberTable.NONE ? 0 : Incarnation.boot(table.incarnation(existingSlot));
+    long bootBefore =
+        existingSlot == MemberTable.NONE ? 0 : Incarnation.boot(table.incarnation(existingSlot));
     MemberEvent.Kind change = table.merge(step.nowNanos(), decoded, entry.state(), entry.accuser());
     if (change == null) {
       return;

@@ -61,13 +61,15 @@ class ViewTest {
   /// Five dead members return with this incarnation, and then a sixth crashes.
   private MemberState stateSoonAfterACrash(long incarnation) {
     for (int i = 1; i <= 5; i++) {
-      var dead = new SwimMessage.StateEntry(Claims.of(i, FIRST, false), MemberState.DEAD, Claims.id(6));
+      var dead =
+          new SwimMessage.StateEntry(Claims.of(i, FIRST, false), MemberState.DEAD, Claims.id(6));
       view.onEntry(step, dead, false);
       view.onClaim(step, Claims.of(i, incarnation, false));
     }
     view.onClaim(step, Claims.of(6, FIRST, false));
     view.onAccusation(step, new Accusation(Claims.id(6), FIRST, true, Claims.id(1)));
-    view.onSuspicionRound(new Step(step.nowNanos() + Duration.ofSeconds(3).toNanos(), effects::add));
+    view.onSuspicionRound(
+        new Step(step.nowNanos() + Duration.ofSeconds(3).toNanos(), effects::add));
     return view.table().state(view.table().slot(Claims.id(6)));
   }
 

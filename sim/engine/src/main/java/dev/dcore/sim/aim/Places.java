@@ -1,7 +1,6 @@
 package dev.dcore.sim.aim;
 
 import dev.dcore.kernel.base.ShownText;
-import dev.dcore.sim.sockets.HttpMessage;
 import dev.dcore.sim.threads.Stacks;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -31,12 +30,11 @@ final class Places {
 
   private static final int HEAD_BYTES = 100;
 
-  /// Matches an HTTP method with its path, a Redis command, or the first word of a text protocol.
+  /// Matches an HTTP method with its path, a Redis command, or the first word of a text protocol. A
+  /// longer word before a path is no common method, but a command such as `SUBSCRIBE /topic`.
   private static final Pattern COMMAND =
       Pattern.compile(
-          "("
-              + HttpMessage.METHOD
-              + " /[!-~&&[^?;]]*)|\\*\\d+\r\n\\$\\d+\r\n([A-Za-z]+)\r"
+          "([A-Z]{3,7} /[!-~&&[^?;]]*)|\\*\\d+\r\n\\$\\d+\r\n([A-Za-z]+)\r"
               + "|([A-Z]{3,16}|[a-z]{3,16})[ \r\n]");
 
   private static final Pattern ID = Pattern.compile("(?<![\\w%-])[\\w%-]*\\d[\\w%-]*");

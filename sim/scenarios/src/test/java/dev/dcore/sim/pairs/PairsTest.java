@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.kernel.testing.ProjectRoot;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Group;
 import dev.dcore.node.JobQueue;
@@ -36,8 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Runs each of the [Rows] under each [Condition], and compares the outcomes with the table in the
 /// manual. All rows of a condition run concurrently on one simulated cluster.
 final class PairsTest {
-  private static final Path PAGE =
-      Path.of(System.getProperty("basedir", ""), "..", "docs/reference/conditions.md");
+  private static final Path PAGE = ProjectRoot.find().resolve("docs/reference/conditions.md");
 
   /// Long enough for a session to expire, and for its successor to take over.
   private static final Duration SETTLING = LinearizableStore.LEASE.multipliedBy(2);
