@@ -786,14 +786,18 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
     shedCalls.add(now(), calls);
   }
 
-  /// Replaces a timeout by its cause, if the node knows why it cannot reach the store.
+  /// Replaces a timeout by its cause, if the node knows why it cannot reach the store. Every other
+  /// outcome stands, because another replica can serve a call before this node's has opened.
   private Outcome explained(Outcome outcome) {
-    if (upstream != null
-        && outcome instanceof Outcome.Rejected rejected
-        && (rejected.code() == ErrorCode.TIMEOUT || rejected.code() == ErrorCode.UNAVAILABLE)) {
+    if (!(outcome instanceof Outcome.Rejected rejected)) {
+      return outcome;
+    }
+    ErrorCode code = rejected.code();
+    boolean unreached = code == ErrorCode.TIMEOUT || code == ErrorCode.UNAVAILABLE;
+    if (upstream != null && unreached) {
       return Outcome.failed(upstream.obstacle().or(rejected.refusal()));
     }
-    return awaitsBootstrap() ? refused() : outcome;
+    return awaitsBootstrap() && (unreached || code == ErrorCode.OVERLOADED) ? refused() : outcome;
   }
 
   private void call(long call, NodeId to, ClientCall what) {
