@@ -112,8 +112,10 @@ final class SimGuidedTest {
 
     JsonObject json = JsonObject.parse(ended.out());
     assertFails("it is open", ended);
-    assertEquals(json.number("runs"), json.object("guided").number("runs"));
-    assertTrue(json.number("runs") < 100, ended.out());
+    long searched = json.object("guided").number("runs");
+    assertTrue(searched > 1 && searched < 100, ended.out());
+    assertEquals(1, json.number("runs"));
+    assertEquals(searched, json.number("seed"));
   }
 
   @Test

@@ -19,6 +19,7 @@ import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.sim.campaign.runner.Campaign;
 import dev.dcore.sim.campaign.runner.Dialect;
+import dev.dcore.sim.campaign.runner.Findings;
 import dev.dcore.sim.campaign.runner.ReportFormat;
 import dev.dcore.sim.campaign.runner.Shrunk;
 import dev.dcore.sim.campaign.runner.Summary;
@@ -39,6 +40,7 @@ import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -309,7 +311,8 @@ public final class RunCommand implements Callable<Integer> {
 
   private SimReport result(Summary summary) {
     JsonObject json =
-        ResultJson.of(summary.findings(), summary.wallSeconds()).with("events", summary.events());
+        ResultJson.of(described(summary.findings()), summary.wallSeconds())
+            .with("events", summary.events());
     if (!summary.cause().isEmpty()) {
       json.put("cause", summary.cause());
     }
@@ -319,6 +322,18 @@ public final class RunCommand implements Callable<Integer> {
         totals.firstSeed(),
         totals.runs(),
         summary.wallSeconds());
+  }
+
+  /// With `--guided`, the JSON describes the failing run alone.
+  private Findings described(Findings all) {
+    if (!limits.isGuided() || all.failures().isEmpty()) {
+      return all;
+    }
+    Findings failing = new Findings(all.subject());
+    Findings.Example find = all.failures().getFirst().first();
+    failing.add(find.run());
+    failing.add(new Findings.Failure(find, find, new TreeSet<>(List.of(find.run().seed()))));
+    return failing;
   }
 
   private @Nullable Shrunk<TargetPlan> shrink(Summary summary) {
