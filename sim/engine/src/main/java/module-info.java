@@ -15,6 +15,7 @@ module dev.dcore.sim.engine {
   requires io.netty.transport;
   requires java.instrument;
   requires java.management;
+  requires java.net.http; // Patched, so it must be resolved.
   requires jdk.management;
   requires static jdk.attach;
   requires static org.junit.jupiter.api;
