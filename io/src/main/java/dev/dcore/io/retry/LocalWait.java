@@ -1,12 +1,10 @@
 package dev.dcore.io.retry;
 
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Waits for another thread of this process. A pause of the whole process stops that thread too, so
@@ -25,12 +23,16 @@ public final class LocalWait {
   /// Returns the first result that is not null, or null after the timeout.
   public static <T> @Nullable T poll(Timed<@Nullable T> wait, Duration timeout)
       throws InterruptedException {
-    return repeat(wait, Objects::nonNull, timeout);
+    T result = null;
+    for (int i = 0; i < SLICES && result == null; i++) {
+      result = wait.run(timeout.toNanos() / SLICES, TimeUnit.NANOSECONDS);
+    }
+    return result;
   }
 
   /// Returns whether the wait has returned true before the timeout.
   public static boolean await(Timed<Boolean> wait, Duration timeout) throws InterruptedException {
-    return repeat(wait, isDone -> isDone, timeout);
+    return poll((time, unit) -> wait.run(time, unit) ? wait : null, timeout) != null;
   }
 
   public static <T> T get(Future<T> result, Duration timeout)
@@ -50,15 +52,5 @@ public final class LocalWait {
       throw new TimeoutException();
     }
     return result.get();
-  }
-
-  private static <T extends @Nullable Object> T repeat(
-      Timed<T> wait, Predicate<T> isDone, Duration timeout) throws InterruptedException {
-    for (int slice = 1; ; slice++) {
-      T result = wait.run(timeout.toNanos() / SLICES, TimeUnit.NANOSECONDS);
-      if (isDone.test(result) || slice == SLICES) {
-        return result;
-      }
-    }
   }
 }
