@@ -44,7 +44,7 @@ final class RequestSplitter {
 
   Write onClientWrite(long nowNanos, byte[] bytes, int offset, int length) {
     boolean isComplete =
-        hasSeenHttp && !requests.hasGivenUp()
+        (hasSeenHttp && !requests.hasGivenUp())
             ? requests.isBetweenMessages()
             : nowNanos - requestNanos > BURST_NANOS;
     Write write = new Write(hasClientRead, isAnswered || isComplete);
