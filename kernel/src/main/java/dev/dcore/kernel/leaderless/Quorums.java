@@ -239,7 +239,8 @@ final class Quorums {
     if (fence.excludesFromQuorums()) {
       return " (this member is stopping, or has yet to catch up with a majority)";
     }
-    return shortage.countingOnly() || 1 + peers.live().size() < census().names().size()
+    List<String> running = running().stream().map(Member::name).toList();
+    return shortage.countingOnly() || !Set.copyOf(running).containsAll(census().names())
         ? " (`dcore write-off` stops counting a member that is permanently lost)"
         : "";
   }
