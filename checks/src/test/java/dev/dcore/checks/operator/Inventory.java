@@ -60,6 +60,11 @@ final class Inventory {
   /// Whether a graceful stop has ended the servers' majority since the last check.
   private boolean majorityLeft;
 
+  /// Whether a server has been deleted after a graceful stop.
+  private boolean hasReplacedServer;
+
+  private final List<String> lostBesideReplacedServers = new ArrayList<>();
+
   private boolean partitioned;
   private boolean backedUp;
 
@@ -108,6 +113,11 @@ final class Inventory {
   /// Whether the majority may depend on a server that would not be needed among servers alone.
   boolean mayLackVotes() {
     return !certain && unmarkedWentDown;
+  }
+
+  /// The crashed servers that were deleted while another had left, after an earlier replacement.
+  List<String> lostBesideReplacedServers() {
+    return lostBesideReplacedServers;
   }
 
   Machine machine(String name) {
@@ -284,9 +294,20 @@ final class Inventory {
       vacancies += states.get(name) == State.LEFT && !majorityLeft ? 1 : 0;
       calmSeconds = 0;
     }
+    if (machine(name).isServer() && states.get(name) != State.DOWN) {
+      hasReplacedServer = true;
+    } else if (machine(name).isServer() && hasReplacedServer && hasServerThatLeft()) {
+      lostBesideReplacedServers.add(name);
+    }
     leavers.remove(name);
     machines.remove(name);
     states.remove(name);
+  }
+
+  private boolean hasServerThatLeft() {
+    return machines(Machine::isServer).stream()
+        .map(each -> states.get(each.name()))
+        .anyMatch(state -> state == State.LEFT || state == State.RELIEVED);
   }
 
   private void onWait(int seconds) {

@@ -210,7 +210,7 @@ final class Rehearsal {
     }
   }
 
-  private void checkUpdates() throws InterruptedException {
+  private void checkUpdates() throws Exception {
     long deadline = deadline(RETURN_MAX);
     List<String> expected = users.added();
     for (Node node : members().running()) {
@@ -224,6 +224,10 @@ final class Rehearsal {
     // Without marks, members that have vanished count in quorums until they are written off.
     for (Node node : inventory.isCertain() ? members().running() : List.<Node>of()) {
       String failure = retry(deadline, () -> await(users.update(node)));
+      if (failure != null && writeOffLostSuccessor(node)) {
+        deadline = deadline(RETURN_MAX);
+        failure = retry(deadline, () -> await(users.update(node)));
+      }
       if (failure != null) {
         complain(Kind.NO_QUORUM, node.name() + ": " + failure);
         return;
@@ -293,6 +297,22 @@ final class Rehearsal {
     for (int second = 0; second < 10 && !Collections.disjoint(voters(), replaced); second++) {
       pass(Duration.ofSeconds(1));
     }
+  }
+
+  /// Replaced servers could still return, so a server that has handed over cannot catch up without
+  /// another that was lost meanwhile. The manual says to write that one off.
+  ///
+  /// @return whether the plan has led to this case
+  private boolean writeOffLostSuccessor(Node survivor) throws Exception {
+    List<String> lost = inventory.lostBesideReplacedServers();
+    List<Member> dead =
+        survivor.members().stream()
+            .filter(each -> each.state() == MemberState.DEAD && lost.contains(each.name()))
+            .toList();
+    for (Member member : dead) {
+      await(survivor.writeOff(member.id().toString()));
+    }
+    return !dead.isEmpty();
   }
 
   /// The takeover's refusal says to write off the voters that crashed, or that are no longer
