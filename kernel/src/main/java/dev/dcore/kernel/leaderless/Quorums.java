@@ -239,8 +239,9 @@ final class Quorums {
     if (fence.excludesFromQuorums()) {
       return " (this member is stopping, or has yet to catch up with a majority)";
     }
-    List<String> running = running().stream().map(Member::name).toList();
-    return shortage.countingOnly() || !Set.copyOf(running).containsAll(census().names())
+    Set<String> absent = new LinkedHashSet<>(census().names());
+    running().forEach(member -> absent.remove(member.name()));
+    return shortage.countingOnly() || !absent.isEmpty()
         ? " (`dcore write-off` stops counting a member that is permanently lost)"
         : "";
   }
