@@ -17,8 +17,10 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -54,6 +56,9 @@ final class Rehearsal {
   private @Nullable Members members;
   private int begun;
   private List<String> backedUp = List.of();
+
+  /// The voters that the operator saw last, the longest-serving first.
+  private final Set<String> seniority = new LinkedHashSet<>();
 
   /// Whether a member has warned of the majority's end since the last check.
   private boolean warned;
@@ -360,9 +365,9 @@ final class Rehearsal {
     List<String> servers = names(inventory.servers());
     List<String> voters = voters();
     // Without marks, only the founders keep their votes when they stop.
-    long kept = inventory.isMarked() ? servers.size() : plan.layout().expect();
+    long kept = inventory.isMarked() ? voters.size() : plan.layout().expect();
     boolean outvoted =
-        2 * voters.stream().filter(servers::contains).limit(kept).count() < voters.size();
+        2 * seniority.stream().limit(kept).filter(servers::contains).count() < voters.size();
     List<String> others =
         names(inventory.machines(each -> inventory.runs(each) && (outvoted || each.agent())))
             .stream()
@@ -430,7 +435,12 @@ final class Rehearsal {
 
   private List<String> voters() throws Exception {
     var status = await(servers().getFirst().group().orElseThrow().status());
-    return status.raft().configuration().all().stream().map(members()::nameOf).sorted().toList();
+    List<String> voters =
+        status.raft().configuration().all().stream().map(members()::nameOf).sorted().toList();
+    seniority.addAll(names(inventory.servers()));
+    seniority.addAll(voters);
+    seniority.retainAll(voters);
+    return voters;
   }
 
   private List<Node> servers() {
