@@ -1,12 +1,10 @@
 package simulating;
 
 import dev.dcore.kernel.identity.NodeIdentity;
+import dev.dcore.kernel.service.Carrier;
 import dev.dcore.kernel.service.Channel;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;
-import dev.dcore.kernel.transport.Carrier;
-import dev.dcore.kernel.transport.MessageTable;
-import dev.dcore.kernel.transport.RecordCodec;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.consensus.RaftScenario;
 import dev.dcore.sim.picture.Recording;
@@ -21,17 +19,12 @@ import java.util.List;
 public final class Main implements Service {
   record Hello(String greeting) {}
 
-  private static final MessageTable<Hello> MESSAGES =
-      new MessageTable.Builder<Hello>()
-          .add(128, Hello.class, RecordCodec.plain(Hello.class))
-          .build();
-
   private final Host host;
   private final Channel<Hello> channel;
 
   Main(Host host) {
     this.host = host;
-    this.channel = host.channel(MESSAGES, Carrier.DATAGRAM, (_, _) -> {});
+    this.channel = host.channel(Hello.class, Carrier.DATAGRAM, (_, _) -> {});
   }
 
   @Override
