@@ -304,8 +304,8 @@ final class Rehearsal {
     }
   }
 
-  /// Replaced servers could still return, so a server that has handed over cannot catch up without
-  /// another that was lost meanwhile. The manual says to write that one off.
+  /// While replaced servers could still return, a restarted server cannot catch up without a server
+  /// that was lost meanwhile. The manual says to write off the lost server.
   ///
   /// @return whether the plan has led to this case
   private boolean writeOffLostSuccessor(Node survivor) throws Exception {

@@ -787,7 +787,7 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   }
 
   /// Replaces a timeout by its cause, if the node knows why it cannot reach the store. Every other
-  /// outcome stands, because another replica can serve a call before this node's has opened.
+  /// outcome is kept, because a remote replica can serve a call before the local replica opens.
   private Outcome explained(Outcome outcome) {
     if (!(outcome instanceof Outcome.Rejected rejected)) {
       return outcome;

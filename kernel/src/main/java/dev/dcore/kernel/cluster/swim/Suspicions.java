@@ -32,7 +32,7 @@ final class Suspicions {
   /// Until when each member that has refuted a suspicion counts as slow, the earliest first.
   private final LinkedHashMap<Integer, Long> slowUntilNanos = new LinkedHashMap<>();
 
-  /// Those of them that have only restarted. They are cold, but show no common shortage.
+  /// The slow members that have only restarted. A cold JVM is no sign of a shared CPU shortage.
   private final BitSet restarted = new BitSet();
 
   private boolean armed;
