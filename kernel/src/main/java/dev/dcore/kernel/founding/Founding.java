@@ -432,7 +432,8 @@ public final class Founding implements Service {
       if (candidates.size() == state.expected()) {
         proposeIfFirst(candidates, states);
       }
-    } else if (census.offers().isEmpty() && state.expected() > 0) {
+    } else if (committed == null && census.offers().isEmpty() && state.expected() > 0) {
+      // A committed value is left to its voters: another proposal would call every member again.
       Set<NodeId> candidates = candidates(states);
       if (candidates.size() >= state.expected()) {
         proposeIfFirst(candidates.stream().limit(state.expected()).toList(), states);

@@ -28,6 +28,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +44,8 @@ final class FoundingTest {
 
   /// The step code of a "begin" message, which is its second byte.
   private static final int BEGIN = 3;
+
+  private static final int PREPARE = 1;
 
   @Seeds(SEEDS)
   void asManyAsExpectedBeginOneStore(long seed) {
@@ -162,28 +166,69 @@ final class FoundingTest {
     assertEquals(EXPECTED, cluster.askAll(new Founding.AskVoters()).size());
   }
 
+  /// The voters have committed, but are slow to learn that from each other. Each further proposal
+  /// would open a connection to every member.
+  @Test
+  void othersLeaveACommittedValueToItsVoters() {
+    SimulatedCluster cluster = stopped(1, 24);
+    List<Integer> steps = new ArrayList<>();
+    for (SimProcess node : cluster.nodes()) {
+      node.services(List.of(host -> Founding.of(EXPECTED).create(silentOnceBegun(host, steps))));
+      node.start();
+    }
+    cluster.runFor(Duration.ofSeconds(30));
+
+    assertTrue(steps.contains(BEGIN));
+    assertTrue(steps.lastIndexOf(PREPARE) < steps.indexOf(BEGIN));
+  }
+
+  /// Wraps a host so that it records the steps that it serves, and calls nobody after a "begin".
+  private static Host silentOnceBegun(Host host, List<Integer> steps) {
+    boolean[] begun = {false};
+    IntPredicate record =
+        step -> {
+          steps.add(step);
+          begun[0] |= step == BEGIN;
+          return true;
+        };
+    return filtered(host, record, () -> !begun[0]);
+  }
+
   /// Wraps a host so that it drops the first "begin" message and runs `instead`.
   private static Host deaf(Host host, Runnable instead) {
     boolean[] lost = {false};
-    InvocationHandler calls =
+    IntPredicate serves =
+        step -> {
+          if (step != BEGIN || lost[0]) {
+            return true;
+          }
+          lost[0] = true;
+          instead.run();
+          return false;
+        };
+    return filtered(host, serves, () -> true);
+  }
+
+  /// @param serves whether the host serves a request with this step code
+  /// @param calls whether it makes a call now
+  private static Host filtered(Host host, IntPredicate serves, BooleanSupplier calls) {
+    InvocationHandler filter =
         (_, method, arguments) -> {
-          if (method.getName().equals("serve")) {
+          if (method.getName().equals("serve") && arguments[0].equals("founding")) {
             Handler handler = (Handler) arguments[1];
             arguments[1] =
                 (Handler)
                     (from, body, answer) -> {
-                      if (body[1] == BEGIN && !lost[0]) {
-                        lost[0] = true;
-                        instead.run();
-                      } else {
+                      if (serves.test(body[1])) {
                         handler.serve(from, body, answer);
                       }
                     };
           }
-          return method.invoke(host, arguments);
+          boolean dropped = method.getName().equals("call") && !calls.getAsBoolean();
+          return dropped ? null : method.invoke(host, arguments);
         };
     Class<?>[] types = {Host.class};
-    return (Host) Proxy.newProxyInstance(Host.class.getClassLoader(), types, calls);
+    return (Host) Proxy.newProxyInstance(Host.class.getClassLoader(), types, filter);
   }
 
   /// Returns a cluster of stopped nodes that have not bootstrapped a store.
