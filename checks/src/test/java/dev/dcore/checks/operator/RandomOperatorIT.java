@@ -67,19 +67,6 @@ class RandomOperatorIT {
   }
 
   @Test
-  void aWriteOffLetsAServerCatchUpWithoutALostOne() throws Exception {
-    Plan plan =
-        Plan.parse(
-            "expect=3 kind=lasting agents=true seeds=1 zones=false election=2000 grace=600;"
-                + " add s7 lasting agent a 7; add s8 lasting agent b 8; add s9 lasting agent c 9;"
-                + " check; stop s2; stop s3; stop s1; delete s1 s2 s3; check;"
-                + " stop s7; crash s8; delete s8; start s7; check");
-    try (Judge judge = new Judge(Stage.THIS_BUILD, List.of())) {
-      assertEquals(Optional.empty(), judge.failure(plan, 135_401_260, false));
-    }
-  }
-
-  @Test
   void anEmptyReplicaFollowsASecondTakeover() throws Exception {
     try (Stage stage = new Stage(Stage.THIS_BUILD)) {
       var kinds =

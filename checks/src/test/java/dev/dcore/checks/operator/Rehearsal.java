@@ -173,7 +173,7 @@ final class Rehearsal {
     }
     if (!hasEnded()) {
       checkUpdates();
-      note("the voters are " + voters());
+      note("the voters are " + readVoters());
     }
     warned = false;
     restored = false;
@@ -252,7 +252,7 @@ final class Rehearsal {
   }
 
   private void outage(String zone) throws Exception {
-    List<String> voters = voters();
+    List<String> voters = readVoters();
     List<String> lost = names(inventory.machines(each -> each.zone().equals(zone)));
     Node survivor =
         servers().stream().filter(node -> !lost.contains(node.name())).findFirst().orElseThrow();
@@ -292,14 +292,14 @@ final class Rehearsal {
   /// Unmarked servers keep their votes beside their successors. If the store runs on without them,
   /// the takeover's refusal says to write them off.
   private void writeOffReplacedVoters(Node survivor) throws Exception {
-    List<String> replaced = new ArrayList<>(voters());
+    List<String> replaced = new ArrayList<>(readVoters());
     replaced.retainAll(names(inventory.machines(Machine::isServer)));
     replaced.removeAll(names(inventory.servers()));
     for (String name : replaced) {
       var _ = retry(deadline(FAILOVER_MAX), () -> await(survivor.writeOff(name)));
     }
     // The manual says to keep their disks until the leader has moved the votes.
-    for (int second = 0; second < 10 && !Collections.disjoint(voters(), replaced); second++) {
+    for (int second = 0; second < 10 && !Collections.disjoint(readVoters(), replaced); second++) {
       pass(Duration.ofSeconds(1));
     }
   }
@@ -363,7 +363,7 @@ final class Rehearsal {
   /// votes, they are all stopped, and start with empty directories.
   private void restore() throws Exception {
     List<String> servers = names(inventory.servers());
-    List<String> voters = voters();
+    List<String> voters = readVoters();
     // Without marks, only the founders keep their votes when they stop.
     long kept = inventory.isMarked() ? voters.size() : plan.layout().expect();
     boolean outvoted =
@@ -433,7 +433,8 @@ final class Rehearsal {
     }
   }
 
-  private List<String> voters() throws Exception {
+  /// Returns the current voters, and updates the [#seniority] from them.
+  private List<String> readVoters() throws Exception {
     var status = await(servers().getFirst().group().orElseThrow().status());
     List<String> voters =
         status.raft().configuration().all().stream().map(members()::nameOf).sorted().toList();

@@ -24,14 +24,10 @@ final class Stage implements AutoCloseable {
 
   /// @param version a release, or [#THIS_BUILD]
   Stage(String version) throws IOException, TestbedFailed, URISyntaxException {
-    String classPath =
-        version.equals(THIS_BUILD)
-            ? System.getProperty("java.class.path")
-            : String.join(
-                File.pathSeparator,
-                Release.of(version).root().resolve("cli/target/lib/*").toString(),
-                locationOf(Stage.class),
-                locationOf(Child.class));
+    this(version, classPathOf(version));
+  }
+
+  private Stage(String version, String classPath) throws IOException, TestbedFailed {
     List<String> command = new ArrayList<>(List.of(Child.ofJdk("java")));
     command.addAll(List.of("-XX:+UseSerialGC", "-Xmn200m", "-Xmx2g", "-Ddcore.races=off"));
     if (!Soak.ON || !version.equals(THIS_BUILD)) {
@@ -46,6 +42,11 @@ final class Stage implements AutoCloseable {
             version, command, Path.of("target", "operator-" + version + ".log"), IO::println);
   }
 
+  /// Returns a stage for this build, with some of its classes replaced by those in a directory.
+  static Stage ofMutant(Path classes) throws IOException, TestbedFailed, URISyntaxException {
+    return new Stage("mutant", classes + File.pathSeparator + classPathOf(THIS_BUILD));
+  }
+
   /// @param verbose whether to print the steps and the members' events
   List<Complaint> rehearse(Plan plan, long schedule, boolean verbose)
       throws TestbedFailed, InterruptedException {
@@ -56,6 +57,17 @@ final class Stage implements AutoCloseable {
   @Override
   public void close() {
     child.close();
+  }
+
+  private static String classPathOf(String version)
+      throws IOException, TestbedFailed, URISyntaxException {
+    return version.equals(THIS_BUILD)
+        ? System.getProperty("java.class.path")
+        : String.join(
+            File.pathSeparator,
+            Release.of(version).root().resolve("cli/target/lib/*").toString(),
+            locationOf(Stage.class),
+            locationOf(Child.class));
   }
 
   private static String locationOf(Class<?> type) throws URISyntaxException {
