@@ -20,6 +20,10 @@ import java.util.stream.IntStream;
 /// simulated process, on the jars of 0.3 or later.
 final class Bursts {
   private static final int CALLS = 100;
+
+  /// A burst of new jobs is one or two syncs, whose random latencies only a sum evens out.
+  private static final int CLIENT_ROUNDS = 3;
+
   private static final Duration LONG = Duration.ofSeconds(60);
 
   private interface Call {
@@ -57,10 +61,17 @@ final class Bursts {
     KeyValues keys = client.keyValues().bytes();
     keys.put(key(0), key(0)).join(); // Opens the connection and the session.
     keys(keys);
-    jobs("jobs", client);
+    for (int i = 0; i < CLIENT_ROUNDS; i++) {
+      jobs("jobs", client);
+    }
     leases(client);
     long lease = keys.grantLease(LONG).join().lease();
     pipelined("leased puts", i -> keys.put(key(i), key(i), lease));
+    // Each renewal in flight needs a connection, and an agent paces its handshakes.
+    IntStream.range(0, CALLS)
+        .mapToObj(_ -> keys.keepAlive(lease))
+        .toList()
+        .forEach(CompletableFuture::join);
     pipelined("renewals", _ -> keys.keepAlive(lease));
   }
 
