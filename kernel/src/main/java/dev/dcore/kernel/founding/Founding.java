@@ -404,7 +404,7 @@ public final class Founding implements Service {
     if (state.decided() || learnDecision(states.values())) {
       return;
     }
-    polling.onQueried(asked, census, self, state.expected());
+    polling.onQueried(census, self, state.expected());
     if (hasLostMajority(state.voters())) {
       persist(state.withdraw(), () -> {});
       return;

@@ -2,6 +2,7 @@ package dev.dcore.kernel.founding;
 
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.marks.Flag;
 import dev.dcore.kernel.founding.KnownHolders.Holder;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.service.Host;
@@ -11,13 +12,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the members that a waiting node queries, so that a mass start opens few connections.
 ///
 /// A node that has found a candidate with a lower id will not propose. It queries only that node,
-/// its *guide*, and learns the decision from there. A node without a guide queries the lowest ids,
-/// and more of them in each round. So the lowest candidate soon queries everybody.
+/// its *guide*, and learns the decision from there. A node without a guide *sweeps* the members, a
+/// few at a time and those with a replica first. So the lowest candidate finds the others, and
+/// opens the connections for phase 1 while members are still joining.
 ///
 /// Invariant: this choice affects only who proposes and when. Phase 1 always asks every member.
 final class Polling {
@@ -25,6 +28,9 @@ final class Polling {
   private static final int FEW_MEMBERS = 6;
 
   private static final int GROWTH = 4;
+
+  /// About as many connections as one core can open in a round.
+  private static final int WIDTH_MAX = 16;
 
   /// Once in this many rounds, a node also queries a random member, in case its guide cannot reach
   /// the store.
@@ -37,7 +43,13 @@ final class Polling {
   /// The nodes that hold a store, according to the last responses.
   private List<NodeId> holders = List.of();
 
-  /// How many of the lowest ids a node without a guide queries.
+  /// The lowest candidates that have answered, as many as a proposal needs.
+  private List<NodeId> candidates = List.of();
+
+  /// The members that have answered during the current sweep.
+  private final Set<NodeId> swept = new TreeSet<>();
+
+  /// How many other members a node without a guide queries in a round.
   private int width = 1;
 
   private int rounds;
@@ -70,7 +82,17 @@ final class Polling {
       chosen.add(guide);
     } else {
       chosen.add(others.getFirst()); // Usually the seed, to which a stream is open.
-      others.stream().sorted().limit(width).forEach(chosen::add);
+      chosen.addAll(candidates);
+      if (swept.containsAll(others)) {
+        swept.clear();
+      }
+      // The others keep their order, since the newest may still be waiting for the seed's welcome.
+      Stream.concat(
+              others.stream().filter(id -> !lacksReplica(id)).sorted(),
+              others.stream().filter(this::lacksReplica))
+          .filter(id -> !swept.contains(id))
+          .limit(width)
+          .forEach(chosen::add);
     }
     if (++rounds % ROUNDS_PER_RANDOM == 0) {
       chosen.add(others.get(sampling.below(others.size())));
@@ -78,24 +100,43 @@ final class Polling {
     return chosen;
   }
 
+  private boolean lacksReplica(NodeId id) {
+    Member member = host.member(id);
+    return member != null && Flag.WITHOUT_REPLICA.marks(member.metadata());
+  }
+
+  private boolean isAlive(NodeId id) {
+    Member member = host.member(id);
+    return member != null && member.alive();
+  }
+
   /// @param expected the number of nodes that this node waits for, or 0 if it never proposes
-  void onQueried(List<NodeId> asked, Census census, NodeId self, int expected) {
+  void onQueried(Census census, NodeId self, int expected) {
     if (rounds == 0) {
       return; // The cluster has been small so far.
     }
     holders = census.holders().stream().map(Holder::id).toList();
-    guide =
+    List<NodeId> found =
         census.acceptors().entrySet().stream()
             .filter(each -> expected == 0 || each.getValue().expected() == expected)
             .map(Map.Entry::getKey)
+            .toList();
+    guide =
+        found.stream()
             .filter(id -> expected == 0 || id.compareTo(self) < 0)
             .min(Comparator.naturalOrder())
             .orElse(null);
+    // Rounds overlap, so this one may not have asked the latest candidates.
+    Stream<NodeId> earlier =
+        candidates.stream().filter(id -> !census.hasAnswered(id) && isAlive(id));
+    candidates =
+        Stream.concat(earlier, found.stream()).distinct().sorted().limit(expected).toList();
     if (guide != null) {
       width = 1;
-    } else if (census.answered().containsAll(asked)) {
-      // A silent member is probably busy with handshakes, and asking others would cause more.
-      width = Math.min(GROWTH * width, host.members().size());
+      swept.clear();
+    } else if (swept.addAll(census.answered().stream().filter(id -> !id.equals(self)).toList())) {
+      // If all are silent, they are probably busy with handshakes, and more would make that worse.
+      width = Math.min(GROWTH * width, WIDTH_MAX);
     }
   }
 }
