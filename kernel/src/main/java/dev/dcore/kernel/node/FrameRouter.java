@@ -250,22 +250,24 @@ final class FrameRouter {
   }
 
   /// Sends a datagram if the family allows it and the message fits, and otherwise uses the stream.
-  /// A message that is too large for a stream is dropped.
-  <M> void send(Address to, Family<M> family, M message) {
+  ///
+  /// @return 0 if the message was sent, or its length if it was too large for a stream
+  <M> int send(Address to, Family<M> family, M message) {
     int type = family.table.typeOf(message);
     if (family.onDatagrams.test(type)) {
       Slice body = family.table.encode(message, Frame.DATAGRAM_HEADER_BYTES, Frame.TAG_BYTES);
       if (body.length() <= Frame.DATAGRAM_BODY_BYTES_MAX) {
         sendDatagram(to, type, body);
-        return;
+        return 0;
       }
     }
     Slice body = family.table.encode(message, Frame.HEADER_BYTES, 0);
-    if (body.length() <= Frame.STREAM_BODY_BYTES_MAX) {
-      transport.sendStream(to, 0, frame(type, body).toStreamFrame());
-    } else {
+    if (body.length() > Frame.STREAM_BODY_BYTES_MAX) {
       dropListener.onDropped(to, "a message of " + body.length() + " bytes is too large to send");
+      return body.length();
     }
+    transport.sendStream(to, 0, frame(type, body).toStreamFrame());
+    return 0;
   }
 
   void receiveDatagram(Address from, byte[] bytes) {

@@ -15,6 +15,7 @@ import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.persistence.SharedDisk;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.RuntimeInput;
+import dev.dcore.kernel.runtime.RuntimeTrace;
 import dev.dcore.kernel.service.Carrier;
 import dev.dcore.kernel.service.Channel;
 import dev.dcore.kernel.service.DurableKeys;
@@ -25,6 +26,7 @@ import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Receiver;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.service.Timers;
+import dev.dcore.kernel.transport.Frame;
 import dev.dcore.kernel.transport.MessageTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -334,7 +336,14 @@ final class Services implements Part {
         if (to.equals(self)) {
           queue.handle(() -> receiver.receive(self, message));
         } else if (member != null) {
-          router.send(member.address(), family, message);
+          int oversizeBytes = router.send(member.address(), family, message);
+          if (oversizeBytes > 0) {
+            trace(
+                new RuntimeTrace.MessageTooLarge(
+                    message.getClass().getSimpleName(),
+                    oversizeBytes,
+                    Frame.STREAM_BODY_BYTES_MAX));
+          }
         }
       };
     }

@@ -29,6 +29,9 @@ public sealed interface RuntimeTrace extends TraceRecord {
   /// A frame was dropped, for example because it is malformed or belongs to another cluster.
   record FrameDropped(String from, String reason) implements RuntimeTrace {}
 
+  /// A service's message was not sent, because it exceeds the limit.
+  record MessageTooLarge(String type, int bytes, int limit) implements RuntimeTrace, Warning {}
+
   /// The connection to a peer accepts no more frames. The event is not repeated while the condition
   /// lasts.
   record StreamRefused(String to) implements RuntimeTrace, Warning {}

@@ -14,6 +14,6 @@ public interface Channel<M> {
   int CODE_MIN = 128;
 
   /// Sends a message, which may be lost; see [Carrier]. A message to a node that is not a member is
-  /// dropped.
+  /// dropped. So is one above 16 MiB, with the warning `message-too-large`.
   void send(NodeId to, M message);
 }

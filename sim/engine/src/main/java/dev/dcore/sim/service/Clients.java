@@ -3,7 +3,8 @@ package dev.dcore.sim.service;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
-import dev.dcore.kernel.messaging.Outcome;
+import dev.dcore.sim.base.Warnings;
+import dev.dcore.sim.check.model.Answers;
 import dev.dcore.sim.check.model.Subject;
 import dev.dcore.sim.history.HistoryPicture;
 import dev.dcore.sim.history.Linearizability;
@@ -14,6 +15,7 @@ import dev.dcore.sim.runtime.SimProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,11 @@ public final class Clients<I, O> {
   /// the leader.
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(6).toNanos();
 
+  /// How long clients continue, at the end of a run, if none has had an answer.
+  private static final int LAST_CHANCE_SECONDS = 60;
+
+  private static final String PROVES_LITTLE = "the clients' history proves little, because ";
+
   /// The step limit of the linearizability check. Reaching it takes a few seconds.
   private static final long STEPS_MAX = 500_000;
 
@@ -41,11 +48,15 @@ public final class Clients<I, O> {
   }
 
   private final SimulatedCluster cluster;
+  private final int count;
   private final Function<Choice, I> inputs;
   private final Sender<I, O> sender;
   private final SequentialModel<?, I, O> model;
-  private final List<Operation<I, O>> history = new ArrayList<>();
+  private final List<Operation<I, Object>> history = new ArrayList<>();
   private boolean stopped;
+
+  /// The end of a sentence about the latest refusal or unknown outcome, if there was one.
+  private String lastError = "";
 
   Clients(
       SimulatedCluster cluster,
@@ -54,6 +65,7 @@ public final class Clients<I, O> {
       Sender<I, O> sender,
       SequentialModel<?, I, O> model) {
     this.cluster = cluster;
+    this.count = count;
     this.inputs = inputs;
     this.sender = sender;
     this.model = model;
@@ -63,21 +75,47 @@ public final class Clients<I, O> {
   }
 
   /// Stops the clients and checks that their history is linearizable: some order of all operations
-  /// explains every response and respects their real-time order.
+  /// explains every response and respects their real-time order. If no client has had an answer,
+  /// they first continue for up to a minute.
   ///
-  /// @throws AssertionError naming the operation that no order can explain
+  /// @throws AssertionError naming the operation that no order can explain, or if there is still no
+  ///   answer
   public void check() {
     // During model checking, only register the check here. The model checker runs it as part of its
     // search.
     if (cluster.recordIfModelChecking(Subject::checkClients)) {
       return;
     }
+    for (int second = 0; second < LAST_CHANCE_SECONDS && !stopped && !hasAnswer(); second++) {
+      cluster.runFor(Duration.ofSeconds(1));
+    }
     stopped = true;
     cluster.runFor(Duration.ofNanos(TIMEOUT_NANOS));
-    check(model);
+    if (!hasAnswer()) {
+      throw cluster.failure(
+          "the clients' history proves nothing, because no request was answered" + lastError, null);
+    }
+    check(new Answers<>(model, history));
   }
 
-  private <S> void check(SequentialModel<S, I, O> sequential) {
+  /// Returns why the history proves little, although it has answers.
+  Optional<String> caveat() {
+    if (count > 0 && !new Answers<>(model, history).hasValues()) {
+      return Optional.of(PROVES_LITTLE + "every answer was null");
+    }
+    return model instanceof MachineModel
+            && history.stream()
+                .noneMatch(it -> it.returned() && ((MachineModel.Request) it.input()).command())
+        ? Optional.of(PROVES_LITTLE + "no command succeeded")
+        : Optional.empty();
+  }
+
+  private boolean hasAnswer() {
+    return count <= 0 || history.stream().anyMatch(Operation::returned);
+  }
+
+  private <S> void check(Answers<S, I> sequential) {
+    caveat().ifPresent(Warnings::printOnce);
     cluster.setCheckingHistory(true);
     Verdict verdict = Linearizability.check(sequential, history, STEPS_MAX);
     cluster.setCheckingHistory(false);
@@ -123,21 +161,26 @@ public final class Clients<I, O> {
       int current = ++currentOperationId;
       I request = inputs.apply(input);
       long startNanos = cluster.simulation().queue().nowNanos();
-      sender.ask(target, request, answer -> complete(current, request, startNanos, answer));
+      sender.ask(
+          target, request, answer -> complete(current, request, startNanos, Answers.of(answer)));
       cluster
           .simulation()
           .queue()
           .in(TIMEOUT_NANOS, () -> complete(current, request, startNanos, null));
     }
 
-    private void complete(int operationId, I request, long startNanos, @Nullable O answer) {
+    /// @param answer null after a timeout
+    private void complete(int operationId, I request, long startNanos, @Nullable Object answer) {
       if (operationId != currentOperationId) {
         return;
       }
       currentOperationId++;
-      if (answer == null || answer instanceof Outcome.Indeterminate) {
+      if (answer != null && (Answers.isUnknown(answer) || Answers.isRefusal(answer))) {
+        lastError = "; the last error: " + answer;
+      }
+      if (answer == null || Answers.isUnknown(answer)) {
         history.add(Operation.unknown(number, request, startNanos));
-      } else if (!(answer instanceof Outcome.Rejected)) {
+      } else if (!Answers.isRefusal(answer)) {
         long now = cluster.simulation().queue().nowNanos();
         history.add(new Operation<>(number, request, answer, startNanos, now));
       }

@@ -137,4 +137,33 @@ final class HostTest {
     assertTrue(
         !saved.isEmpty() && found.size() < 2 * WRITES, "the power failed between two writes");
   }
+
+  record Snapshot(byte[] state) {}
+
+  @Test
+  void anOversizedMessageIsDroppedAloud() {
+    List<String> received = new ArrayList<>();
+    SimulatedCluster cluster =
+        SimulatedCluster.start(
+            1,
+            2,
+            host -> {
+              var channel =
+                  host.channel(Snapshot.class, Carrier.STREAM, (_, _) -> received.add("it"));
+              host.answer(
+                  Write.class,
+                  (_, answer) -> {
+                    channel.send(host.members().getLast().id(), new Snapshot(new byte[17 << 20]));
+                    answer.accept(true);
+                  });
+              return new Service() {};
+            });
+    var _ = cluster.ask(cluster.nodes().getFirst(), new Write());
+    cluster.runFor(Duration.ofSeconds(1));
+
+    assertEquals(List.of(), received);
+    assertTrue(
+        cluster.lately().toString().matches(".*message.too.large.*Snapshot.*"),
+        cluster.lately()::toString);
+  }
 }

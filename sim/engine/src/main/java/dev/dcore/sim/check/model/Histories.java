@@ -1,6 +1,5 @@
 package dev.dcore.sim.check.model;
 
-import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.sim.check.NotCheckable;
 import dev.dcore.sim.history.Linearizability;
 import dev.dcore.sim.history.Operation;
@@ -39,6 +38,8 @@ final class Histories {
   private final Interner<List<Call>, History> histories = new Interner<>();
   private final Lookup<Extension, Integer> extensions = Lookup.concurrent();
 
+  private volatile boolean hasAnswer;
+
   Histories(Subject subject, Nodes nodes) {
     this.subject = subject;
     this.nodes = nodes;
@@ -51,6 +52,11 @@ final class Histories {
 
   @Nullable Failure failure(int history) {
     return histories.get(history).failure;
+  }
+
+  /// Whether a client has had an answer in any history that was checked.
+  boolean hasAnswer() {
+    return hasAnswer;
   }
 
   long sizeBytes() {
@@ -97,7 +103,8 @@ final class Histories {
     var model = (SequentialModel<?, Object, Object>) subject.clients.model();
     synchronized (nodes) {
       List<Operation<Object, Object>> history = operations(events);
-      return nodes.evaluate("the clients' model", () -> check(model, history));
+      return nodes.evaluate(
+          "the clients' model", () -> check(new Answers<>(model, history), history));
     }
   }
 
@@ -120,9 +127,10 @@ final class Histories {
       Operation<Object, Object> invoked = byNumber.get(number);
       if (invoked == null) {
         byNumber.put(number, Operation.unknown(number, value, time));
-      } else if (value instanceof Outcome.Rejected) {
+      } else if (Answers.isRefusal(value)) {
         byNumber.remove(number);
-      } else if (!(value instanceof Outcome.Indeterminate)) {
+      } else if (!Answers.isUnknown(value)) {
+        hasAnswer = true;
         byNumber.put(
             number, new Operation<>(number, invoked.input(), value, invoked.invokedNanos(), time));
       }

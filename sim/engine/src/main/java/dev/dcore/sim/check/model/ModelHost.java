@@ -25,6 +25,7 @@ import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Receiver;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.service.Timers;
+import dev.dcore.kernel.transport.Frame;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.sim.check.NotCheckable;
@@ -72,6 +73,10 @@ final class ModelHost implements Host {
         host.later(() -> receiver.receive(to, message));
       } else if (host.member(to) != null) {
         var frame = new Message.Frame(codecs.table.typeOf(message), codecs.table.encode(message));
+        if (frame.body().length > Frame.STREAM_BODY_BYTES_MAX) {
+          throw new NotCheckable(
+              "a message of " + frame.body().length + " bytes is too large to send");
+        }
         host.send(to, stream, frame, () -> String.valueOf(decode(frame)));
       }
     }
@@ -214,10 +219,10 @@ final class ModelHost implements Host {
     handler.accept(question, answer -> onAnswer(operation, answer));
   }
 
-  private void onAnswer(int operation, Object answer) {
+  private void onAnswer(int operation, @Nullable Object answer) {
     if ((boot().operations & (1L << operation)) != 0) {
       boot().operations &= ~(1L << operation);
-      turn.answers.add(new Turn.Answer(operation, answer));
+      turn.answers.add(new Turn.Answer(operation, Answers.of(answer)));
       turn.note(() -> "answers " + answer);
     }
   }

@@ -132,6 +132,11 @@ public final class Search {
       (rules.judge.hasReached(i) ? reached : unreached)
           .add(subject.situations.get(i).description());
     }
+    if (verdict instanceof CheckResult.Verdict.Exhausted
+        && subject.linearizable
+        && !rules.histories.hasAnswer()) {
+      unreached.add(Answers.REQUIRED);
+    }
     return new CheckResult(
         verdict,
         bounds,
