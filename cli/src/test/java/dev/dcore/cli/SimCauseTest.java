@@ -172,6 +172,66 @@ final class SimCauseTest {
   }
 
   @Test
+  void concurrentRequestsKeepTheirLinesAndAStuckHandlerIsNamed() throws IOException {
+    String program =
+        """
+        static class Till {
+          static void main() throws Exception {
+            var server = HttpServer.create(new InetSocketAddress(80), 0, "/", call -> {
+              call.getRequestBody().readAllBytes();
+              new Semaphore(0).acquireUninterruptibly();
+            });
+            server.setExecutor(Executors.newCachedThreadPool());
+            server.start();
+          }
+        }
+        HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        void buy(String item) throws Exception {
+          var request = HttpRequest.newBuilder(URI.create("http://till/add")).POST(HttpRequest.BodyPublishers.ofString(item));
+          http.sendAsync(request.build(), HttpResponse.BodyHandlers.discarding()).get(5, TimeUnit.SECONDS);
+        }
+        void main() throws Exception {
+          Simulated.machine("till").start(Till.class).awaitPort(80);
+          SimulatedClient.run(1,
+              _ -> buy("tea1"),
+              _ -> buy("jam1"));
+          assert false : "neither tea1 nor jam1 is sold";
+        }
+        """;
+
+    for (int seed = 1; seed <= 3; seed++) {
+      assertShows(
+          failure(program, "--seed=" + seed, "--faults=none"),
+          "sends POST /add .tea1.*Shop.java:14 < 19",
+          "sends POST /add .jam1.*Shop.java:14 < 20",
+          "waits in Semaphore.acquireUninterruptibly at Shop.java:5");
+    }
+  }
+
+  @Test
+  void aDataRaceShowsTheCallersOfBothAccesses() throws IOException {
+    String program =
+        """
+        int balance;
+        void set() { balance = 5; }
+        int get() { return balance; }
+        void charge() { set(); }
+        void print() { IO.println(get()); }
+        void main() throws Exception {
+          Simulated.failOnRaces();
+          Thread billing = Thread.ofPlatform().start(this::charge);
+          print();
+          billing.join();
+        }
+        """;
+
+    assertShows(
+        failure(program, "--runs=2", "--faults=none"),
+        "writes it at Shop.set.*\\s+called from Shop.charge\\(Shop.java:4\\)",
+        "reads it at Shop.get.*\\s+called from Shop.print\\(Shop.java:5\\)\\s+called from Shop.main");
+  }
+
+  @Test
   void aProgramsTextStaysTextOnTheConsoleAndInJson() throws IOException {
     String program =
         """

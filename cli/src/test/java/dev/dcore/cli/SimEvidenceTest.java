@@ -66,6 +66,38 @@ final class SimEvidenceTest {
             .toArray(String[]::new));
   }
 
+  @Test
+  void aPlaceThatComesAfterTheFaultsIsNamed() throws IOException {
+    String program =
+        """
+        import module java.base;
+        import module jdk.httpserver;
+        import dev.dcore.sim.program.Simulated;
+        static class Bank {
+          static void main() throws Exception {
+            HttpServer.create(new InetSocketAddress(80), 0, "/", call -> call.sendResponseHeaders(204, -1)).start();
+          }
+        }
+        static class Job {
+          static void main() throws Exception {
+            Thread.sleep(Duration.ofMinutes(3));
+            URI.create("http://bank/payout").toURL().openStream().close();
+          }
+        }
+        void main() throws Exception {
+          Simulated.machine("bank").start(Bank.class);
+          Simulated.machine("job").start(Job.class).awaitExit();
+        }
+        """;
+    Path file = Files.writeString(directory.resolve("Nightly.java"), program);
+
+    String out = sim("run", file.toString(), "--runs=3").succeeded().out();
+
+    assertTrue(
+        out.contains("job sends GET /payout to bank:80 at Nightly.java:12 has not met: any fault"),
+        out);
+  }
+
   /// Runs two seeds as a shard each, which must pass, and merges them.
   private Ended merge(String firstSeed) throws IOException {
     List<String> words = new ArrayList<>(List.of("merge"));

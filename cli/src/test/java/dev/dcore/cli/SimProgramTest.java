@@ -88,7 +88,7 @@ final class SimProgramTest {
         Shop.java, seeds 1 to 2: all 2 runs pass, in \\S+ s
           faults: crash \\d+
           verified: 2 seeds ran twice, with the same events, contents and output
-          not explored: other kinds of faults; data races in libraries \\(add --preempt fields\\); weak memory
+          not explored: other kinds of faults; data races outside the default package \\(set dcore.races.packages, or add --preempt fields\\); data races on most JDK objects other than collections; weak memory
         """,
         run(program, "--runs=2", "--faults=crash", "--strength=heavy", "--verify"));
   }

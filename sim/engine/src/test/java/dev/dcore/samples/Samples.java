@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +16,7 @@ import dev.dcore.sim.junit.SimulatedTest;
 import dev.dcore.sim.program.Simulated;
 import java.io.File;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -23,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -247,8 +250,59 @@ public final class Samples {
       System.exit(0);
     }
 
+    @Test
+    void hasABugInAPool() {
+      try (var pool = Executors.newSingleThreadExecutor()) {
+        pool.execute(() -> IO.println(System.getProperty("sample.absent").trim()));
+      }
+    }
+
+    @Test
+    void assertsInAFuture() {
+      var _ = CompletableFuture.completedFuture(1).thenAccept(one -> assertEquals(2, one));
+    }
+
     @SimulatedTest(seeds = 0)
     void hasNoSeeds() {}
+  }
+
+  /// Each of these passes in a plain run.
+  @SimulatedTest(seeds = 2)
+  public static class ErrorPaths {
+    @Test
+    void catchesAnAssertion() {
+      assertThrows(AssertionError.class, () -> assertEquals(1, 2));
+    }
+
+    @Test
+    void findsAPortClosed() {
+      assertThrows(ConnectException.class, () -> new Socket("localhost", 1));
+    }
+
+    @Test
+    void losesATask() {
+      try (var pool = Executors.newSingleThreadExecutor()) {
+        pool.execute(CALLS::removeFirst);
+      }
+    }
+  }
+
+  /// The seed decides the order of a listing.
+  @SimulatedTest(seeds = 6)
+  public static class Listed {
+    static Stream<String> files() throws IOException {
+      Path directory = Files.createTempDirectory("files");
+      for (String name : List.of("a", "b", "c")) {
+        Files.createFile(directory.resolve(name));
+      }
+      try (Stream<Path> files = Files.list(directory)) {
+        return Stream.of(files.findFirst().orElseThrow().getFileName().toString());
+      }
+    }
+
+    @ParameterizedTest
+    @MethodSource("files")
+    void test(String name) {}
   }
 
   @SimulatedTest(seeds = 2)

@@ -65,6 +65,7 @@ public final class AimedFaults implements Exchange.Listener {
   private final FaultChoice faults;
   private final IpNetwork network;
   private final Places places = new Places();
+  private final LatePlaces latePlaces;
   private final Stalls stalls = new Stalls();
   private final Tuning tuning;
   private final Selection selection;
@@ -74,11 +75,14 @@ public final class AimedFaults implements Exchange.Listener {
   /// Null while faults are off, and in seeds that do not aim.
   private @Nullable Injector injector;
 
+  private boolean hasAimed;
+
   public AimedFaults(
       Simulation simulation, FaultChoice faults, IpNetwork network, Evidence evidence) {
     this.simulation = simulation;
     this.faults = faults;
     this.network = network;
+    this.latePlaces = new LatePlaces(evidence);
     this.tuning = Tuning.of(simulation.seed());
     this.selection = new Selection(simulation, tuning, faults.strength(), evidence);
   }
@@ -96,6 +100,7 @@ public final class AimedFaults implements Exchange.Listener {
   /// Aims faults until `lastNanos`, and counts them with those of the schedule.
   public void begin(FaultSchedule schedule, long lastNanos) {
     injector = areEnabled() ? new Injector(simulation, tuning, faults, schedule, lastNanos) : null;
+    hasAimed = injector != null;
   }
 
   public void heal() {
@@ -195,6 +200,9 @@ public final class AimedFaults implements Exchange.Listener {
   @Override
   public Exchange beforeRequest(Connection connection, ByteBuffer bytes) {
     if (!areActive()) {
+      if (hasAimed) {
+        latePlaces.onRequest(connection, bytes);
+      }
       return Exchange.IGNORED;
     }
     Request request = new Request(connection, bytes);
@@ -220,9 +228,8 @@ public final class AimedFaults implements Exchange.Listener {
     }
 
     private Place place(String verb, String what, String preposition) {
-      String port = connection.hasEphemeralServerPort() ? "" : ":" + connection.serverPort();
-      String server = preposition + Places.role(connection.serverHost()) + port;
-      return places.of(Places.role(connection.clientHost()) + " " + verb, what, server, frames);
+      return places.of(
+          Places.action(connection, verb), what, Places.server(connection, preposition), frames);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.dcore.sim.aim;
 
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.sockets.Connection;
 import dev.dcore.sim.threads.Stacks;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -82,6 +83,17 @@ final class Places {
   /// Returns the name that a machine shares with its replicas.
   static String role(String machine) {
     return NUMBER.matcher(machine).replaceAll("*");
+  }
+
+  /// Returns the start of a request's place, such as `orders sends`.
+  static String action(Connection connection, String verb) {
+    return role(connection.clientHost()) + " " + verb;
+  }
+
+  /// Returns the end of a request's place, such as ` to payments:80`.
+  static String server(Connection connection, String preposition) {
+    String port = connection.hasEphemeralServerPort() ? "" : ":" + connection.serverPort();
+    return preposition + role(connection.serverHost()) + port;
   }
 
   /// Returns the place whose name consists of these parts.

@@ -41,13 +41,13 @@ final class OnlySimulated
     }
   }
 
-  /// Confirms that the assertion which has failed the run was not caught by the test. Jupiter
-  /// itself reports it only after `@AfterEach`, and a failed run may end before that.
+  /// Fails the run at an assertion that the test has not caught. Jupiter itself reports it only
+  /// after `@AfterEach`, which may hang or hide the cause.
   @Override
   public void handleTestExecutionException(ExtensionContext context, Throwable thrown)
       throws Throwable {
     Carrier carrier = Carrier.current();
-    if (carrier != null && carrier.hasFailedEarly()) {
+    if (carrier != null && (carrier.hasFailedEarly() || thrown instanceof AssertionError)) {
       carrier.fail(thrown);
     }
     throw thrown;

@@ -94,8 +94,18 @@ final class AccessProbes extends Probes {
 
   /// Whether a call of this instance method may access a JDK object that is not thread-safe.
   static boolean isAccess(MemberRefEntry called) {
-    return RECEIVERS.matcher(called.owner().asInternalName()).matches()
+    return isReceiver(called.owner().asInternalName())
         && !NEUTRAL.matcher(called.name().stringValue()).matches();
+  }
+
+  static boolean isReceiver(String type) {
+    return RECEIVERS.matcher(type).matches();
+  }
+
+  private boolean isInheritedAccess(MemberRefEntry called) {
+    String name = called.name().stringValue();
+    return JdkSubclasses.inherits(called.owner().asInternalName(), name, outlines)
+        && !NEUTRAL.matcher(name).matches();
   }
 
   @Override
@@ -149,7 +159,8 @@ final class AccessProbes extends Probes {
       call(code.with(call).dup(), OrderProbes.UPDATE);
     } else if (call.opcode() == Opcode.INVOKESTATIC || call.opcode() == Opcode.INVOKESPECIAL) {
       code.with(call);
-    } else if (isAccess(call.method()) && !benign.validatesReads) {
+    } else if ((isAccess(call.method()) || isInheritedAccess(call.method()))
+        && !benign.validatesReads) {
       loadKey(save(code, arguments).dup(), call);
       int flags = WRITES.matcher(call.name().stringValue()).matches() ? Access.WRITE : 0;
       report(code, "raceCall", CALL, flags).astore(spareSlot);

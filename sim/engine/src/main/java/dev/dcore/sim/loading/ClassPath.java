@@ -4,6 +4,7 @@ import dev.dcore.sim.loading.ProcessLoader.Role;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Stacks;
+import dev.dcore.sim.threads.races.RaceOptions;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,6 +27,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
@@ -83,6 +86,7 @@ public final class ClassPath {
   private final Map<String, Optional<Manifest>> manifests =
       Collections.synchronizedMap(new LinkedHashMap<>());
 
+  private final Set<String> checkedPackages = Collections.synchronizedSet(new TreeSet<>());
   private final Outlines outlines = new Outlines(this::bytesOf);
 
   /// Rewritten classes, keyed by preemption level and class name.
@@ -275,6 +279,10 @@ public final class ClassPath {
             idle -> idle.agreesWith(shared),
             () -> new ProcessLoader(this, preemption, shared, role));
     loader.share(shared);
+    Carrier carrier = Carrier.current();
+    if (carrier != null) {
+      carrier.checkedPackages.add(() -> List.copyOf(checkedPackages));
+    }
     return loader;
   }
 
@@ -308,6 +316,24 @@ public final class ClassPath {
         && (!file.inJar
             || (name.startsWith(ownPrefix)
                 && ownJars.contains(String.valueOf(file.source.getLocation()))));
+  }
+
+  /// Whether the race detector checks the class's accesses. Unlike [#isOwn], this changes no
+  /// schedule, so it may depend on the build around the run.
+  private boolean isChecked(String type) {
+    RaceOptions options = RaceOptions.ofJvm();
+    return options.isOn()
+        && (isOwn(type)
+            || options.checks(type)
+            || (!type.startsWith("dev.dcore.") && BuildModules.include(type)));
+  }
+
+  /// Returns the first two names of the class's package, such as `com.example`.
+  private static String packageOf(String type) {
+    List<String> names = List.of(type.split("\\.", -1));
+    return names.size() == 1
+        ? "the default package"
+        : String.join(".", names.subList(0, Math.min(2, names.size() - 1)));
   }
 
   @Nullable URL resource(String name) {
@@ -349,7 +375,11 @@ public final class ClassPath {
       code =
           Preemptible.of(
               type.replace('.', '/'), file.bytes, new Points(preemption, outlines, isOwn(type)));
-      code = RaceProbes.add(type, code, outlines, isOwn(type));
+      boolean isChecked = isChecked(type);
+      if (isChecked) {
+        checkedPackages.add(packageOf(type));
+      }
+      code = RaceProbes.add(type, code, outlines, isOwn(type), isChecked);
       preemptible.put(key, code);
     }
     return code;

@@ -1,9 +1,15 @@
 package dev.dcore.sim.loading;
 
+import static java.lang.constant.ConstantDescs.CD_Object;
+import static java.lang.constant.ConstantDescs.CD_String;
+import static java.lang.constant.ConstantDescs.CD_void;
+
+import dev.dcore.sim.threads.patching.Bridge;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
+import java.lang.classfile.FieldModel;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.Opcode;
 import java.lang.classfile.attribute.CodeAttribute;
@@ -30,19 +36,42 @@ final class OrderProbes extends Probes {
   private static final String ENTER = "raceEnter";
   private static final String HANDLE = "java/lang/invoke/VarHandle";
 
+  /// How a class's synchronization is reported.
+  enum Detail {
+    /// Each volatile field has its own order. The user's code gets this.
+    FIELDS,
+    /// The volatile fields of an object share their order, since a library may rely on that.
+    OBJECTS,
+    /// Only what can pass on a program's objects: monitors and volatile references, unless they are
+    /// static. The JDK fills static caches in a JVM's first run, so their order would not repeat.
+    HANDOVERS
+  }
+
+  private static final MethodTypeDesc OF_FIELD = MethodTypeDesc.of(CD_void, CD_Object, CD_String);
+
   private final Outlines outlines;
   private final BitSet members;
+  private final Detail detail;
 
   /// @param members the result of [#membersOf]
-  OrderProbes(MethodModel method, CodeAttribute original, Outlines outlines, BitSet members) {
+  OrderProbes(
+      MethodModel method,
+      CodeAttribute original,
+      Outlines outlines,
+      BitSet members,
+      Detail detail) {
     super(method, original);
+    this.detail = detail;
     this.outlines = outlines;
     this.members = members;
   }
 
   /// Returns the constant pool indexes of the fields and methods through which a class may
   /// synchronize. That includes a field whose declaration is unknown.
-  static BitSet membersOf(ClassModel type, Outlines outlines) {
+  static BitSet membersOf(ClassModel type, Outlines outlines, Detail detail) {
+    if (detail == Detail.HANDOVERS) {
+      return volatileReferencesOf(type);
+    }
     boolean usesFences = usesFences(type);
     BitSet members = new BitSet();
     for (PoolEntry entry : type.constantPool()) {
@@ -56,6 +85,24 @@ final class OrderProbes extends Probes {
                 || outlines.isUnknown(owner, field.name().stringValue()));
       } else if (entry instanceof MethodRefEntry called && hookOf(called) != null) {
         members.set(entry.index());
+      }
+    }
+    return members;
+  }
+
+  private static BitSet volatileReferencesOf(ClassModel type) {
+    BitSet members = new BitSet();
+    for (FieldModel field : type.fields()) {
+      String descriptor =
+          field.flags().has(AccessFlag.VOLATILE) && !field.flags().has(AccessFlag.STATIC)
+              ? field.fieldType().stringValue()
+              : "";
+      if (descriptor.startsWith("L") && !descriptor.equals(CD_String.descriptorString())) {
+        for (PoolEntry entry : type.constantPool()) {
+          if (entry instanceof FieldRefEntry used && used.name().equals(field.fieldName())) {
+            members.set(entry.index());
+          }
+        }
       }
     }
     return members;
@@ -134,7 +181,7 @@ final class OrderProbes extends Probes {
   @Override
   public void atStart(CodeBuilder code) {
     super.atStart(code);
-    if (method.flags().has(AccessFlag.SYNCHRONIZED)) {
+    if (method.flags().has(AccessFlag.SYNCHRONIZED) && !isStaticOfJdk()) {
       call(
           method.flags().has(AccessFlag.STATIC)
               ? InitializationChecks.load(code, type.thisClass(), type.majorVersion())
@@ -149,18 +196,29 @@ final class OrderProbes extends Probes {
         && members.get(field.field().index())
         && !fillsNewJdkObject(field)) {
       int depth = outlines.depthOf(field.owner().asInternalName(), field.name().stringValue());
-      call(accessAndLoadOwner(code, field, depth), writes(field) ? RELEASE : ACQUIRE);
+      String hook = writes(field) ? RELEASE : ACQUIRE;
+      if (detail == Detail.FIELDS) {
+        accessAndLoadOwner(code, field, depth)
+            .ldc(field.name().stringValue())
+            .invokestatic(Bridge.TYPE, hook.concat("Field"), OF_FIELD);
+      } else {
+        call(accessAndLoadOwner(code, field, depth), hook);
+      }
     } else if (element instanceof InvokeInstruction atomic
         && members.get(atomic.method().index())) {
       String hook = Objects.requireNonNull(hookOf(atomic.method()));
       List<ClassDesc> arguments = atomic.typeSymbol().parameterList();
       keepOperand(code, arguments.subList(1, arguments.size()));
       call(code.with(atomic).aload(spareSlot), hook);
-    } else if (Points.entersMonitor(element)) {
+    } else if (Points.entersMonitor(element) && !isStaticOfJdk()) {
       call(code.dup(), ENTER).with(element);
     } else {
       code.with(element);
     }
+  }
+
+  private boolean isStaticOfJdk() {
+    return detail == Detail.HANDOVERS && method.flags().has(AccessFlag.STATIC);
   }
 
   /// The JDK publishes each new node with a later write. Skipping this one saves a shadow per node.

@@ -87,6 +87,17 @@ public final class Outlines {
         : type.members.getOrDefault(member, ClassFile.ACC_FINAL);
   }
 
+  /// Returns the names of the methods that a class of the program declares.
+  List<String> methodsOf(String type) {
+    Outline outline = find(type);
+    return outline == null
+        ? List.of()
+        : outline.members.keySet().stream()
+            .filter(member -> member.contains("("))
+            .map(member -> member.substring(0, member.indexOf('(')))
+            .toList();
+  }
+
   /// Returns how many superclasses above `owner` the member is declared, or 0 if that is unknown.
   int depthOf(String owner, String member) {
     Outline type = find(owner);

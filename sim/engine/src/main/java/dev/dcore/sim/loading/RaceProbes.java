@@ -1,5 +1,7 @@
 package dev.dcore.sim.loading;
 
+import dev.dcore.sim.loading.OrderProbes.Detail;
+import dev.dcore.sim.threads.races.Detector;
 import dev.dcore.sim.threads.races.RaceOptions;
 import java.lang.classfile.ClassBuilder;
 import java.lang.classfile.ClassModel;
@@ -29,22 +31,32 @@ public final class RaceProbes {
   ///
   /// @param isOwn whether the class is the user's own code, to which [Preemptible] has already
   ///   applied [#withoutReferences]
+  /// @param isChecked whether the class's own accesses are checked
   public static Resettable.Code add(
-      String name, Resettable.Code code, Outlines outlines, boolean isOwn) {
-    byte[] file = forOrder(code.bytes(), outlines);
-    RaceOptions options = RaceOptions.ofJvm();
-    if (options.isOn() && (isOwn || options.checks(name))) {
+      String name, Resettable.Code code, Outlines outlines, boolean isOwn, boolean isChecked) {
+    byte[] file = forOrder(code.bytes(), outlines, isChecked ? Detail.FIELDS : Detail.OBJECTS);
+    if (isChecked) {
+      if (JdkSubclasses.isPlain(name.replace('.', '/'), outlines)) {
+        Detector.addPlainSubclass(name);
+      }
       file = forAccesses(isOwn ? file : withoutReferences(file), outlines);
     }
     return new Resettable.Code(code.original(), file, code.plan(), code.isReusable());
   }
 
   static byte[] forOrder(byte[] file, Outlines outlines) {
+    return forOrder(file, outlines, Detail.OBJECTS);
+  }
+
+  static byte[] forOrder(byte[] file, Outlines outlines, Detail wanted) {
     ClassModel type = RaceOptions.ofJvm().isOn() ? parse(file) : null;
     if (type == null) {
       return file;
     }
-    BitSet members = OrderProbes.membersOf(type, outlines);
+    // With fences, any field may publish any other.
+    Detail detail =
+        wanted == Detail.FIELDS && OrderProbes.usesFences(type) ? Detail.OBJECTS : wanted;
+    BitSet members = OrderProbes.membersOf(type, outlines, detail);
     return !OrderProbes.mayBeNeeded(type, members)
         ? file
         : apply(
@@ -52,14 +64,15 @@ public final class RaceProbes {
             type,
             (_, method, code) ->
                 OrderProbes.mayBeNeeded(method, members)
-                    ? new OrderProbes(method, code, outlines, members)
+                    ? new OrderProbes(method, code, outlines, members, detail)
                     : null);
   }
 
   /// Whether [#forOrder] may change the class.
-  static boolean synchronizes(byte[] file, Outlines outlines) {
+  static boolean synchronizes(byte[] file, Outlines outlines, Detail detail) {
     ClassModel type = parse(file);
-    return type != null && OrderProbes.mayBeNeeded(type, OrderProbes.membersOf(type, outlines));
+    return type != null
+        && OrderProbes.mayBeNeeded(type, OrderProbes.membersOf(type, outlines, detail));
   }
 
   static byte[] forAccesses(byte[] file, Outlines outlines) {

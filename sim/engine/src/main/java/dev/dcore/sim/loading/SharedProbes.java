@@ -1,5 +1,6 @@
 package dev.dcore.sim.loading;
 
+import dev.dcore.sim.loading.OrderProbes.Detail;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.agent.ClassFiles;
 import dev.dcore.sim.threads.classes.Mirrors;
@@ -8,18 +9,22 @@ import dev.dcore.sim.threads.install.Installation;
 import dev.dcore.sim.threads.patching.Prefixes;
 import dev.dcore.sim.threads.patching.StoredThrows;
 import dev.dcore.sim.threads.races.Detector;
+import dev.dcore.sim.threads.races.Housekeeping;
 import dev.dcore.sim.threads.races.RaceOptions;
 import java.lang.instrument.ClassFileTransformer;
 import java.security.ProtectionDomain;
 import java.util.List;
 import java.util.Objects;
+import java.util.Properties;
+import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Adds [RaceProbes] to the classes that all runs share, and through which a program's threads can
-/// synchronize: parts of the JDK, the nodes of a `LocalCluster`, and a test's own classes. Outside
-/// a run, a probe returns at once.
+/// synchronize: the JDK, the nodes of a `LocalCluster`, and a test's own classes. Outside a run, a
+/// probe returns at once.
 public final class SharedProbes implements ClassFileTransformer {
+  /// The classes that exist to be shared between threads. All their synchronization counts.
   private static final List<String> JDK =
       List.of(
           "java/beans/ChangeListenerMap",
@@ -53,6 +58,11 @@ public final class SharedProbes implements ClassFileTransformer {
   private static final List<String> THREAD_LOCAL =
       List.of("java/util/concurrent/ThreadLocalRandom", "java/util/concurrent/locks/LockSupport");
 
+  /// All other public packages of the JDK report their [handovers][Detail#HANDOVERS], except for
+  /// its [Housekeeping] and for these, which run classes, threads and jars.
+  private static final List<String> MACHINERY =
+      List.of("java/lang/", "java/util/jar/", "java/util/zip/", "java/util/concurrent/");
+
   private static final List<String> PRODUCT =
       List.of("dev/dcore/node/", "dev/dcore/io/", "io/netty/util/concurrent/");
 
@@ -81,6 +91,10 @@ public final class SharedProbes implements ClassFileTransformer {
   /// Loads what rewriting needs, because it later runs during class loading. That includes every
   /// nested class of the concurrent map.
   private void prepare() {
+    for (Class<?> each : List.of(Throwable.class, Properties.class, Random.class)) {
+      byte[] file = Objects.requireNonNull(ClassFiles.read(each));
+      byte[] _ = transform(null, each.getName().replace('.', '/'), null, null, file);
+    }
     for (Class<?> each : ConcurrentHashMap.class.getNestMembers()) {
       if (each.getName().endsWith("TreeBin")) {
         byte[] file = Objects.requireNonNull(ClassFiles.read(each));
@@ -95,20 +109,33 @@ public final class SharedProbes implements ClassFileTransformer {
     String name = type.getName().replace('.', '/');
     byte[] file = concerns(name, loader, type.getProtectionDomain()) ? ClassFiles.read(type) : null;
     return file != null
-        && (RaceOptions.ofJvm().checks(name) || RaceProbes.synchronizes(file, outlinesOf(loader)));
+        && (RaceOptions.ofJvm().checks(name)
+            || RaceProbes.synchronizes(file, outlinesOf(loader), detailOf(name, loader)));
   }
 
   private static boolean concerns(
       String name, @Nullable ClassLoader loader, @Nullable ProtectionDomain domain) {
     if (isJdk(loader)) {
-      // Only the handle of a static field knows the field's class.
-      return (Prefixes.match(JDK, name) && !Prefixes.match(THREAD_LOCAL, name))
-          || (name.startsWith("java/lang/invoke/VarHandle") && name.contains("$FieldStatic"));
+      return isConcurrent(name)
+          || name.equals("java/lang/Throwable")
+          || (name.startsWith("java")
+              && !Prefixes.match(MACHINERY, name)
+              && !Housekeeping.isKeeper(name));
     }
     return (Prefixes.match(PRODUCT, name)
             || RaceOptions.ofJvm().checks(name)
             || StoredThrows.concerns(name, domain))
         && RewritingLoader.behind(loader) == null;
+  }
+
+  private static boolean isConcurrent(String jdkClass) {
+    // Only the handle of a static field knows the field's class.
+    return (Prefixes.match(JDK, jdkClass) && !Prefixes.match(THREAD_LOCAL, jdkClass))
+        || (jdkClass.startsWith("java/lang/invoke/VarHandle") && jdkClass.contains("$FieldStatic"));
+  }
+
+  private static Detail detailOf(String name, @Nullable ClassLoader loader) {
+    return isJdk(loader) && !isConcurrent(name) ? Detail.HANDOVERS : Detail.OBJECTS;
   }
 
   @Override
@@ -124,7 +151,7 @@ public final class SharedProbes implements ClassFileTransformer {
     return Carrier.outside(
         () -> {
           Outlines outlines = outlinesOf(loader);
-          byte[] ordered = RaceProbes.forOrder(file, outlines);
+          byte[] ordered = RaceProbes.forOrder(file, outlines, detailOf(name, loader));
           return !isJdk(loader) && RaceOptions.ofJvm().checks(name)
               ? RaceProbes.forAccesses(ordered, outlines)
               : ordered;

@@ -87,6 +87,7 @@ public final class ProgramFaults implements Observer {
   private long endNanos;
   private long lastFaultEndNanos;
   private boolean recovering;
+  private boolean haveStruck;
 
   /// How many scheduled faults have been passed to [#effects].
   private int trackedFaultCount;
@@ -326,6 +327,7 @@ public final class ProgramFaults implements Observer {
   /// Called whenever a fault is injected.
   @Override
   public void struck(Fault fault) {
+    haveStruck = true;
     if (chosen.isReporting()) {
       return;
     }
@@ -381,6 +383,16 @@ public final class ProgramFaults implements Observer {
     if (recovering) {
       simulation.queue().in(POLL_NANOS, this::recover);
     }
+  }
+
+  @Override
+  public void stopped(SimProcess process) {
+    haveStruck = true;
+  }
+
+  /// Whether the run has had any fault so far, random or chosen, or a process has ended.
+  public boolean haveStruck() {
+    return haveStruck;
   }
 
   public boolean areActive() {

@@ -1,16 +1,27 @@
 package dev.dcore.sim.machines;
 
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.SimThread;
+import dev.dcore.sim.threads.Stacks;
+import dev.dcore.sim.threads.ThreadObserver;
 import dev.dcore.sim.threads.races.Race;
 import dev.dcore.sim.threads.races.RaceOptions;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Turns the data races of one run into warnings or a failure, unless the user has accepted them.
 public final class RaceReports {
+  private static final int CALLERS_MAX = 6;
+
+  /// The sites of the races that have failed a run in this JVM.
+  private static final Set<String> RACY_SITES = new ConcurrentSkipListSet<>();
+
   private final World world;
   private final List<String> accepted = new ArrayList<>(RaceOptions.ofJvm().accepted());
 
@@ -22,6 +33,29 @@ public final class RaceReports {
 
   RaceReports(World world) {
     this.world = world;
+  }
+
+  /// Begins the detection. A traced replay also records who calls the sites that have raced.
+  void start(Carrier carrier) {
+    carrier.reportRacesTo(this::onRace);
+    if (!carrier.observer.equals(ThreadObserver.NONE) && !RACY_SITES.isEmpty()) {
+      carrier.detector().watch(List.copyOf(RACY_SITES), () -> carrier.really(RaceReports::callers));
+    }
+  }
+
+  /// Call it on the thread of `main`, when that has returned.
+  public void onMainReturned() {
+    world.carrier().detector().onTestEnded();
+  }
+
+  private static String callers() {
+    return Stream.of(Thread.currentThread().getStackTrace())
+        .filter(Stacks::isUsers)
+        .map(it -> it.getClassName() + "." + it.getMethodName() + "(" + Stacks.lineOf(it) + ")")
+        .skip(1)
+        .limit(CALLERS_MAX)
+        .map(it -> "\n      called from " + it)
+        .collect(Collectors.joining());
   }
 
   public void failFromNowOn() {
@@ -42,7 +76,7 @@ public final class RaceReports {
     return thread != null && world.carrier().really(() -> thread.actsForTest(race.owner()));
   }
 
-  void onRace(Race race) {
+  private void onRace(Race race) {
     if (!RaceOptions.ofJvm().isOn()
         || !seen.add(List.of(race.variable(), race.earlier().site(), race.later().site()))
         || accepted.stream().anyMatch(race::isNamed)
@@ -51,6 +85,8 @@ public final class RaceReports {
     }
     String details = ShownText.lines(race.details(world.simulation().seed()));
     if (fails) {
+      List<String> sites = List.of(race.earlier().site(), race.later().site());
+      boolean _ = world.carrier().really(() -> RACY_SITES.addAll(sites));
       world.carrier().fail(race.title() + "; see " + race.lines(), details);
     } else if (warned.add(race.title())) {
       world.warnInLines(race.title() + "\n" + details);

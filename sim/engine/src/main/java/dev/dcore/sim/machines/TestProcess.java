@@ -5,6 +5,8 @@ import dev.dcore.sim.files.SimFiles;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.loading.ReusableLoader;
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.Mistakes;
+import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.jvm.Jvm;
 import java.util.Map;
 import java.util.Objects;
@@ -60,7 +62,7 @@ public final class TestProcess implements Jvm.Supervisor {
     CountDownLatch ended = new CountDownLatch(1);
     jvm.start(
         () -> {
-          world.onTestStarted(Objects.requireNonNull(carrier.running()));
+          carrier.testThread = carrier.running();
           try {
             loader.flushBeanInfo();
             test.run(type);
@@ -75,7 +77,18 @@ public final class TestProcess implements Jvm.Supervisor {
 
   @Override
   public void onUncaught(String thread, Throwable thrown) {
-    if (Thread.getDefaultUncaughtExceptionHandler() == null) {
+    if (Thread.getDefaultUncaughtExceptionHandler() != null) {
+      return;
+    }
+    if (Objects.requireNonNull(carrier.running()).isOfPool
+        && thrown instanceof Exception
+        && !carrier.really(() -> Mistakes.isProgrammingError(thrown))) {
+      String line = carrier.really(() -> Stacks.line(thrown.getStackTrace()));
+      World.current()
+          .warn(
+              "the task of a pool fails, and nobody sees its exception: %s throws %s"
+                  .formatted(line, thrown.getClass().getName()));
+    } else {
       carrier.fail(thrown);
     }
   }

@@ -47,6 +47,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -144,9 +145,6 @@ public final class World {
   /// The number of turns that do not count towards the limit.
   private long grantedTurns;
 
-  /// The main thread of a [TestProcess]. The run's first thread only waits for it.
-  private @Nullable SimThread testThread;
-
   /// Must be called on the carrier thread.
   public World(Simulation simulation, FaultChoice faults, Diary diary) {
     this.simulation = simulation;
@@ -168,7 +166,7 @@ public final class World {
     simulation.observe(Observer.both(simulation.observer(), programFaults));
     network.tap(this::onPacket);
     network.observeCalls(new CallCounter(evidence));
-    carrier.reportRacesTo(races::onRace);
+    races.start(carrier);
   }
 
   /// Returns the world of the calling thread.
@@ -254,7 +252,8 @@ public final class World {
     warnInLines(ShownText.of(warning));
   }
 
-  void warnInLines(String warning) {
+  /// Like [#warn], but keeps the line breaks. The lines after the first give an example.
+  public void warnInLines(String warning) {
     if (warnings.add(warning)) {
       simulation.observer().noted(new Caveat(warning));
     }
@@ -367,7 +366,8 @@ public final class World {
   private boolean runNextEvent(SimThread mainThread) {
     String description = whyStuck();
     if (!description.isEmpty()) {
-      failAsStuck(testThread != null ? testThread : mainThread, description);
+      // The run's first thread only waits for that of a test.
+      failAsStuck(Objects.requireNonNullElse(carrier.testThread, mainThread), description);
       return false;
     }
     try {
@@ -463,10 +463,6 @@ public final class World {
     tree.seedDevices(process.nextRandom());
   }
 
-  void onTestStarted(SimThread thread) {
-    testThread = thread;
-  }
-
   /// Creates a disk that belongs to no machine.
   SimDisk spareDisk() {
     return new SimDisk(queue, simulation.choices("spare").of("disk"));
@@ -527,7 +523,8 @@ public final class World {
                 machine, verb, () -> SharedState.emitsForJvm() ? "" : maskIdentities(text.get())));
   }
 
-  private static String maskIdentities(String text) {
+  /// Masks the parts of a text that differ between equal runs.
+  public static String maskIdentities(String text) {
     return IDENTITY.matcher(text).replaceAll("@…");
   }
 

@@ -121,9 +121,7 @@ final class ProgramRun {
   }
 
   private void warn(World world) {
-    if (carrier.failure() == null) {
-      Recorder.reviewAll(world);
-    }
+    Recorder.reviewAll(world, carrier.failure() == null);
     if (trial.faults().strength() == FaultChoice.Strength.NONE || carrier.failure() != null) {
       return;
     }
@@ -139,6 +137,7 @@ final class ProgramRun {
 
   private boolean runMain() throws Exception {
     main.run();
+    World.current().races().onMainReturned();
     Recorder.checkAll(World.current());
     return true;
   }
@@ -198,6 +197,8 @@ final class ProgramRun {
     try {
       if (hangs(world) || isDeadlock) {
         waits.addAll(Waits.of(world).ofThreads(program));
+      } else if (!message.isEmpty()) {
+        waits.addAll(Waits.of(world).ofStuckHandlers(program));
       }
       tracer.explain(message, waits, movesStacks ? details : "", program);
       return movesStacks ? "" : details;

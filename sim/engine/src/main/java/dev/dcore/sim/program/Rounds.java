@@ -2,10 +2,14 @@ package dev.dcore.sim.program;
 
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.sim.machines.World;
+import dev.dcore.sim.monitoring.events.ApplicationFailure;
+import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.Mistakes;
 import dev.dcore.sim.threads.Stacks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Runs each [SimulatedClient] of a test. They begin each round together, because clients that
@@ -42,11 +46,30 @@ final class Rounds {
       } catch (Exception e) {
         failure = e;
         System.out.println(name + " fails in round " + round + ": " + e);
+        onFailure(Mistakes.unwrap(e));
       }
     }
   }
 
   private Rounds() {}
+
+  /// Fails the run for a programming error that no fault explains, and counts any other exception.
+  private static void onFailure(Throwable thrown) {
+    World world = World.current();
+    Carrier carrier = Objects.requireNonNull(Carrier.current());
+    if (!world.programFaults().haveStruck()
+        && carrier.really(() -> Mistakes.isProgrammingError(thrown))) {
+      carrier.fail(thrown);
+    } else {
+      String line = carrier.really(() -> Stacks.line(thrown.getStackTrace()));
+      world
+          .simulation()
+          .observer()
+          .noted(
+              new ApplicationFailure(
+                  "a client failed: " + line + " throws " + thrown.getClass().getName()));
+    }
+  }
 
   static void run(int rounds, List<SimulatedClient> workloads) throws InterruptedException {
     World world = World.current();

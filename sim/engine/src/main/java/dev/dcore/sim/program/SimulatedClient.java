@@ -8,7 +8,8 @@ import java.util.List;
 @FunctionalInterface
 public interface SimulatedClient {
   /// Makes the client's calls of one round. An exception ends only this round of this client,
-  /// because calls fail under faults. An `AssertionError` fails the run.
+  /// because calls fail under faults. An `AssertionError` fails the run. So does a programming
+  /// error, such as a null reference, before any fault has struck.
   ///
   /// @param number the round's number, from 1
   void round(int number) throws Exception;

@@ -6,6 +6,7 @@ import static java.nio.channels.SelectionKey.OP_READ;
 import static java.nio.channels.SelectionKey.OP_WRITE;
 
 import dev.dcore.sim.threads.Home;
+import dev.dcore.sim.threads.Stacks;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -77,9 +78,10 @@ final class TcpSocket extends SimSocket {
       throw new SocketException("Network is unreachable");
     }
     if (home != null && owner.host().isShared() && !isSimulatedServer(target, peer.getPort())) {
-      home.onOutsideCall(
-          "opens a real socket to port " + peer.getPort(),
-          "which nothing in this run has bound: start the server inside the run");
+      home.warn(
+          Stacks.line(Thread.currentThread().getStackTrace())
+              + " is refused at a local port that nothing in this run has bound: if it needs a"
+              + " server there, start that inside the run");
     }
     owner.requireRunning();
     adopt(TcpEnd.to(owner, peer, port == null ? 0 : port.address.getPort(), options));
@@ -87,7 +89,7 @@ final class TcpSocket extends SimSocket {
   }
 
   /// Whether the target is a simulated server. On the test's own host, a port that the run has
-  /// never bound is assumed to belong to a real server.
+  /// never bound may belong to a real server, which the run cannot reach.
   private static boolean isSimulatedServer(@Nullable Host target, int portNumber) {
     return target != null && (!target.isShared() || target.tcpPorts.wasEverBound(portNumber));
   }

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 // therefore declare unused parameters if they precede one that it needs.
 @SuppressWarnings("UnusedVariable")
 final class AssertionHooks {
+  private static final String FUTURES = "java\\.util\\.concurrent\\.\\w*(Future|Task).*";
+
   private AssertionHooks() {}
 
   @Patch("java/lang/Throwable.fillInStackTrace()")
@@ -60,6 +62,9 @@ final class AssertionHooks {
     List<StackFrame> stack =
         StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
             .walk(frames -> frames.toList());
+    if (isLeftToJUnit(carrier, stack)) {
+      return false;
+    }
     for (StackFrame frame : stack) {
       String library = Exemption.CATCHES_ASSERTIONS.find(frame.getClassName());
       if (library != null) {
@@ -68,5 +73,13 @@ final class AssertionHooks {
       }
     }
     return raised || ErrorFlow.isRaised(error.getClass(), stack);
+  }
+
+  /// JUnit sees what the test's own thread does not catch, and a test may catch errors on purpose.
+  /// But a future that runs a callback on that thread would swallow the error.
+  private static boolean isLeftToJUnit(Carrier carrier, List<StackFrame> stack) {
+    return carrier.testThread != null
+        && carrier.testThread.equals(carrier.running())
+        && stack.stream().noneMatch(it -> it.getClassName().matches(FUTURES));
   }
 }

@@ -84,6 +84,9 @@ public final class Carrier extends Thread {
   /// What exemptions have kept this run from exploring, such as `races inside org.slf4j`.
   final Set<String> unexplored = new LinkedHashSet<>();
 
+  /// For each class path of the run, the packages whose accesses the race detector checks.
+  public final List<Supplier<List<String>>> checkedPackages = new ArrayList<>();
+
   private final List<Object> retainedObjects = new ArrayList<>();
   private final List<Class<?>> classesInUse = new ArrayList<>();
   private final Supplier<Object> installation;
@@ -135,6 +138,9 @@ public final class Carrier extends Thread {
 
   /// Receives the [SimThread#creator] of each new thread that has one.
   public Consumer<StackWalker.StackFrame> onNewThread = _ -> {};
+
+  /// The thread on which JUnit executes the test; null if the program is no JUnit test.
+  public @Nullable SimThread testThread;
 
   public ThreadObserver observer = ThreadObserver.NONE;
 
@@ -322,7 +328,9 @@ public final class Carrier extends Thread {
   }
 
   public List<String> unexplored() {
-    return List.copyOf(unexplored);
+    Set<String> gaps = new LinkedHashSet<>(unexplored);
+    checkedPackages.forEach(each -> each.get().forEach(it -> gaps.add(Race.UNCHECKED_PREFIX + it)));
+    return List.copyOf(gaps);
   }
 
   /// From now on, an `AssertionError` fails the run only if it ends a thread.
@@ -537,7 +545,7 @@ public final class Carrier extends Thread {
     return running;
   }
 
-  Detector detector() {
+  public Detector detector() {
     return Objects.requireNonNull(detector);
   }
 

@@ -40,6 +40,20 @@ final class RaceHooks {
     }
   }
 
+  static void raceAcquireField(Carrier carrier, Object owner, String field) {
+    ThreadClock thread = carrier.runningClock();
+    if (thread != null) {
+      thread.acquire(owner, field);
+    }
+  }
+
+  static void raceReleaseField(Carrier carrier, Object owner, String field) {
+    ThreadClock thread = carrier.runningClock();
+    if (thread != null) {
+      thread.release(owner, field);
+    }
+  }
+
   static void raceUpdate(Carrier carrier, @Nullable Object object) {
     raceAcquire(carrier, object);
     raceRelease(carrier, object);
@@ -135,21 +149,27 @@ final class RaceHooks {
   static void beginOptimisticRead(Carrier carrier) {
     ThreadClock thread = carrier.runningClock();
     if (thread != null) {
-      thread.readsOptimistically = true;
+      thread.beginOptimisticRead();
     }
   }
 
   @Patch({
     STAMPED + "validate(J)",
     STAMPED + "readLock()",
+    STAMPED + "readLockInterruptibly()",
+    STAMPED + "tryReadLock()",
+    STAMPED + "tryReadLock(JLjava/util/concurrent/TimeUnit;)",
     STAMPED + "writeLock()",
+    STAMPED + "writeLockInterruptibly()",
+    STAMPED + "tryWriteLock()",
+    STAMPED + "tryConvertToOptimisticRead(J)",
     STAMPED + "tryConvertToReadLock(J)",
     STAMPED + "tryConvertToWriteLock(J)"
   })
   static void endOptimisticRead(Carrier carrier) {
     ThreadClock thread = carrier.runningClock();
     if (thread != null) {
-      thread.readsOptimistically = false;
+      thread.endOptimisticRead();
     }
   }
 

@@ -36,6 +36,9 @@ public final class SimThread implements Executor {
 
   final Home home;
 
+  /// Whether the thread works for a pool, which survives the exception of a task.
+  public final boolean isOfPool;
+
   /// The call that created this thread of `main`, directly or through a pool; null for other
   /// threads.
   public final StackWalker.@Nullable StackFrame creator;
@@ -142,6 +145,7 @@ public final class SimThread implements Executor {
             && (carrier.where() == Where.VISIT
                 || (carrier.home().machineJvm() == null && !Stacks.isCalledByUser()));
     this.home = ofProduct ? carrier.home() : carrier.owner(pool);
+    this.isOfPool = pool != null;
     this.plainName = name;
     this.virtual = Internals.newThread(this, nameForDebugger(), characteristics, () -> run(task));
     this.known = platform == null ? virtual : platform;
@@ -177,6 +181,10 @@ public final class SimThread implements Executor {
       synchronized (known) {
         known.notifyAll();
       }
+    }
+    // The JDK's clean-up acquires a joiner's clock, which these monitors must not pass on.
+    if (carrier.runningClock() != null) {
+      clock.releaseLeftMonitors();
     }
   }
 

@@ -38,13 +38,13 @@ final class TaskHooks {
     carrier.observer.onResultRead(task);
   }
 
-  @Patch({
-    "jdk/internal/net/http/HttpClientFacade.send(Ljava/net/http/HttpRequest;Ljava/net/http/HttpResponse$BodyHandler;)",
-    "jdk/internal/net/http/HttpClientFacade.sendAsync(Ljava/net/http/HttpRequest;Ljava/net/http/HttpResponse$BodyHandler;)"
-  })
-  static void httpRequested(Carrier carrier, Object client, @Nullable Object request) {
-    if (request != null) {
-      carrier.observer.onHttpRequest(request);
-    }
+  @Patch("jdk/internal/net/http/MultiExchange.responseAsync(Ljava/util/concurrent/Executor;)")
+  static void httpRequested(Carrier carrier, Object exchange) {
+    carrier.observer.onHttpRequest(exchange);
+  }
+
+  @Patch("jdk/internal/net/http/Http1Request.headers()")
+  static void httpRequestBegins(Carrier carrier, Object writer) {
+    carrier.observer.onHttpWriter(writer);
   }
 }

@@ -50,8 +50,12 @@ public interface ThreadObserver {
   /// @param exception it is still being constructed
   default void onException(Throwable exception) {}
 
-  /// Called with a request of the JDK's `HttpClient`, which another thread will write.
-  default void onHttpRequest(Object request) {}
+  /// Called with the `MultiExchange` of a request to the JDK's `HttpClient`, which another thread
+  /// will write.
+  default void onHttpRequest(Object exchange) {}
+
+  /// Called with that client's `Http1Request`, once it has a connection and before it writes.
+  default void onHttpWriter(Object writer) {}
 
   default void onWrite(
       Socket socket, boolean beginsRequest, byte[] bytes, int offset, int length) {}

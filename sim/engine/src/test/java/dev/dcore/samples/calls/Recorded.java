@@ -4,6 +4,7 @@ import dev.dcore.sim.program.History;
 import dev.dcore.sim.program.Register;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.program.SimulatedClient;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -82,6 +83,31 @@ public final class Recorded {
       } else {
         register.read(() -> order);
       }
+    }
+  }
+
+  /// A mutable bean.
+  public static final class Cart {
+    public final List<String> items;
+
+    public Cart(List<String> items) {
+      this.items = new ArrayList<>(items);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Cart cart && cart.items.equals(items);
+    }
+
+    @Override
+    public int hashCode() {
+      return items.hashCode();
+    }
+  }
+
+  public static final class Idle {
+    static void main() throws InterruptedException {
+      Thread.sleep(60_000);
     }
   }
 }

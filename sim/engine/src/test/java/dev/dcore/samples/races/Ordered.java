@@ -213,6 +213,19 @@ public final class Ordered extends Sample {
     handOver(() -> buffer.append(1), until(() -> buffer.length() == 1));
   }
 
+  public void subclassesOfCollections() throws Exception {
+    Map<Integer, Integer> wrapped = Collections.synchronizedMap(new Racy.Lru());
+    twice(() -> wrapped.put(1, 1));
+    var own =
+        new HashMap<Integer, Integer>() {
+          @Override
+          public synchronized Integer put(Integer key, Integer value) {
+            return super.put(key, value);
+          }
+        };
+    together(() -> own.put(1, 1), () -> own.put(2, 2));
+  }
+
   public void concurrentCollector() throws Exception {
     Collector<Integer, Tally, Tally> tallies =
         Collector.of(
@@ -390,6 +403,20 @@ public final class Ordered extends Sample {
           done = count.getAsInt() >= 0 && lock.validate(stamp) && tally.sum[0] >= 0;
           done &= lock.validate(stamp);
         });
+  }
+
+  public void optimisticReadThatRetries() throws Exception {
+    var lock = new StampedLock();
+    IntSupplier count = () -> tally.count;
+    Step reader =
+        () -> {
+          long stamp;
+          do {
+            stamp = lock.tryOptimisticRead();
+            Thread.sleep(1);
+          } while (count.getAsInt() == 0 || !lock.validate(stamp));
+        };
+    together(reader, holding(lock.asWriteLock(), tally::add));
   }
 
   /// Prints identity hashes, which become part of the trace.

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.StampedLock;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -38,6 +39,13 @@ public final class Racy extends Sample {
   }
 
   static final class Derived extends Base {}
+
+  static final class Lru extends LinkedHashMap<Integer, Integer> {
+    @Override
+    protected boolean removeEldestEntry(Map.Entry<Integer, Integer> eldest) {
+      return size() > 1;
+    }
+  }
 
   private int count;
   private boolean stopped;
@@ -105,6 +113,20 @@ public final class Racy extends Sample {
     Map<Integer, String> names = new HashMap<>();
     Set<Integer> keys = Collections.unmodifiableSet(names.keySet());
     together(() -> names.put(1, "a"), () -> List.copyOf(keys));
+  }
+
+  @On("Lru")
+  public void subclassOfACollection() throws Exception {
+    Lru cache = new Lru();
+    together(() -> cache.put(1, 1), () -> cache.put(2, 2));
+  }
+
+  @On("Racy.count")
+  public void optimisticReadWithoutValidation() throws Exception {
+    var lock = new StampedLock();
+    together(
+        () -> IO.println(lock.tryOptimisticRead() + count),
+        later(holding(lock.asWriteLock(), () -> count++)));
   }
 
   @On("HashSet")

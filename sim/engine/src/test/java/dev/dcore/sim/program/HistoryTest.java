@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.samples.calls.Recorded;
 import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.monitoring.events.ApplicationFailure;
 import dev.dcore.sim.monitoring.events.Caveat;
 import dev.dcore.sim.monitoring.events.RunEnded;
 import dev.dcore.sim.runtime.Observer;
@@ -15,15 +16,18 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Tests [History], [Register] and [SimulatedClient] in simulated runs.
 class HistoryTest {
   private final List<String> warnings = new ArrayList<>();
+  private final List<String> errors = new ArrayList<>();
   private final Map<String, Boolean> reached = new TreeMap<>();
 
   private Simulated.Outcome attempt(long seed, Simulated.Program main) {
@@ -33,6 +37,8 @@ class HistoryTest {
           public void noted(TraceEvent event) {
             if (event instanceof Caveat) {
               warnings.add(withoutLines(event.name()));
+            } else if (event instanceof ApplicationFailure) {
+              errors.add(withoutLines(event.name()));
             } else if (event instanceof RunEnded end) {
               reached.putAll(end.evidence().reached());
             }
@@ -192,6 +198,51 @@ class HistoryTest {
                 log.call("list", () -> live, model -> model);
               }
             }));
+  }
+
+  @Test
+  void aBeanIsCopiedWhenItIsRecorded() {
+    assertEquals("", verdict(() -> editAndSave(true)));
+    assertTrue(verdict(() -> editAndSave(false)).contains("is not linearizable"));
+  }
+
+  private static void editAndSave(boolean isSaved) throws Exception {
+    List<String> row = new ArrayList<>();
+    Register<Recorded.Cart> cart = Register.of("cart", new Recorded.Cart(row));
+    for (String item : List.of("tea", "jam", "oil")) {
+      Recorded.Cart mine = cart.read(() -> new Recorded.Cart(row));
+      mine.items.add(item);
+      cart.write(mine, () -> row.addAll(isSaved ? List.of(item) : List.of()));
+    }
+  }
+
+  @Test
+  void aClientsProgrammingErrorFailsTheRunUnlessAFaultHasStruck() {
+    SimulatedClient careless = n -> IO.println(new TreeMap<Integer, String>().get(n).trim());
+
+    assertTrue(verdict(() -> SimulatedClient.run(1, careless)).contains("NullPointerException"));
+    assertEquals(
+        "",
+        verdict(
+            () -> {
+              Simulated.machine("a").start(Recorded.Idle.class).kill();
+              SimulatedClient.run(1, careless);
+            }));
+  }
+
+  @Test
+  void exceptionsOnPurposeAreOnlyCounted() {
+    SimulatedClient explicit =
+        _ -> {
+          throw new NullPointerException("no name");
+        };
+    SimulatedClient validating = n -> IO.println(Objects.checkIndex(n, 0));
+    SimulatedClient absent = n -> IO.println(Stream.of(n).skip(1).findAny().orElseThrow());
+
+    assertEquals("", verdict(() -> SimulatedClient.run(2, explicit, validating, absent)));
+    assertEquals(6, errors.size());
+    assertTrue(
+        errors.contains("a client failed: HistoryTest throws java.lang.NullPointerException"));
   }
 
   @Test

@@ -25,6 +25,7 @@ import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.assembly.MemberNode;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.sim.junit.Seeds;
+import dev.dcore.sim.machines.World;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
@@ -263,8 +264,12 @@ final class ClientsTest {
 
   @Test
   void socketToAPortThatNoNodeServesIsRefused() {
-    String why = Runs.why(() -> new Socket("localhost", 5432).close());
-
-    assertTrue(why.matches("ClientsTest\\.java:\\d+ opens a real socket to port 5432, .*"), why);
+    Runs.calmly(
+        () -> {
+          assertThrows(ConnectException.class, () -> new Socket("localhost", 5432).close());
+          String warning = World.current().warnings().getFirst();
+          assertTrue(
+              warning.matches("ClientsTest\\.java:\\d+ is refused at a local port .*"), warning);
+        });
   }
 }

@@ -31,10 +31,10 @@ final class VerdictsTest {
   }
 
   @Test
-  void realSocketIsRefused() {
+  void aRealPortIsClosed() {
     String why = Runs.why(() -> new Socket(InetAddress.getLoopbackAddress(), 1).close());
 
-    assertMatches(LINE + " opens a real socket.*", why);
+    assertMatches(LINE + " throws java.net.ConnectException.*", why);
   }
 
   private static final class Library {

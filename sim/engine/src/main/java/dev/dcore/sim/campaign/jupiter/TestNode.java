@@ -128,6 +128,7 @@ final class TestNode extends AbstractTestDescriptor {
         path,
         method().getClassName(),
         id,
+        getDisplayName(),
         settings,
         nearest(SimulatedTest.class).isPresent() || nearest(Seeds.class).isEmpty());
   }

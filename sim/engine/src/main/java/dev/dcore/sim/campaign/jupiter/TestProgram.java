@@ -1,9 +1,11 @@
 package dev.dcore.sim.campaign.jupiter;
 
+import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.campaign.runner.ProgramTarget;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.machines.TestProcess;
+import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.service.Trial;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.platform.engine.TestExecutionResult;
@@ -26,12 +29,14 @@ import org.opentest4j.TestAbortedException;
 /// to `@AfterAll`, on the run's own copy of its classes.
 ///
 /// @param id Jupiter's ID of the test
+/// @param displayName the name under which the test is reported
 /// @param settings JUnit's configuration parameters
 /// @param failsOnRaces false for a `@Seeds` method, in which a data race is only a warning
 record TestProgram(
     ClassPath path,
     String className,
     UniqueId id,
+    String displayName,
     Map<String, String> settings,
     boolean failsOnRaces) {
   ProgramTarget target(String name) {
@@ -42,7 +47,7 @@ record TestProgram(
     if (failsOnRaces) {
       Simulated.failOnRaces();
     }
-    Results results = new Results();
+    Results results = new Results(this::onStarted);
     Jupiter.execute(id, settings, results);
     results.requireNotSkipped();
     if (results.tests.isEmpty()) {
@@ -52,12 +57,27 @@ record TestProgram(
     }
   }
 
+  /// A run selects an invocation by its index, and the seed may have reordered the arguments.
+  private void onStarted(TestIdentifier test) {
+    if (test.getUniqueIdObject().equals(id)
+        && !World.maskIdentities(test.getDisplayName()).equals(World.maskIdentities(displayName))) {
+      World world = World.current();
+      world.warnInLines(
+          "the arguments of this test differ between seeds, so it may report the failure of other"
+              + " arguments: sort them\n  seed %s runs %s in place of %s"
+                  .formatted(
+                      world.simulation().seed(),
+                      ShownText.of(test.getDisplayName()),
+                      ShownText.of(displayName)));
+    }
+  }
+
   /// Returns the invocations of a parameterized, repeated or dynamic test. The user's code provides
   /// them, so this takes a run of its own.
   List<TestIdentifier> invocations() {
     Map<String, String> listing = new TreeMap<>(settings);
     listing.put(TestProcess.LISTING, "true");
-    Results results = new Results();
+    Results results = new Results(_ -> {});
     TestProcess.Body list =
         _ -> {
           Simulated.preempt(Preemption.NONE);
@@ -79,7 +99,19 @@ record TestProgram(
   /// Collects what Jupiter reports, and fails the run at the first failure.
   private static final class Results implements TestExecutionListener {
     final List<TestIdentifier> tests = new ArrayList<>();
+    private final Consumer<TestIdentifier> onStarted;
     private @Nullable String whySkipped;
+
+    Results(Consumer<TestIdentifier> onStarted) {
+      this.onStarted = onStarted;
+    }
+
+    @Override
+    public void executionStarted(TestIdentifier node) {
+      if (node.isTest()) {
+        onStarted.accept(node);
+      }
+    }
 
     @Override
     public void executionSkipped(TestIdentifier node, String reason) {

@@ -6,6 +6,7 @@ import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.campaign.seeds.SeedRunner;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.check.calls.Recorder;
 import dev.dcore.sim.monitoring.evidence.Evidence;
 import dev.dcore.sim.runtime.Preemption;
 import java.util.Collections;
@@ -205,7 +206,7 @@ public final class Findings {
 
   /// Returns the warnings of individual runs, each once.
   public List<String> runWarnings() {
-    return List.copyOf(runWarnings);
+    return runWarnings.stream().filter(each -> !Recorder.isRefuted(each, evidence)).toList();
   }
 
   /// Returns what the runs did not explore because they met exempt classes.
@@ -279,7 +280,7 @@ public final class Findings {
   public List<Warning> warnings() {
     return Stream.concat(
             new Gaps(this).warnings().stream(),
-            runWarnings.stream().map(text -> new Warning(text, false)))
+            runWarnings().stream().map(text -> new Warning(text, false)))
         .toList();
   }
 

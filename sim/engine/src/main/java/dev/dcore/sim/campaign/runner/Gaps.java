@@ -3,8 +3,8 @@ package dev.dcore.sim.campaign.runner;
 import dev.dcore.sim.base.Plural;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.monitoring.evidence.EvidenceText;
+import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.threads.races.Race;
-import dev.dcore.sim.threads.races.RaceOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -117,15 +117,20 @@ public final class Gaps {
       return gaps;
     }
     gaps.addAll(untriedFaults());
-    Dialect dialect = findings.subject().dialect();
-    String dataRaces = RaceOptions.ofJvm().isOn() ? "data races in libraries" : "data races";
-    switch (findings.subject().preemption()) {
-      case NONE -> gaps.add("races between threads" + dialect.either(" (omit --preempt none)", ""));
-      case SYNCHRONIZATION -> gaps.add(dataRaces + dialect.either(" (add --preempt fields)", ""));
-      case FIELDS -> {}
+    if (anyFaultHadAnEffect() && !findings.subject().faultsNamed()) {
+      gaps.add("absences of over 45 s");
     }
+    Dialect dialect = findings.subject().dialect();
+    Preemption preemption = findings.subject().preemption();
+    if (preemption == Preemption.NONE) {
+      gaps.add("races between threads" + dialect.either(" (omit --preempt none)", ""));
+    }
+    String finer = preemption == Preemption.SYNCHRONIZATION ? "add --preempt fields" : "";
+    gaps.addAll(uncheckedRaces(dialect.either(finer, "")));
     gaps.add("weak memory");
-    gaps.addAll(findings.exemptions());
+    findings.exemptions().stream()
+        .filter(it -> !it.startsWith(Race.UNCHECKED_PREFIX))
+        .forEach(gaps::add);
     if (totals.skipped() > 0) {
       gaps.add(Plural.of(totals.skipped(), "skipped run"));
     }
@@ -135,6 +140,26 @@ public final class Gaps {
       gaps.add("the gaps named in " + Plural.of(caveats, "warning"));
     }
     return gaps;
+  }
+
+  /// Names the code in which no data race could be detected, and what to do about it.
+  ///
+  /// @param option advice on finding such races by preemption, or an empty string
+  private List<String> uncheckedRaces(String option) {
+    List<String> checked =
+        findings.exemptions().stream()
+            .filter(each -> each.startsWith(Race.UNCHECKED_PREFIX))
+            .map(each -> each.substring(Race.UNCHECKED_PREFIX.length()))
+            .toList();
+    if (checked.isEmpty()) {
+      return List.of("data races" + (option.isEmpty() ? "" : " (" + option + ")"));
+    }
+    return List.of(
+        Race.UNCHECKED_PREFIX
+            + String.join(", ", checked)
+            + " (set dcore.races.packages"
+            + (option.isEmpty() ? ")" : ", or " + option + ")"),
+        "data races on most JDK objects other than collections");
   }
 
   /// Returns the report lines that list what the runs did and did not cover.

@@ -5,6 +5,7 @@ import dev.dcore.sim.check.NotCheckable;
 import dev.dcore.sim.explain.tracing.Tracer;
 import dev.dcore.sim.history.Verdict;
 import dev.dcore.sim.machines.World;
+import dev.dcore.sim.monitoring.evidence.Evidence;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Stacks;
 import java.util.ArrayList;
@@ -28,6 +29,8 @@ public final class Recorder<M> {
 
   /// What the last check of an object may spend on backtracking: about a second.
   private static final long FINAL_STEPS = 1_000_000;
+
+  private static final String PROVES_NOTHING = " proves nothing, because no call returned a value";
 
   /// The calls of one independent object, such as one key of a map.
   private static final class Part<M> {
@@ -153,22 +156,36 @@ public final class Recorder<M> {
   }
 
   /// Warns of the histories that prove nothing. A campaign fails if that holds in all its seeds.
-  /// Call it after a run has passed.
-  public static void reviewAll(World world) {
-    all(world).forEach(Recorder::review);
+  public static void reviewAll(World world, boolean hasPassed) {
+    all(world).forEach(each -> each.review(hasPassed));
   }
 
-  private void review() {
+  /// Whether the warning says of a history that it proves nothing, although it has in other runs.
+  public static boolean isRefuted(String warning, Evidence campaign) {
+    int end = warning.indexOf(PROVES_NOTHING);
+    return end > 0 && campaign.reached().getOrDefault(situation(warning.substring(0, end)), false);
+  }
+
+  private static String situation(String title) {
+    return "a call in " + title + " returns a value";
+  }
+
+  private void review(boolean hasPassed) {
     List<Call<M>> calls = parts.values().stream().flatMap(each -> each.calls.stream()).toList();
     List<Call<M>> writes = calls.stream().filter(each -> each.action.written() != null).toList();
     boolean hasValue =
         calls.stream().anyMatch(it -> it.hasReturned() && !Value.NONE.equals(it.result));
-    world.evidence().sometimes("a call in " + title() + " returns a value", hasValue);
+    if (hasPassed || hasValue) {
+      world.evidence().sometimes(situation(title()), hasValue);
+    }
+    if (!hasPassed) {
+      return;
+    }
     if (!parts.values().stream().allMatch(each -> each.isChecked)) {
       world.warn(
           title() + " has calls that were not checked: wait for them, and then return from main");
     } else if (!hasValue) {
-      world.warn(title() + " proves nothing, because no call returned a value" + failureOf(calls));
+      world.warn(title() + PROVES_NOTHING + failureOf(calls));
     } else if (!writes.isEmpty() && writes.stream().noneMatch(Call::hasReturned)) {
       world.warn(title() + " proves little, because no write succeeded" + failureOf(writes));
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A copy of an argument or a result. The program may change a collection after the call, and each
 /// process has its own copy of a record's or an enum's class, so these are compared by content.
-/// Other objects are compared with `equals`.
+/// Other objects are [copied][Copy], and compared with `equals`.
 public final class Value {
   /// The result of a call that returns nothing.
   public static final Value NONE = new Value(Void.class, "nothing");
@@ -63,7 +63,7 @@ public final class Value {
       case Record record -> componentsOf(record);
       case Object array when array.getClass().isArray() ->
           contents(IntStream.range(0, Array.getLength(array)).mapToObj(i -> Array.get(array, i)));
-      default -> object;
+      default -> Copy.of(object);
     };
   }
 

@@ -7,6 +7,7 @@ import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.ThreadObserver.Socket;
 import java.net.ConnectException;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
@@ -30,10 +31,10 @@ final class Connections {
   private static final long PROBE_NANOS = 5_000_000;
 
   /// How the JDK prints an `HttpRequest`.
-  private static final Pattern REQUEST = Pattern.compile("http://([^/? ]+)/?(\\S*) (\\w+)");
+  private static final Pattern REQUEST = Pattern.compile("http://([^/? ]+)\\S* \\w+");
 
   /// A request that a thread has given to the JDK's `HttpClient`.
-  private record Announced(String server, String head, Caller caller) {}
+  private record Announced(String server, Object exchange, Caller caller) {}
 
   /// A write that a fault may still interrupt.
   private record Write(String machine, Socket socket) {}
@@ -44,6 +45,9 @@ final class Connections {
   private final Map<SocketAddress, Conversation> conversations = new LinkedHashMap<>();
   private final Map<SocketAddress, DatabaseClient> databaseClients = new LinkedHashMap<>();
   private final List<Announced> announced = new ArrayList<>();
+
+  /// Who has asked for the request that the JDK's client is about to write on each connection.
+  private final Map<SocketAddress, Caller> senders = new LinkedHashMap<>();
 
   /// The request for which each thread's last read has found no reply.
   private final Map<Integer, @Nullable Span> awaited = new TreeMap<>();
@@ -77,13 +81,13 @@ final class Connections {
     return awaited.get(thread.number());
   }
 
-  void onHttpRequest(Object request) {
+  void onHttpRequest(Object exchange) {
+    Object request = HttpClientParts.requestOf(exchange);
     // A subclass of the program's could do anything in toString.
-    Matcher parts =
-        REQUEST.matcher(Stacks.isUsers(request.getClass().getName()) ? "" : request.toString());
+    boolean isOfJdk = request != null && !Stacks.isUsers(request.getClass().getName());
+    Matcher parts = REQUEST.matcher(isOfJdk ? String.valueOf(request) : "");
     if (parts.matches()) {
-      announced.add(
-          new Announced(parts.group(1), parts.group(3) + " /" + parts.group(2), callers.current()));
+      announced.add(new Announced(parts.group(1), exchange, callers.current()));
     }
     if (announced.size() > ANNOUNCED_MAX) {
       announced.removeFirst();
@@ -118,16 +122,21 @@ final class Connections {
         && (isAnswered || (since != null && spans.nowNanos() - since < PROBE_NANOS)));
   }
 
-  private Caller senderOf(Payload request) {
-    String head = request.head();
-    for (Announced each : announced.reversed()) {
-      if (each.head.equals(head)
-          && each.caller.lane().machine().equals(callers.thread().home().name())) {
-        announced.remove(each);
-        return each.caller;
+  @SuppressWarnings("ReferenceEquality")
+  void onHttpWriter(Object writer) {
+    Object exchange = HttpClientParts.exchangeOf(writer);
+    InetSocketAddress client = HttpClientParts.addressOf(writer);
+    for (int i = 0; i < announced.size() && client != null; i++) {
+      if (announced.get(i).exchange == exchange) {
+        senders.put(client, announced.remove(i).caller);
+        return;
       }
     }
-    return callers.current();
+  }
+
+  private Caller senderOn(Socket socket) {
+    Caller sender = senders.remove(socket.client());
+    return sender != null ? sender : callers.current();
   }
 
   void onWrite(Socket socket, boolean beginsRequest, byte[] bytes, int offset, int length) {
@@ -144,7 +153,7 @@ final class Connections {
     if (socket.isServerEnd()) {
       conversation.onServerWrite(bytes, offset, length);
     } else {
-      conversation.onClientWrite(beginsRequest, bytes, offset, length, this::senderOf);
+      conversation.onClientWrite(beginsRequest, bytes, offset, length, () -> senderOn(socket));
     }
   }
 

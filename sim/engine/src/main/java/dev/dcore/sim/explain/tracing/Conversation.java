@@ -8,7 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Records the requests of one TCP connection as spans. A reply is what the server writes before it
@@ -63,18 +63,14 @@ final class Conversation {
         : null;
   }
 
-  /// @param sender returns who sends a new request that starts like this
+  /// @param sender returns who sends a new request
   void onClientWrite(
-      boolean beginsRequest,
-      byte[] bytes,
-      int offset,
-      int length,
-      Function<Payload, Caller> sender) {
+      boolean beginsRequest, byte[] bytes, int offset, int length, Supplier<Caller> sender) {
     if (lastSent == null || beginsRequest) {
       if (lastSent != null && !lastSent.isAwaited && lastSent.answer.length() == 0) {
         lastSent.request.finish(); // A one-way message.
       }
-      Caller caller = sender.apply(Payload.of(bytes, offset, length));
+      Caller caller = sender.get();
       lastSent = new Exchange(spans.start(Kind.REQUEST, caller, server));
     }
     lastSent.question.add(bytes, offset, length);

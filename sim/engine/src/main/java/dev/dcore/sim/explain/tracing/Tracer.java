@@ -337,8 +337,13 @@ public final class Tracer implements Observer, ThreadObserver {
   }
 
   @Override
-  public void onHttpRequest(Object request) {
-    onThread(() -> connections.onHttpRequest(request));
+  public void onHttpRequest(Object exchange) {
+    onThread(() -> connections.onHttpRequest(exchange));
+  }
+
+  @Override
+  public void onHttpWriter(Object writer) {
+    onThread(() -> connections.onHttpWriter(writer));
   }
 
   @Override

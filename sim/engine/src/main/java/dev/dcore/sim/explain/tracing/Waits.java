@@ -22,11 +22,13 @@ import dev.dcore.sim.threads.Spinners;
 import dev.dcore.sim.threads.Stacks;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 public final class Waits implements Observer {
   /// The number of sentences about threads, and about sessions.
   private static final int SHOWN_MAX = 12;
+
+  private static final long STUCK_NANOS = Duration.ofSeconds(3).toNanos();
 
   private final Carrier carrier;
   private final Spans spans;
@@ -122,6 +126,21 @@ public final class Waits implements Observer {
   /// Describes the threads that are in the user's code, handle a request, or contend for a lock.
   /// Threads with equal descriptions share a sentence.
   public List<Clue> ofThreads(Class<?> program) {
+    return ofThreads(program, _ -> true);
+  }
+
+  /// Describes the threads that have been handling one request for seconds, however the run fails.
+  public List<Clue> ofStuckHandlers(Class<?> program) {
+    return ofThreads(
+        program,
+        work ->
+            work != null
+                && work.kind() == Kind.HANDLER
+                && spans.nowNanos() - work.start().nanos() >= STUCK_NANOS);
+  }
+
+  /// @param isWanted tests the span that a thread is working on
+  private List<Clue> ofThreads(Class<?> program, Predicate<@Nullable Span> isWanted) {
     Tracer traced = Objects.requireNonNull(tracer);
     List<SimThread> threads =
         carrier.threads().stream().filter(each -> !each.isFrozen() && !each.isOfNode()).toList();
@@ -137,7 +156,9 @@ public final class Waits implements Observer {
           context != null && context.isOpen() && context.lane().number() == thread.number()
               ? context
               : null;
-      if (own.isEmpty() && holder == null && work == null && !holders.containsValue(thread)) {
+      boolean isIdle =
+          own.isEmpty() && holder == null && work == null && !holders.containsValue(thread);
+      if (isIdle || !isWanted.test(work)) {
         continue;
       }
       Span awaited = holder == null ? awaitedBy(thread, traced, all) : null;

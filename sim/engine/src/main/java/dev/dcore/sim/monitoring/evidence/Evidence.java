@@ -13,6 +13,9 @@ public final class Evidence {
   /// are kept, so the order of runs and shards does not matter.
   static final int PLACES_MAX = 2_000;
 
+  /// What a place lacks if the program reached it only after the faults had ended.
+  public static final String ANY_FAULT = "any fault, because it came after the faults had ended";
+
   private final Map<Count, Long> counts = new TreeMap<>();
   private final Map<String, Boolean> reached = new LinkedHashMap<>();
   private final Map<String, Boolean> calls = new TreeMap<>();
@@ -40,7 +43,11 @@ public final class Evidence {
 
   /// Records that a fault can strike at a place in the program, and whether it has.
   public void place(String place, String fault, boolean struck) {
-    places.computeIfAbsent(place, _ -> new TreeMap<>()).merge(fault, struck, Boolean::logicalOr);
+    Map<String, Boolean> faults = places.computeIfAbsent(place, _ -> new TreeMap<>());
+    faults.merge(fault, struck, Boolean::logicalOr);
+    if (faults.size() > 1) {
+      faults.remove(ANY_FAULT);
+    }
     if (places.size() > PLACES_MAX) {
       places.pollLastEntry();
     }

@@ -46,7 +46,12 @@ public final class EvidenceText {
         places.entrySet().stream()
             .map(each -> Map.entry(each.getKey(), keys(each.getValue(), false)))
             .filter(each -> !each.getValue().isEmpty())
-            .sorted(Comparator.comparingInt(each -> -each.getValue().size()))
+            .sorted(
+                Comparator.comparingInt(
+                    each ->
+                        each.getValue().contains(Evidence.ANY_FAULT)
+                            ? Integer.MIN_VALUE
+                            : -each.getValue().size()))
             .toList();
     String head =
         "  places that met every fault: "

@@ -47,6 +47,9 @@ public abstract class Memory {
 
   public abstract void putReference(Object owner, long offset, @Nullable Object value);
 
+  /// Creates an object without calling a constructor.
+  public abstract Object allocateInstance(Class<?> type);
+
   public abstract void ensureClassInitialized(Class<?> type);
 
   /// Returns a field's offset. This also works for a static field: pass the `Class` as the owner

@@ -1,12 +1,15 @@
 package dev.dcore.sim.threads.races;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// One read or write by the user's code.
 ///
 /// @param site the stack frame, such as `shop.Cart.add(Cart.java:12)`
 /// @param flags a combination of this type's constants
-public record Access(Epoch epoch, String site, int flags) {
+/// @param callers the frames below the site, each on a line of its own; empty unless it is
+///   [watched][Detector#watch]
+public record Access(Epoch epoch, String site, int flags, String callers) {
   public static final int WRITE = 1;
 
   /// The access stores a reference in a field.
@@ -21,12 +24,24 @@ public record Access(Epoch epoch, String site, int flags) {
   /// @param known the thread's clock when the epoch began
   /// @param machine the machine of the thread's JVM, which for a node of a `LocalCluster` is `main`
   /// @param locks the classes of the locks that the thread holds
+  /// @param optimistic null unless the thread has a stamp that it has not validated
   @SuppressWarnings("ArrayRecordComponent") // Clocks are immutable, and epochs are not compared.
   record Epoch(
-      int slot, long time, long[] known, String machine, String thread, List<String> locks) {}
+      int slot,
+      long time,
+      long[] known,
+      String machine,
+      String thread,
+      List<String> locks,
+      @Nullable OptimisticRead optimistic) {}
 
   boolean has(int flag) {
     return (flags & flag) != 0;
+  }
+
+  /// Returns the optimistic read that this access is part of. A write never is.
+  @Nullable OptimisticRead optimistic() {
+    return has(WRITE) ? null : epoch.optimistic;
   }
 
   /// The qualified name of the method.
@@ -43,14 +58,13 @@ public record Access(Epoch epoch, String site, int flags) {
 
   @Override
   public String toString() {
-    return "%s: \"%s\" %s it at %s, holding %s"
+    return "%s: \"%s\" %s it at %s, holding %s%s"
         .formatted(
             epoch.machine,
             epoch.thread,
             has(WRITE) ? "writes" : "reads",
             site,
-            epoch.locks.isEmpty()
-                ? "no lock"
-                : "a lock on " + String.join(" and on ", epoch.locks));
+            epoch.locks.isEmpty() ? "no lock" : "a lock on " + String.join(" and on ", epoch.locks),
+            callers);
   }
 }

@@ -2,8 +2,11 @@ package dev.dcore.sim.threads.races;
 
 import java.lang.reflect.Array;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the accesses of one run for data races, as FastTrack does (Flanagan and Freund, PLDI
@@ -32,6 +35,12 @@ public final class Detector {
   private long lastTime;
   private boolean walksStack;
 
+  /// The optimistic reads that have raced, and are not validated so far.
+  private final List<OptimisticRead> unvalidated = new ArrayList<>();
+
+  private List<String> watchedSites = List.of();
+  private @Nullable Supplier<String> callers;
+
   public Detector(Consumer<Race> onRace) {
     this.onRace = onRace;
   }
@@ -43,8 +52,53 @@ public final class Detector {
     thread.enter(table, table);
     Access _ = thread.access("", 0);
     thread.releaseLeftMonitors();
+    thread.release(table, "field");
+    thread.beginOptimisticRead();
+    thread.endOptimisticRead();
     for (int i = 0; i < WALKS_TO_LINK; i++) {
       boolean _ = Housekeeping.isUsing(table);
+    }
+  }
+
+  /// Makes this class count as the JDK class that it extends; see [JdkType].
+  public static void addPlainSubclass(String name) {
+    JdkType.addPlainSubclass(name);
+  }
+
+  /// Records the callers of each access at these sites. A stack walk is too slow for all others.
+  public void watch(List<String> sites, Supplier<String> currentCallers) {
+    watchedSites = sites;
+    callers = currentCallers;
+  }
+
+  String callersOf(String site) {
+    return callers != null && watchedSites.contains(site) ? callers.get() : "";
+  }
+
+  void onValidated(OptimisticRead read) {
+    read.isValidated = true;
+    if (read.race != null) {
+      unvalidated.remove(read);
+    }
+  }
+
+  /// Reports the races of optimistic reads that were never validated.
+  public void onTestEnded() {
+    for (OptimisticRead each : List.copyOf(unvalidated)) {
+      if (each.race != null && each.isAbandoned()) {
+        onRace.accept(each.race);
+      }
+    }
+  }
+
+  private void report(Race race) {
+    OptimisticRead read = race.earlier().optimistic();
+    read = read != null ? read : race.later().optimistic();
+    if (read == null) {
+      onRace.accept(race);
+    } else if (!read.isValidated && read.race == null) {
+      read.race = race;
+      unvalidated.add(read);
     }
   }
 
@@ -66,8 +120,8 @@ public final class Detector {
     Variable field = shadow.field(name);
     Access rival = record(thread, field, access, access.has(Access.WRITE));
     if (rival != null) {
-      onRace.accept(new Race(owner, name, true, rival, access));
-      if (rival.has(Access.PUBLISHES) && !access.has(Access.WRITE)) {
+      report(new Race(owner, name, true, rival, access));
+      if (rival.has(Access.PUBLISHES) && !access.has(Access.WRITE) && access.optimistic() == null) {
         // An unsafe publication is one race, not another for each field of the published object.
         Access.Epoch epoch = rival.epoch();
         thread.learn(Clocks.advance(epoch.known(), epoch.slot(), epoch.time()));
@@ -167,16 +221,13 @@ public final class Detector {
       ThreadClock thread, Object owner, Variable variable, Access access, boolean writes) {
     Access rival = record(thread, variable, access, writes);
     if (rival != null && (writes || !rival.has(Access.FREEZES))) {
-      onRace.accept(new Race(owner, owner.getClass().getTypeName(), false, rival, access));
+      report(new Race(owner, owner.getClass().getTypeName(), false, rival, access));
     }
   }
 
   private static @Nullable Access record(
       ThreadClock thread, Variable variable, Access access, boolean writes) {
-    if (writes) {
-      return variable.write(thread, access);
-    }
-    return thread.readsOptimistically ? null : variable.read(thread, access);
+    return writes ? variable.write(thread, access) : variable.read(thread, access);
   }
 
   boolean isHousekeeping(Object object, Shadow shadow) {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// Recognizes the tables in which the JVM keeps its classes, call sites, locales and threads. They
 /// promise a program no order. Most are also filled only in a JVM's first run, so their order would
 /// hide a race exactly when a user replays it.
-final class Housekeeping implements Function<Stream<StackFrame>, Boolean> {
+public final class Housekeeping implements Function<Stream<StackFrame>, Boolean> {
   /// The classes from which such tables are built. Other objects need no stack walk.
   private static final List<String> PARTS =
       List.of(
@@ -69,6 +69,11 @@ final class Housekeeping implements Function<Stream<StackFrame>, Boolean> {
               Option.RETAIN_CLASS_REFERENCE, Option.DROP_METHOD_INFO, Option.SHOW_HIDDEN_FRAMES));
 
   private Housekeeping() {}
+
+  /// Whether the class, named as in a class file, owns such a table.
+  public static boolean isKeeper(String internalName) {
+    return Prefixes.match(KEEPERS, internalName.replace('/', '.'));
+  }
 
   /// Whether the calling thread is using the object as a part of such a table.
   static boolean isUsing(Object object) {

@@ -7,10 +7,13 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Says whether a class of the JDK is unsafe for threads, or is a *view*: an iterator, a wrapper or
-/// a part of another collection. A program's subclass is neither, because it may add locks.
+/// a part of another collection. A program's subclass counts as its JDK class if it is *plain*,
+/// that is, overrides no public method. Any other may add locks.
 final class JdkType {
   private static final List<String> UNSAFE =
       List.of(
@@ -42,6 +45,9 @@ final class JdkType {
         }
       };
 
+  /// Replaced on each change, because a concurrent set would call the detector.
+  private static volatile Set<String> plainSubclasses = new TreeSet<>();
+
   final boolean isUnsafe;
 
   // The offsets of fields.
@@ -62,7 +68,20 @@ final class JdkType {
   }
 
   static JdkType of(Object object) {
-    return object.getClass().getClassLoader() == null ? BY_CLASS.get(object.getClass()) : OTHER;
+    Class<?> type = object.getClass();
+    while (type.getClassLoader() != null) {
+      if (!plainSubclasses.contains(type.getName())) {
+        return OTHER;
+      }
+      type = type.getSuperclass();
+    }
+    return BY_CLASS.get(type);
+  }
+
+  static synchronized void addPlainSubclass(String name) {
+    Set<String> names = new TreeSet<>(plainSubclasses);
+    names.add(name);
+    plainSubclasses = names;
   }
 
   /// Whether instances count their structural changes. The count shows that a `computeIfAbsent` has

@@ -9,6 +9,9 @@ import java.util.stream.Stream;
 public record Race(Object owner, String variable, boolean isField, Access earlier, Access later) {
   public static final String TITLE_PREFIX = "data race on ";
 
+  /// Precedes a package that was checked, in the list of what a run has not explored.
+  public static final String UNCHECKED_PREFIX = "data races outside ";
+
   /// Identifies the race. Races with one title have one remedy, so only the first is reported.
   public String title() {
     return TITLE_PREFIX + variable + (isField ? "" : " in " + name());

@@ -9,12 +9,29 @@ final class Shadow extends WeakReference<Object> {
   /// for a large buffer.
   static final int ELEMENTS_MAX = 256;
 
+  /// Stands for a field that code reaches through a `VarHandle`, by offset or in a library.
+  static final String ANY_FIELD = "";
+
+  static final class Volatile {
+    final String name;
+    final @Nullable Volatile next;
+    long[] clock;
+
+    Volatile(String name, long[] clock, @Nullable Volatile next) {
+      this.name = name;
+      this.clock = clock;
+      this.next = next;
+    }
+  }
+
   /// The clock of the object's monitor.
   long[] monitor = Clocks.ZERO;
 
-  /// One clock for all volatile fields and elements, so it does not matter whether code reaches
-  /// them by name, through a `VarHandle` or by offset.
+  /// The clock of all volatile fields and elements together, for a read of an unknown one.
   long[] volatiles = Clocks.ZERO;
+
+  /// The clock of each field that was written by name, and of [#ANY_FIELD]. Null until one was.
+  private @Nullable Volatile named;
 
   /// For a class, the clock at the end of its static initializer.
   long[] initializer = Clocks.ZERO;
@@ -30,6 +47,31 @@ final class Shadow extends WeakReference<Object> {
 
   Shadow(Object object) {
     super(object);
+  }
+
+  void release(String field, long[] clock) {
+    if (named == null && !field.isEmpty()) {
+      named = new Volatile(ANY_FIELD, volatiles, null);
+    }
+    volatiles = Clocks.join(volatiles, clock);
+    for (Volatile each = named; each != null; each = each.next) {
+      if (each.name.equals(field)) {
+        each.clock = Clocks.join(each.clock, clock);
+        return;
+      }
+    }
+    named = named == null ? null : new Volatile(field, clock, named);
+  }
+
+  /// Returns the clock of all writes that may have gone to this volatile field.
+  long[] clockOf(String field) {
+    long[] clock = named == null ? volatiles : Clocks.ZERO;
+    for (Volatile each = named; each != null; each = each.next) {
+      if (each.name.isEmpty() || each.name.equals(field)) {
+        clock = Clocks.join(clock, each.clock);
+      }
+    }
+    return clock;
   }
 
   boolean hasClock() {

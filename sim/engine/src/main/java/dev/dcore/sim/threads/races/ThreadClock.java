@@ -43,8 +43,7 @@ public final class ThreadClock {
   private final List<Object> locks = new ArrayList<>();
   private @Nullable Object medium;
 
-  /// Whether the thread is between `StampedLock.tryOptimisticRead` and `validate`.
-  public boolean readsOptimistically;
+  private @Nullable OptimisticRead optimistic;
 
   /// @param thread the thread that really runs, and holds the monitors
   public ThreadClock(Detector detector, Thread thread, String machine, Supplier<String> name) {
@@ -68,10 +67,22 @@ public final class ThreadClock {
     }
   }
 
+  /// Acquires one volatile field of the object.
+  public void acquire(Object object, String field) {
+    Shadow shadow = find(object);
+    if (shadow != null) {
+      learn(shadow.clockOf(field));
+    }
+  }
+
+  /// Releases whichever volatile field or element of the object the thread has written.
   public void release(Object object) {
+    release(object, Shadow.ANY_FIELD);
+  }
+
+  public void release(Object object, String field) {
     if (publish().length > 0) {
-      Shadow shadow = shadows.of(object);
-      shadow.volatiles = Clocks.join(shadow.volatiles, known);
+      shadows.of(object).release(field, known);
     }
   }
 
@@ -151,6 +162,22 @@ public final class ThreadClock {
     }
   }
 
+  public void beginOptimisticRead() {
+    if (optimistic == null) {
+      optimistic = new OptimisticRead(thread);
+      latest = null;
+    }
+    optimistic.stamps++;
+  }
+
+  public void endOptimisticRead() {
+    if (optimistic != null) {
+      detector.onValidated(optimistic);
+      optimistic = null;
+      latest = null;
+    }
+  }
+
   void suspend() {
     for (Held each = held; each != null; each = each.outer) {
       releaseMonitor(each.object);
@@ -174,8 +201,9 @@ public final class ThreadClock {
 
   Access access(String site, int flags) {
     Access access = latest;
-    if (access == null || access.site() != site || access.flags() != flags) {
-      access = new Access(access == null ? beginEpoch() : access.epoch(), site, flags);
+    String callers = detector.callersOf(site);
+    if (access == null || access.site() != site || access.flags() != flags || !callers.isEmpty()) {
+      access = new Access(access == null ? beginEpoch() : access.epoch(), site, flags, callers);
     }
     latest = access.has(Access.PUBLISHES) ? null : access;
     return access;
@@ -191,7 +219,7 @@ public final class ThreadClock {
     for (int i = 0; i < locks.size(); i++) {
       names.add(locks.get(i).getClass().getName());
     }
-    return new Epoch(slot, time, known, machine, name.get(), names);
+    return new Epoch(slot, time, known, machine, name.get(), names, optimistic);
   }
 
   /// Whether the access, if any, cannot race with this thread's next one. Accesses on different

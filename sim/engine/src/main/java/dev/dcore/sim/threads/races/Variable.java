@@ -15,6 +15,9 @@ final class Variable {
   private @Nullable Access read;
   private @Nullable Access otherRead;
 
+  /// Kept apart, so that a read that is validated later does not replace another.
+  private @Nullable Access optimisticRead;
+
   Variable(Object key, @Nullable Variable next) {
     this.key = key;
     this.next = next;
@@ -22,7 +25,9 @@ final class Variable {
 
   /// Records a read, and returns the write that races with it, if any.
   @Nullable Access read(ThreadClock thread, Access access) {
-    if (thread.follows(read)) {
+    if (access.optimistic() != null) {
+      optimisticRead = access;
+    } else if (thread.follows(read)) {
       read = access;
     } else {
       otherRead = access;
@@ -32,12 +37,14 @@ final class Variable {
 
   /// Records a write, and returns an access that races with it, if any.
   @Nullable Access write(ThreadClock thread, Access access) {
-    Access rival = thread.follows(otherRead) ? null : otherRead;
+    Access rival = thread.follows(optimisticRead) ? null : optimisticRead;
+    rival = thread.follows(otherRead) ? rival : otherRead;
     rival = thread.follows(read) ? rival : read;
     rival = thread.follows(write) ? rival : write;
     write = access;
     read = null;
     otherRead = null;
+    optimisticRead = null;
     return rival;
   }
 }

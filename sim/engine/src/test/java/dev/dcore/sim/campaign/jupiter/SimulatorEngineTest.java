@@ -1,13 +1,17 @@
 package dev.dcore.sim.campaign.jupiter;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectUniqueId;
 
 import dev.dcore.samples.Samples;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -121,11 +125,35 @@ final class SimulatorEngineTest {
     "isCutShort, timed out after 3600000 ms",
     "hangs, Samples.java:\\d+ waits forever",
     "losesAThread, NoSuchElementException",
+    "hasABugInAPool, NullPointerException",
+    "assertsInAFuture, expected: <2> but was: <1>",
     "exits, the test exits with status 0",
     "hasNoSeeds, needs at least one seed"
   })
   void aFailureNamesItsCause(String method, String cause) {
     expect(run(selectMethod(Samples.Failing.class, method)), "\\S+ FAILED .*" + cause);
+  }
+
+  @Test
+  void testsOfErrorPathsKeepTheirPlainVerdict() {
+    expect(
+        run(selectClass(Samples.ErrorPaths.class)),
+        "catchesAnAssertion.. SUCCESSFUL",
+        "findsAPortClosed.. SUCCESSFUL",
+        "losesATask.. SUCCESSFUL");
+  }
+
+  @Test
+  void argumentsThatDependOnTheSeedCauseAWarning() {
+    PrintStream original = System.err;
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(printed, true, UTF_8));
+    try {
+      expect(run(selectClass(Samples.Listed.class)), ".* SUCCESSFUL");
+    } finally {
+      System.setErr(original);
+    }
+    assertTrue(printed.toString(UTF_8).contains("the arguments of this test differ between seeds"));
   }
 
   @Test
