@@ -135,6 +135,15 @@ final class Census {
     return holders;
   }
 
+  /// Returns the respondents that remember a holder with one of these names.
+  List<NodeId> remembering(List<String> names) {
+    return views.entrySet().stream()
+        .filter(
+            each -> each.getValue().holders().stream().map(Holder::name).anyMatch(names::contains))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
   /// Returns the staged backup of each node that has one.
   Map<NodeId, Offer> offers() {
     return offers;

@@ -405,6 +405,7 @@ public final class Founding implements Service {
       return;
     }
     polling.onQueried(census, self, state.expected());
+    noteObjections(census);
     if (hasLostMajority(state.voters())) {
       persist(state.withdraw(), () -> {});
       return;
@@ -432,13 +433,30 @@ public final class Founding implements Service {
       if (candidates.size() == state.expected()) {
         proposeIfFirst(candidates, states);
       }
-    } else if (committed == null && census.offers().isEmpty() && state.expected() > 0) {
-      // A committed value is left to its voters: another proposal would call every member again.
+    } else if (!isLeftToVoters(committed, states)
+        && census.offers().isEmpty()
+        && state.expected() > 0) {
       Set<NodeId> candidates = candidates(states);
       if (candidates.size() >= state.expected()) {
         proposeIfFirst(candidates.stream().limit(state.expected()).toList(), states);
       }
     }
+  }
+
+  /// Whether the voters of a committed value can finish by themselves, since none holds another. A
+  /// new proposal would call every member again.
+  private static boolean isLeftToVoters(
+      @Nullable AcceptorState committed, Map<NodeId, AcceptorState> states) {
+    return committed != null
+        && states.entrySet().stream()
+            .filter(each -> committed.voters().contains(each.getKey()))
+            .allMatch(each -> each.getValue().hasSameValue(committed));
+  }
+
+  private void noteObjections(Census census) {
+    List<NodeId> objectors = new ArrayList<>(withOtherMembership(census, digest));
+    objectors.addAll(census.remembering(absentHolders(census)));
+    polling.onObjections(census, objectors);
   }
 
   /// Returns the candidates for the initial voters: the nodes that expect the same N as this node,
@@ -625,6 +643,7 @@ public final class Founding implements Service {
   /// Picks the value, and starts phase 2 if every member has responded and every acceptor has
   /// promised.
   private void onPrepared(Round round, List<NodeId> proposed, Census census) {
+    noteObjections(census);
     Map<NodeId, AcceptorState> states = census.acceptors();
     List<NodeId> voters = restoring == null ? preferLasting(proposed, states) : proposed;
     // An earlier value is binding if it is or may be committed: the proposer must adopt it.

@@ -46,6 +46,9 @@ final class Polling {
   /// The lowest candidates that have answered, as many as a proposal needs.
   private List<NodeId> candidates = List.of();
 
+  /// Members whose last answer prevents a proposal. Forgetting them would start one that must fail.
+  private List<NodeId> objectors = List.of();
+
   /// The members that have answered during the current sweep.
   private final Set<NodeId> swept = new TreeSet<>();
 
@@ -83,10 +86,12 @@ final class Polling {
     } else {
       chosen.add(others.getFirst()); // Usually the seed, to which a stream is open.
       chosen.addAll(candidates);
+      chosen.addAll(objectors);
+      swept.removeIf(id -> !isAlive(id));
       if (swept.containsAll(others)) {
         swept.clear();
       }
-      // The others keep their order, since the newest may still be waiting for the seed's welcome.
+      // Members without a replica keep their order: the newest may still await the seed's welcome.
       Stream.concat(
               others.stream().filter(id -> !lacksReplica(id)).sorted(),
               others.stream().filter(this::lacksReplica))
@@ -110,6 +115,17 @@ final class Polling {
     return member != null && member.alive();
   }
 
+  /// @param found the respondents whose answers prevent a proposal
+  void onObjections(Census census, List<NodeId> found) {
+    objectors = updated(objectors, census, found, FEW_MEMBERS);
+  }
+
+  /// Rounds overlap, so a census may lack some of the known members. Those stay.
+  private List<NodeId> updated(List<NodeId> known, Census census, List<NodeId> found, int max) {
+    Stream<NodeId> earlier = known.stream().filter(id -> !census.hasAnswered(id) && isAlive(id));
+    return Stream.concat(earlier, found.stream()).distinct().sorted().limit(max).toList();
+  }
+
   /// @param expected the number of nodes that this node waits for, or 0 if it never proposes
   void onQueried(Census census, NodeId self, int expected) {
     if (rounds == 0) {
@@ -126,11 +142,7 @@ final class Polling {
             .filter(id -> expected == 0 || id.compareTo(self) < 0)
             .min(Comparator.naturalOrder())
             .orElse(null);
-    // Rounds overlap, so this one may not have asked the latest candidates.
-    Stream<NodeId> earlier =
-        candidates.stream().filter(id -> !census.hasAnswered(id) && isAlive(id));
-    candidates =
-        Stream.concat(earlier, found.stream()).distinct().sorted().limit(expected).toList();
+    candidates = updated(candidates, census, found, expected);
     if (guide != null) {
       width = 1;
       swept.clear();
