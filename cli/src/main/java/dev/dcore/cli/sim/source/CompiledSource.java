@@ -118,6 +118,7 @@ public final class CompiledSource {
         preemptibleClasses.computeIfAbsent(preemption, this::addPreemptionPoints);
     return () -> {
       ClassLoader parent = libraries.forMain(preemption);
+      RaceProbes.reportChecked(classes::keySet);
       return LoaderPool.take(
               LoopGuard.Loader.class,
               List.of(this, preemption),
@@ -133,7 +134,11 @@ public final class CompiledSource {
     instrumentedClasses.replaceAll(
         (type, code) ->
             RaceProbes.add(
-                type, Preemptible.of(type, code.bytes(), preemption, outlines), outlines, true));
+                type,
+                Preemptible.of(type, code.bytes(), preemption, outlines),
+                outlines,
+                true,
+                true));
     return instrumentedClasses;
   }
 

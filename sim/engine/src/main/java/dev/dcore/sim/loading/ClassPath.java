@@ -27,8 +27,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
@@ -86,7 +85,9 @@ public final class ClassPath {
   private final Map<String, Optional<Manifest>> manifests =
       Collections.synchronizedMap(new LinkedHashMap<>());
 
-  private final Set<String> checkedPackages = Collections.synchronizedSet(new TreeSet<>());
+  /// One class of each package that the race detector checks.
+  private final Map<String, String> checkedPackages = Collections.synchronizedMap(new TreeMap<>());
+
   private final Outlines outlines = new Outlines(this::bytesOf);
 
   /// Rewritten classes, keyed by preemption level and class name.
@@ -279,10 +280,7 @@ public final class ClassPath {
             idle -> idle.agreesWith(shared),
             () -> new ProcessLoader(this, preemption, shared, role));
     loader.share(shared);
-    Carrier carrier = Carrier.current();
-    if (carrier != null) {
-      carrier.checkedPackages.add(() -> List.copyOf(checkedPackages));
-    }
+    RaceProbes.reportChecked(() -> List.copyOf(checkedPackages.values()));
     return loader;
   }
 
@@ -328,14 +326,6 @@ public final class ClassPath {
             || (!type.startsWith("dev.dcore.") && BuildModules.include(type)));
   }
 
-  /// Returns the first two names of the class's package, such as `com.example`.
-  private static String packageOf(String type) {
-    List<String> names = List.of(type.split("\\.", -1));
-    return names.size() == 1
-        ? "the default package"
-        : String.join(".", names.subList(0, Math.min(2, names.size() - 1)));
-  }
-
   @Nullable URL resource(String name) {
     return finder.getResource(name);
   }
@@ -377,7 +367,7 @@ public final class ClassPath {
               type.replace('.', '/'), file.bytes, new Points(preemption, outlines, isOwn(type)));
       boolean isChecked = isChecked(type);
       if (isChecked) {
-        checkedPackages.add(packageOf(type));
+        checkedPackages.put(type.substring(0, type.lastIndexOf('.') + 1), type);
       }
       code = RaceProbes.add(type, code, outlines, isOwn(type), isChecked);
       preemptible.put(key, code);

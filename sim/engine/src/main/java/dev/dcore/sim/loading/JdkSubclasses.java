@@ -1,5 +1,6 @@
 package dev.dcore.sim.loading;
 
+import dev.dcore.sim.threads.races.Detector;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
@@ -7,15 +8,19 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// Recognizes a program's subclasses of the JDK's collections and formats, such as the usual LRU
-/// cache. All class names are in the JVM's internal form.
+/// cache.
 final class JdkSubclasses {
   private JdkSubclasses() {}
 
-  /// Whether the class extends such a JDK class, and overrides none of its public methods. Those
-  /// methods are then exactly as thread-safe as the JDK's.
-  static boolean isPlain(String type, Outlines outlines) {
+  /// If the class extends such a JDK class, tells the detector whether it overrides any of its
+  /// public methods. If not, those are exactly as thread-safe as the JDK's.
+  static void register(String className, Outlines outlines) {
+    String type = className.replace('.', '/');
     Set<String> inherited = publicMethodsOf(outlines.base(type));
-    return !inherited.isEmpty() && outlines.methodsOf(type).stream().noneMatch(inherited::contains);
+    if (!inherited.isEmpty()) {
+      Detector.addSubclass(
+          className, outlines.methodsOf(type).stream().noneMatch(inherited::contains));
+    }
   }
 
   /// Whether the type is such a subclass, and the JDK class has a public method of this name.

@@ -1,7 +1,7 @@
 package dev.dcore.sim.loading;
 
 import dev.dcore.sim.loading.OrderProbes.Detail;
-import dev.dcore.sim.threads.races.Detector;
+import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.races.RaceOptions;
 import java.lang.classfile.ClassBuilder;
 import java.lang.classfile.ClassModel;
@@ -9,7 +9,9 @@ import java.lang.classfile.MethodModel;
 import java.lang.classfile.MethodTransform;
 import java.lang.classfile.attribute.CodeAttribute;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -35,13 +37,28 @@ public final class RaceProbes {
   public static Resettable.Code add(
       String name, Resettable.Code code, Outlines outlines, boolean isOwn, boolean isChecked) {
     byte[] file = forOrder(code.bytes(), outlines, isChecked ? Detail.FIELDS : Detail.OBJECTS);
-    if (isChecked) {
-      if (JdkSubclasses.isPlain(name.replace('.', '/'), outlines)) {
-        Detector.addPlainSubclass(name);
-      }
+    if (isChecked && RaceOptions.ofJvm().isOn()) {
+      JdkSubclasses.register(name, outlines);
       file = forAccesses(isOwn ? file : withoutReferences(file), outlines);
     }
     return new Resettable.Code(code.original(), file, code.plan(), code.isReusable());
+  }
+
+  /// Lets the calling thread's run name the packages of these checked classes, when it ends.
+  public static void reportChecked(Supplier<Collection<String>> classNames) {
+    Carrier carrier = Carrier.current();
+    if (carrier != null && RaceOptions.ofJvm().isOn()) {
+      carrier.checkedPackages.add(
+          () -> classNames.get().stream().map(RaceProbes::packageOf).distinct().toList());
+    }
+  }
+
+  /// Returns the first two names of the class's package, such as `com.example`.
+  private static String packageOf(String type) {
+    List<String> names = List.of(type.split("\\.", -1));
+    return names.size() == 1
+        ? "the default package"
+        : String.join(".", names.subList(0, Math.min(2, names.size() - 1)));
   }
 
   static byte[] forOrder(byte[] file, Outlines outlines) {

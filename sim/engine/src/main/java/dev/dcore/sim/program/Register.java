@@ -78,7 +78,12 @@ public final class Register<V extends @Nullable Object> {
   ///
   /// @throws Exception if the call throws it. The write may then still take effect
   public void write(V value, Simulated.Program call) throws Exception {
-    Value _ = recorder.call(keys, () -> writeOf(Value.of(value)), History.withoutResult(call));
+    Value written = Carrier.outside(() -> Value.ofArgument(value));
+    try {
+      Value _ = recorder.call(keys, () -> writeOf(written), History.withoutResult(call));
+    } finally {
+      Value _ = Carrier.outside(written::freeze);
+    }
   }
 
   private Action<Cell> writeOf(Value value) {

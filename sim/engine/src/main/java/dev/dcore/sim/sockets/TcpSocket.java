@@ -80,7 +80,7 @@ final class TcpSocket extends SimSocket {
     if (home != null && owner.host().isShared() && !isSimulatedServer(target, peer.getPort())) {
       home.warn(
           Stacks.line(Thread.currentThread().getStackTrace())
-              + " is refused at a local port that nothing in this run has bound: if it needs a"
+              + " connects to a local port that nothing in this run has bound: if it needs a"
               + " server there, start that inside the run");
     }
     owner.requireRunning();

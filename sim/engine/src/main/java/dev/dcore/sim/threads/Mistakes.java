@@ -15,7 +15,7 @@ public final class Mistakes {
 
   /// The classes that programs call in order to have an argument rejected.
   private static final Pattern VALIDATORS =
-      Pattern.compile("java\\.(util\\.Objects|lang\\.(Strict)?Math|math\\..*)");
+      Pattern.compile("java\\.(util\\.(Objects|Optional\\w*)|lang\\.(Strict)?Math|math\\..*)");
 
   private Mistakes() {}
 
@@ -33,7 +33,8 @@ public final class Mistakes {
     }
     StackTraceElement[] stack = error.getStackTrace();
     if (stack.length == 0) {
-      return true; // Compiled code raises a shared exception without a stack.
+      // Compiled code raises a shared exception without a stack, also for an exact addition.
+      return error.getClass().getClassLoader() == null && !(error instanceof ArithmeticException);
     }
     int jdkFrames = 0;
     while (jdkFrames < stack.length && isOfJdk(stack[jdkFrames])) {
@@ -46,11 +47,18 @@ public final class Mistakes {
 
   /// Returns the exception of a task, if this one only reports it to the thread that waited.
   public static Throwable unwrap(Throwable thrown) {
-    return Stacks.causes(thrown)
-        .filter(
-            each -> !(each instanceof ExecutionException || each instanceof CompletionException))
-        .findFirst()
-        .orElse(thrown);
+    return Stacks.causes(thrown).filter(each -> !isWrapper(each)).findFirst().orElse(thrown);
+  }
+
+  /// A `ForkJoinTask` wraps an exception in a new one of the same class.
+  private static boolean isWrapper(Throwable thrown) {
+    Throwable cause = thrown.getCause();
+    return cause != null
+        && (thrown instanceof ExecutionException
+            || thrown instanceof CompletionException
+            || (cause.getClass() == thrown.getClass()
+                && thrown.getStackTrace().length > 0
+                && isOfJdk(thrown.getStackTrace()[0])));
   }
 
   private static boolean isOfJdk(StackTraceElement frame) {

@@ -162,6 +162,7 @@ final class RaceHooks {
     STAMPED + "writeLock()",
     STAMPED + "writeLockInterruptibly()",
     STAMPED + "tryWriteLock()",
+    STAMPED + "tryWriteLock(JLjava/util/concurrent/TimeUnit;)",
     STAMPED + "tryConvertToOptimisticRead(J)",
     STAMPED + "tryConvertToReadLock(J)",
     STAMPED + "tryConvertToWriteLock(J)"

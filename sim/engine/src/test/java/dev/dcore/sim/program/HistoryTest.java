@@ -14,6 +14,7 @@ import dev.dcore.sim.service.Trial;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -212,7 +213,13 @@ class HistoryTest {
     for (String item : List.of("tea", "jam", "oil")) {
       Recorded.Cart mine = cart.read(() -> new Recorded.Cart(row));
       mine.items.add(item);
-      cart.write(mine, () -> row.addAll(isSaved ? List.of(item) : List.of()));
+      cart.write(
+          mine,
+          () -> {
+            mine.items.add("stamp"); // As a repository sets an id or a version.
+            row.addAll(isSaved ? List.of(item, "stamp") : List.of());
+          });
+      mine.items.clear();
     }
   }
 
@@ -237,7 +244,10 @@ class HistoryTest {
           throw new NullPointerException("no name");
         };
     SimulatedClient validating = n -> IO.println(Objects.checkIndex(n, 0));
-    SimulatedClient absent = n -> IO.println(Stream.of(n).skip(1).findAny().orElseThrow());
+    SimulatedClient absent =
+        n ->
+            IO.println(
+                Stream.of(n).skip(1).findAny().orElseThrow(ConcurrentModificationException::new));
 
     assertEquals("", verdict(() -> SimulatedClient.run(2, explicit, validating, absent)));
     assertEquals(6, errors.size());

@@ -48,7 +48,7 @@ class UselessSubjectsTest {
   /// @param value 0 for a read
   record Request(int value) implements Question<Object> {}
 
-  /// A write answers its value, and a read the last one, or null before the first.
+  /// A write answers `ok`, and a read the last value, or null before the first.
   private static final class Model implements SequentialModel<Integer, Request, Object> {
     @Override
     public Integer initial() {
@@ -58,7 +58,7 @@ class UselessSubjectsTest {
     @Override
     public @Nullable Integer apply(Integer state, Request request, @Nullable Object answer) {
       Integer next = request.value == 0 ? state : request.value;
-      return answer == null || answer.equals(next) ? next : null;
+      return answer == null || answer.equals(request.value == 0 ? next : "ok") ? next : null;
     }
   }
 
@@ -74,8 +74,8 @@ class UselessSubjectsTest {
     private void onRequest(Request request, Consumer<Object> answer) {
       stored = request.value == 0 ? stored : Integer.valueOf(request.value);
       switch (flaw) {
-        case null -> answer.accept(stored);
-        case NULL -> answer.accept(request.value == 0 ? null : stored);
+        case null -> answer.accept(request.value == 0 ? stored : "ok");
+        case NULL -> answer.accept(request.value == 0 ? null : "ok");
         case SILENCE -> {}
         case REFUSAL -> answer.accept(new Outcome.Rejected("busy"));
         case UNKNOWN_OUTCOME -> answer.accept(new Outcome.Indeterminate("lost"));

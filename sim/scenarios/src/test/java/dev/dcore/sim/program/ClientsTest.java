@@ -269,7 +269,7 @@ final class ClientsTest {
           assertThrows(ConnectException.class, () -> new Socket("localhost", 5432).close());
           String warning = World.current().warnings().getFirst();
           assertTrue(
-              warning.matches("ClientsTest\\.java:\\d+ is refused at a local port .*"), warning);
+              warning.matches("ClientsTest\\.java:\\d+ connects to a local port .*"), warning);
         });
   }
 }

@@ -2,9 +2,11 @@ package dev.dcore.sim.check.calls;
 
 import dev.dcore.sim.threads.agent.Memory;
 import dev.dcore.sim.threads.agent.RawFields.Slot;
+import java.lang.ref.Reference;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.nio.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +82,9 @@ final class Copy {
     boolean isOfJdk = type.getClassLoader() == null;
     if (isOfJdk && type.getPackageName().startsWith("java.lang") && !type.isArray()) {
       return true; // Strings, numbers and the parts of the JVM.
+    }
+    if (object instanceof Reference || (object instanceof Buffer buffer && buffer.isDirect())) {
+      return true; // The collector must know these.
     }
     // The nodes of a linked list have no `equals`.
     boolean isPartOfCollection =

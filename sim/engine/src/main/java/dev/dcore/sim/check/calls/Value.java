@@ -27,7 +27,7 @@ public final class Value {
 
   private static final int TEXT_MAX = 120;
 
-  private final @Nullable Object content;
+  private @Nullable Object content;
   private final String text;
 
   private Value(@Nullable Object content, String text) {
@@ -36,14 +36,38 @@ public final class Value {
   }
 
   public static Value of(@Nullable Object object) {
-    if (object instanceof Value value) {
-      return value;
-    }
+    return object instanceof Value value ? value : ofArgument(object).freeze();
+  }
+
+  /// Returns a value that follows the edits of its beans until [#freeze], because a call may
+  /// complete the bean that it saves.
+  public static Value ofArgument(@Nullable Object object) {
     Object content = contentOf(object);
     boolean isArray = object != null && object.getClass().isArray();
     String text = String.valueOf(isArray ? content : object);
     String brief = text.length() <= TEXT_MAX ? text : text.substring(0, TEXT_MAX) + "…";
     return new Value(content, content instanceof String ? '"' + brief + '"' : brief);
+  }
+
+  /// Replaces the beans in this value by copies.
+  public Value freeze() {
+    content = frozen(content);
+    return this;
+  }
+
+  private static @Nullable Object frozen(@Nullable Object content) {
+    return switch (content) {
+      case null -> null;
+      case Optional<?> optional -> optional.map(Value::frozen);
+      case Set<?> set -> new LinkedHashSet<>(set.stream().map(Value::frozen).toList());
+      case List<?> list -> list.stream().map(Value::frozen).toList();
+      case Map<?, ?> map -> {
+        Map<@Nullable Object, @Nullable Object> copy = new LinkedHashMap<>();
+        map.forEach((key, value) -> copy.put(frozen(key), frozen(value)));
+        yield copy;
+      }
+      default -> Copy.of(content);
+    };
   }
 
   private static @Nullable Object contentOf(@Nullable Object object) {
@@ -63,7 +87,7 @@ public final class Value {
       case Record record -> componentsOf(record);
       case Object array when array.getClass().isArray() ->
           contents(IntStream.range(0, Array.getLength(array)).mapToObj(i -> Array.get(array, i)));
-      default -> Copy.of(object);
+      default -> object;
     };
   }
 

@@ -3,17 +3,23 @@ package dev.dcore.sim.check.model;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.sim.history.Operation;
 import dev.dcore.sim.history.SequentialModel;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Judges the answers to a protocol's clients, in a simulation and in the model checker alike.
 ///
 /// A [SequentialModel] takes null for an unknown outcome, so it cannot reject a null answer itself.
-/// This model asks it about the history's other answers instead. Null is wrong wherever it accepts
-/// some of those and rejects others, because it then expects a particular value.
+/// This model asks it about the history's other answers and arguments instead. Null is wrong
+/// wherever it accepts some of those and rejects others, because it then expects a particular
+/// value.
 public final class Answers<S, I> implements SequentialModel<S, I, Object> {
   /// What a history must reach, or it proves nothing.
   static final String REQUIRED = "a client gets an answer";
@@ -29,22 +35,38 @@ public final class Answers<S, I> implements SequentialModel<S, I, Object> {
   }
 
   private final SequentialModel<S, I, Object> model;
-  private final List<Object> values;
+  private final Set<Object> values = new LinkedHashSet<>();
+  private final boolean hasValues;
   private final Map<List<Object>, Boolean> expectsValue = new LinkedHashMap<>();
 
   /// @param history operations whose outputs come from [#of]
   @SuppressWarnings("unchecked") // The model gets only answers of its own protocol.
   public Answers(SequentialModel<S, I, ?> model, List<Operation<I, Object>> history) {
     this.model = (SequentialModel<S, I, Object>) model;
-    this.values =
-        history.stream()
-            .<Object>mapMulti(
-                (each, found) -> {
-                  if (each.output() != null && each.output() != Null.ANSWER) {
-                    found.accept(each.output());
-                  }
-                })
-            .toList();
+    for (Operation<I, Object> each : history) {
+      if (each.output() != null && each.output() != Null.ANSWER) {
+        values.add(each.output());
+      }
+    }
+    this.hasValues = !values.isEmpty();
+    history.forEach(each -> addArguments(each.input()));
+  }
+
+  /// A write may answer `ok`, so its value is only in the request. A zero could mean "absent".
+  private void addArguments(I request) {
+    if (request instanceof Record) {
+      for (RecordComponent component : request.getClass().getRecordComponents()) {
+        try {
+          Method accessor = component.getAccessor();
+          Object value = accessor.trySetAccessible() ? accessor.invoke(request) : null;
+          if (value != null && !List.of("", "0", "false").contains(value.toString())) {
+            values.add(value);
+          }
+        } catch (ReflectiveOperationException _) {
+          // The component is no candidate.
+        }
+      }
+    }
   }
 
   /// Returns the output of an operation that got this answer.
@@ -64,7 +86,7 @@ public final class Answers<S, I> implements SequentialModel<S, I, Object> {
 
   /// Whether any answer is not null. Without one, the model checks only the operations' order.
   public boolean hasValues() {
-    return !values.isEmpty();
+    return hasValues;
   }
 
   @Override
@@ -85,9 +107,9 @@ public final class Answers<S, I> implements SequentialModel<S, I, Object> {
   private boolean expectsValue(S state, I input) {
     boolean accepts = false;
     boolean rejects = false;
-    for (int i = 0; i < values.size() && !(accepts && rejects); i++) {
+    for (Iterator<Object> each = values.iterator(); each.hasNext() && !(accepts && rejects); ) {
       try {
-        boolean isValid = model.apply(state, input, values.get(i)) != null;
+        boolean isValid = model.apply(state, input, each.next()) != null;
         accepts |= isValid;
         rejects |= !isValid;
       } catch (RuntimeException | AssertionError _) {

@@ -60,9 +60,9 @@ public final class Detector {
     }
   }
 
-  /// Makes this class count as the JDK class that it extends; see [JdkType].
-  public static void addPlainSubclass(String name) {
-    JdkType.addPlainSubclass(name);
+  /// Declares a program's subclass of a JDK class; see [JdkType].
+  public static void addSubclass(String name, boolean isPlain) {
+    JdkType.addSubclass(name, isPlain);
   }
 
   /// Records the callers of each access at these sites. A stack walk is too slow for all others.

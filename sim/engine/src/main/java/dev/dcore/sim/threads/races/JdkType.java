@@ -7,8 +7,7 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Says whether a class of the JDK is unsafe for threads, or is a *view*: an iterator, a wrapper or
@@ -45,8 +44,9 @@ final class JdkType {
         }
       };
 
-  /// Replaced on each change, because a concurrent set would call the detector.
-  private static volatile Set<String> plainSubclasses = new TreeSet<>();
+  /// Whether all subclasses of each name are plain. The map is replaced on each change, because a
+  /// concurrent one would call the detector.
+  private static volatile Map<String, Boolean> subclasses = new TreeMap<>();
 
   final boolean isUnsafe;
 
@@ -70,7 +70,7 @@ final class JdkType {
   static JdkType of(Object object) {
     Class<?> type = object.getClass();
     while (type.getClassLoader() != null) {
-      if (!plainSubclasses.contains(type.getName())) {
+      if (!subclasses.getOrDefault(type.getName(), false)) {
         return OTHER;
       }
       type = type.getSuperclass();
@@ -78,10 +78,10 @@ final class JdkType {
     return BY_CLASS.get(type);
   }
 
-  static synchronized void addPlainSubclass(String name) {
-    Set<String> names = new TreeSet<>(plainSubclasses);
-    names.add(name);
-    plainSubclasses = names;
+  static synchronized void addSubclass(String name, boolean isPlain) {
+    Map<String, Boolean> changed = new TreeMap<>(subclasses);
+    changed.put(name, isPlain && changed.getOrDefault(name, true));
+    subclasses = changed;
   }
 
   /// Whether instances count their structural changes. The count shows that a `computeIfAbsent` has

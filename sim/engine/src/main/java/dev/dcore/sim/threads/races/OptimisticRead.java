@@ -7,9 +7,6 @@ import org.jspecify.annotations.Nullable;
 final class OptimisticRead {
   private final Thread thread;
 
-  /// How often the thread has asked for a stamp.
-  long stamps;
-
   boolean isValidated;
   @Nullable Race race;
 
@@ -17,9 +14,9 @@ final class OptimisticRead {
     this.thread = thread;
   }
 
-  /// Whether no validation is to be expected, now that the test has ended. A thread that was
-  /// stopped in its first attempt gets the benefit of the doubt.
+  /// Whether no validation is to be expected, now that the test has ended. A thread that still runs
+  /// may be in the middle of an attempt.
   boolean isAbandoned() {
-    return stamps > 1 || thread.equals(Thread.currentThread()) || !thread.isAlive();
+    return thread.equals(Thread.currentThread()) || !thread.isAlive();
   }
 }

@@ -167,7 +167,6 @@ public final class ThreadClock {
       optimistic = new OptimisticRead(thread);
       latest = null;
     }
-    optimistic.stamps++;
   }
 
   public void endOptimisticRead() {
