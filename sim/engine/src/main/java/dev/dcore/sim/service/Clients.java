@@ -55,8 +55,8 @@ public final class Clients<I, O> {
   private final List<Operation<I, Object>> history = new ArrayList<>();
   private boolean stopped;
 
-  /// The end of a sentence about the latest refusal or unknown outcome, if there was one.
-  private String lastError = "";
+  /// The latest refusal or unknown outcome.
+  private @Nullable Object lastError;
 
   Clients(
       SimulatedCluster cluster,
@@ -93,7 +93,8 @@ public final class Clients<I, O> {
     cluster.runFor(Duration.ofNanos(TIMEOUT_NANOS));
     if (!hasAnswer()) {
       throw cluster.failure(
-          "the clients' history proves nothing, because no request was answered" + lastError, null);
+          "the clients' history proves nothing, because no request was answered"
+ + (lastError == null ? "" : "; the last error: " + lastError), null);
     }
     check(new Answers<>(model, history));
   }
@@ -176,7 +177,7 @@ public final class Clients<I, O> {
       }
       currentOperationId++;
       if (answer != null && (Answers.isUnknown(answer) || Answers.isRefusal(answer))) {
-        lastError = "; the last error: " + answer;
+        lastError = answer;
       }
       if (answer == null || Answers.isUnknown(answer)) {
         history.add(Operation.unknown(number, request, startNanos));

@@ -41,6 +41,8 @@ public final class Racy extends Sample {
   static final class Derived extends Base {}
 
   static final class Lru extends LinkedHashMap<Integer, Integer> {
+    private static final long serialVersionUID = 1;
+
     @Override
     protected boolean removeEldestEntry(Map.Entry<Integer, Integer> eldest) {
       return size() > 1;
