@@ -98,7 +98,7 @@ public final class BenchCommand implements Callable<Integer> {
               + "simulator, "
               + "and these optional parts, which do not run by default: "
               + "messaging, crdt-puts, crdt-simulated, aggregates, log, races, "
-              + "seeds, junit, detection, release-writes, release-starts, "
+              + "seeds, rates, junit, detection, release-writes, release-starts, "
               + "redis, killed-holders, crdt. "
               + "ground: starts, idle, simulator. "
               + "membership: life, idle, slow, "

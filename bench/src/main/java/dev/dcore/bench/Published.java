@@ -20,6 +20,7 @@ import dev.dcore.bench.process.Dcore;
 import dev.dcore.bench.process.Scratch;
 import dev.dcore.bench.races.Races;
 import dev.dcore.bench.redis.Redis;
+import dev.dcore.bench.seeds.FailureRates;
 import dev.dcore.bench.seeds.JUnitSeeds;
 import dev.dcore.bench.seeds.SeedCosts;
 import dev.dcore.bench.wal.Wal;
@@ -102,6 +103,7 @@ final class Published {
           new Part("log", STARTS, 85, (dcore, extent, _) -> Wal.published(dcore, extent)),
           new Part("seeds", 1, 600, SeedCosts::published),
           new Part("junit", 1, 70, (dcore, extent, _) -> JUnitSeeds.published(dcore, extent)),
+          new Part("rates", 1, 480, FailureRates::published),
           new Part("races", 1, 150, Races::published),
           new Part("detection", 1, 70, (_, extent, _) -> Membership.detection(extent)),
           new Part("release-writes", 1, 300, Kv::besideRelease),

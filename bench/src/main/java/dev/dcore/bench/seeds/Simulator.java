@@ -67,16 +67,19 @@ record Simulator(Path root, String flags, Consumer<String> progress) {
     return Optional.empty();
   }
 
-  /// Returns the command line. It limits the JVM to one processor so that seeds run sequentially.
   private List<String> command(Program program, int first, int runs) {
+    List<String> command = simRun(root, flags, program.file(), program.classPath());
+    command.addAll(List.of("--seed", String.valueOf(first), "--runs", String.valueOf(runs)));
+    return command;
+  }
+
+  /// Returns a command line. It limits the JVM to one processor so that seeds run sequentially.
+  static List<String> simRun(Path root, String flags, Path file, String classPath) {
     List<String> command = new ArrayList<>(List.of("env", "DCORE_NO_BUILD=1"));
     command.add("JAVA_HOME=" + System.getProperty("java.home"));
     command.add("DCORE_JVM_FLAGS=-XX:ActiveProcessorCount=1 " + flags);
-    command.addAll(
-        List.of(root.resolve("dcore").toString(), "sim", "run", program.file().toString()));
-    command.addAll(
-        List.of("--class-path", program.classPath(), "--timeout", SEED_TIMEOUT.toMinutes() + "m"));
-    command.addAll(List.of("--seed", String.valueOf(first), "--runs", String.valueOf(runs)));
+    command.addAll(List.of(root.resolve("dcore").toString(), "sim", "run", file.toString()));
+    command.addAll(List.of("--class-path", classPath, "--timeout", SEED_TIMEOUT.toMinutes() + "m"));
     return command;
   }
 }

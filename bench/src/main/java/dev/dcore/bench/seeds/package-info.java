@@ -1,5 +1,6 @@
 /// Measures the CPU time and memory that `dcore sim run` needs per seed of a large program, in this
-/// build and in the last release. Start with [SeedCosts]. [JUnitSeeds] measures a small test.
+/// build and in the last release. Start with [SeedCosts]. [JUnitSeeds] measures a small test, and
+/// [FailureRates] how often a seed finds a bug.
 ///
 /// Invariant: this package never gives the two simulators different programs.
 @NullMarked

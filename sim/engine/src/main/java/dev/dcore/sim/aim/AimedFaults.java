@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Watches what the processes of one run do, and offers each step to the faults that can happen
@@ -98,8 +99,13 @@ public final class AimedFaults implements Exchange.Listener {
   }
 
   /// Aims faults until `lastNanos`, and counts them with those of the schedule.
-  public void begin(FaultSchedule schedule, long lastNanos) {
-    injector = areEnabled() ? new Injector(simulation, tuning, faults, schedule, lastNanos) : null;
+  ///
+  /// @param overtime receives each absence that may be prolonged, with its planned duration
+  public void begin(FaultSchedule schedule, long lastNanos, ObjLongConsumer<Absence> overtime) {
+    injector =
+        areEnabled()
+            ? new Injector(simulation, tuning, faults, schedule, lastNanos, overtime)
+            : null;
     hasAimed = injector != null;
   }
 

@@ -14,6 +14,7 @@ import dev.dcore.sim.sockets.Connection;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Injects the aimed faults of one period of faults, and heals them at its end.
@@ -24,7 +25,8 @@ final class Injector {
   private final long beginNanos;
   private final long lastNanos;
   private final List<Runnable> repairs = new ArrayList<>();
-  private final Range absence;
+  private final Tuning tuning;
+  private final ObjLongConsumer<Absence> overtime;
   private long busyUntilNanos;
   private boolean hasStalled;
   private boolean hasFailedSync;
@@ -34,18 +36,21 @@ final class Injector {
   private @Nullable Strike delegated;
 
   /// @param lastNanos the time after which no fault begins
+  /// @param overtime receives each absence that may be prolonged, with its planned duration
   Injector(
       Simulation simulation,
       Tuning tuning,
       FaultChoice faults,
       FaultSchedule schedule,
-      long lastNanos) {
+      long lastNanos,
+      ObjLongConsumer<Absence> overtime) {
     this.simulation = simulation;
     this.faults = faults;
     this.schedule = schedule;
     this.beginNanos = simulation.queue().nowNanos();
     this.lastNanos = lastNanos;
-    this.absence = tuning.absence();
+    this.tuning = tuning;
+    this.overtime = overtime;
   }
 
   boolean isActive() {
@@ -125,24 +130,34 @@ final class Injector {
     boolean losesPower =
         hasFiles
             && kinds.size() > 1
-            && (hasFailedSync || draw(strike, "power").chance(Tuning.POWER_LOSS_PROBABILITY));
+            && (hasFailedSync || draw(strike, "power").chance(tuning.powerLossProbability()));
     delegate(strike, kinds.get(losesPower ? 1 : 0), victim, nanos(strike, Tuning.DOWNTIME));
   }
 
   void pause(Strike strike, SimProcess victim) {
-    delegate(strike, FaultKind.PAUSE, victim, nanos(strike, absence));
+    long nanos = nanos(strike, tuning.absence());
+    delegate(strike, FaultKind.PAUSE, victim, nanos);
+    offerOvertime(victim, true, nanos);
   }
 
   /// Cuts one end of the connection off from all other machines.
   void partition(Strike strike, Connection connection) {
     BitSet side = new BitSet();
-    side.set(
-        draw(strike, "side").chance(0.5) ? connection.clientMachine() : connection.serverMachine());
-    long nanos = nanos(strike, absence);
+    int machine =
+        draw(strike, "side").chance(0.5) ? connection.clientMachine() : connection.serverMachine();
+    side.set(machine);
+    long nanos = nanos(strike, tuning.absence());
     busyUntilNanos = now() + nanos;
     report(strike, Fault.NETWORK, Fault.split(simulation, side, nanos).words(), nanos);
     simulation.network().split(side);
     repairAfter(nanos, () -> simulation.network().rejoin(side));
+    offerOvertime(simulation.processes().get(machine), false, nanos);
+  }
+
+  private void offerOvertime(SimProcess victim, boolean isPause, long nanos) {
+    if (!tuning.isEager() && faults.strength() != FaultChoice.Strength.LIGHT) {
+      overtime.accept(new Absence(victim, isPause, simulation.network()), nanos);
+    }
   }
 
   void failSync(Strike strike, SimProcess victim) {

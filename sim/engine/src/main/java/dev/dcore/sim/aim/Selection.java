@@ -55,7 +55,7 @@ final class Selection {
 
   Selection(Simulation simulation, Tuning tuning, Strength strength, Evidence evidence) {
     this.simulation = simulation;
-    this.intensity = Tuning.intensity(strength);
+    this.intensity = tuning.intensity(strength);
     this.evidence = evidence;
     this.tuning = tuning;
   }

@@ -6,6 +6,7 @@ import static dev.dcore.sim.aim.AimedFault.Family.DELAY;
 import static dev.dcore.sim.aim.AimedFault.Family.ERROR;
 import static dev.dcore.sim.aim.AimedFault.Family.STALL;
 
+import dev.dcore.kernel.base.Mix;
 import dev.dcore.sim.aim.AimedFault.Family;
 import dev.dcore.sim.chaos.FaultChoice.Strength;
 import java.time.Duration;
@@ -33,8 +34,8 @@ record Tuning(long turn, boolean isEager, List<Family> focus) {
       boolean isConcurrent,
       boolean isFromTest) {}
 
-  /// Any 20 consecutive seeds have each entry once. Delays and absences lead most often, because a
-  /// run has time for only a few. Each preemption strategy gets every third entry.
+  /// A cycle of 20 seeds has each entry once. Delays and absences lead most often, because a run
+  /// has time for only a few.
   private static final List<Tuning> CYCLE =
       List.of(
           patient(DELAY, ABSENCE),
@@ -96,9 +97,6 @@ record Tuning(long turn, boolean isEager, List<Family> focus) {
   /// Long enough for one sync to complete.
   static final long FAILED_SYNC_NANOS = Duration.ofMillis(50).toNanos();
 
-  /// How often a crash of a machine with files is a power loss.
-  static final double POWER_LOSS_PROBABILITY = 0.6;
-
   private static final double MINOR = 0.15;
 
   /// Every fourth seed has only random faults.
@@ -107,7 +105,11 @@ record Tuning(long turn, boolean isEager, List<Family> focus) {
   }
 
   static Tuning of(long seed) {
-    long turn = seed - Math.floorDiv(seed + 2, 4);
+    long position = seed - Math.floorDiv(seed + 2, 4);
+    // Three seeds in a row have the three preemption strategies. They trade turns in each cycle, so
+    // that every entry meets every strategy.
+    long cycle = Math.floorDiv(position, CYCLE.size());
+    long turn = position - Math.floorMod(position, 3) + Math.floorMod(position + cycle, 3);
     Tuning entry = CYCLE.get(Math.floorMod(turn, CYCLE.size()));
     return new Tuning(turn, entry.isEager, entry.focus);
   }
@@ -135,14 +137,26 @@ record Tuning(long turn, boolean isEager, List<Family> focus) {
     return isEager ? 0.5 : 1;
   }
 
+  /// How often a crash of a machine with files is a power loss.
+  double powerLossProbability() {
+    return drawn("power-loss", 0.4, 0.9);
+  }
+
+  /// Draws a constant of this seed, log-uniformly, so that no single value is fitted to the
+  /// programs that served for tuning.
+  private double drawn(String name, double min, double max) {
+    return min * StrictMath.pow(max / min, (Mix.combine(turn, name) >>> 11) * 0x1.0p-53);
+  }
+
   /// Multiplies all rates.
-  static double intensity(Strength strength) {
-    return switch (strength) {
-      case NONE -> 0;
-      case LIGHT -> 0.3;
-      case MIXED -> 1;
-      case HEAVY -> 2;
-    };
+  double intensity(Strength strength) {
+    return drawn("intensity", 0.75, 1.5)
+        * switch (strength) {
+          case NONE -> 0;
+          case LIGHT -> 0.3;
+          case MIXED -> 1;
+          case HEAVY -> 2;
+        };
   }
 
   /// In the long run, one fault of the family strikes in this time.

@@ -38,6 +38,12 @@ record Points(Preemption preemption, Outlines outlines, boolean isOwnCode) {
           "java/(lang/invoke/VarHandle|util/(Vector|Stack|Hashtable|Properties|Timer)|net/\\w*Socket"
               + "|nio/channels/(\\w*Channel|Selector|SelectionKey))");
 
+  /// Threads also communicate through files. No other thread runs during a file operation, so only
+  /// a point can let one in between two of them.
+  private static final Pattern FILES =
+      Pattern.compile(
+          "java/(nio/file/Files|io/(File(\\w+Stream|Reader|Writer)?|RandomAccessFile))");
+
   private static final Pattern UNSAFE_ATOMICS =
       Pattern.compile("compareAnd.*|getAnd.*|putOrdered.*|.*Volatile");
 
@@ -158,7 +164,9 @@ record Points(Preemption preemption, Outlines outlines, boolean isOwnCode) {
   private @Nullable Hook beforeCall(InvokeInstruction call) {
     String owner = call.owner().asInternalName();
     String method = call.name().stringValue();
-    if (method.equals("<init>")) {
+    if (isOwnCode && FILES.matcher(owner).matches()) {
+      return Hook.POINT;
+    } else if (method.equals("<init>")) {
       return ifReference(call);
     } else if (owner.equals("sun/misc/Unsafe")) {
       return pointIf(UNSAFE_ATOMICS.matcher(method).matches());

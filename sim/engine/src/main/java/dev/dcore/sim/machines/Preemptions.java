@@ -8,10 +8,8 @@ import dev.dcore.sim.loading.OwnFrames;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
-import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.jvm.Collector;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Strategies take turns from seed to seed, so that even a short campaign uses all of them. Odd
 /// seeds use [RareCode]. Even seeds use [Priorities] or [Gates], whose pauses are short enough to
-/// apply at contended fields too, and enlarge the common pool.
+/// apply at contended fields too, and enlarge the common pool. [Holds] brings their threads
+/// together.
 ///
 /// Any strategy but [RareCode] is a *surprise*, which a saved run must list in order to get it. A
 /// saved run therefore keeps its schedule when strategies are added.
@@ -103,7 +102,7 @@ final class Preemptions {
     }
     Site site = sites.get(number);
     site.visits++;
-    if (site.preempts.chance(alive ? strategy().probability(site, running()) : 0)) {
+    if (site.preempts.chance(alive ? strategy().probability(site, world.runningThread()) : 0)) {
       return isInExemptInitializer() ? 0 : preempt(site, line.get());
     }
     return endsTimeSlice(site) ? interruptLoop(site, line.get()) : 0;
@@ -115,7 +114,7 @@ final class Preemptions {
       return false;
     }
     Field field = fields.get(number);
-    int thread = running().number();
+    int thread = world.runningThread().number();
     field.accessesInRow = field.lastThread == thread ? field.accessesInRow + 1 : 1;
     field.lastThread = thread;
     return field.accessesInRow <= CONTENDED_ACCESSES;
@@ -145,9 +144,13 @@ final class Preemptions {
     if (!inEvenSeeds(simulation.choices("world").of("preemption").choice("strategy"))) {
       return new RareCode(world, run, run.of(name));
     }
-    return simulation.seed() % 4 != 0
-        ? new Priorities(world, processor, run.of(name))
-        : new Gates(world, processor, run);
+    Strategy together =
+        simulation.seed() % 4 != 0
+            ? new Priorities(world, processor, run.of(name))
+            : new Gates(world, processor, run);
+    return inEvenSeeds(simulation.choices("world").of("preemption").choice("holds"))
+        ? new Holds(world, processor, run.of(name).of("holds"), together)
+        : together;
   }
 
   /// Draws a surprise that every even seed has, unless shrinking has removed it. The product's own
@@ -166,7 +169,7 @@ final class Preemptions {
   }
 
   private boolean isInExemptInitializer() {
-    return running().isInitializing() && !preemptsInitializers();
+    return world.runningThread().isInitializing() && !preemptsInitializers();
   }
 
   /// Counts a visit in the current turn, and returns whether it uses up the thread's time slice.
@@ -210,11 +213,11 @@ final class Preemptions {
     Strategy.Pause pause = strategy().pause(site);
     long resumeNanos = simulation.queue().nowNanos() + pause.nanos();
     if (pause.endsWhenIdle()) {
-      processor.resumeWhenIdle(running(), resumeNanos);
+      processor.resumeWhenIdle(world.runningThread(), resumeNanos);
     } else {
       lastResumeNanos = Math.max(lastResumeNanos, resumeNanos);
     }
-    String place = withOwnLine(line) + (pause.endsWhenIdle() ? " for up to " : " for ");
+    String place = withOwnLine(line) + (pause.mayEndEarly() ? " for up to " : " for ");
     simulation.observer().preempted(process, describe(place, pause.nanos()));
     return pause.nanos();
   }
@@ -232,10 +235,7 @@ final class Preemptions {
 
   private String describe(String place, long nanos) {
     String millis = Decimals.of(nanos, 1_000_000, 2);
-    return ShownText.of("preempts \"" + running().name() + "\" at " + place + millis + " ms");
-  }
-
-  private SimThread running() {
-    return Objects.requireNonNull(world.carrier().running());
+    return ShownText.of(
+        "preempts \"" + world.runningThread().name() + "\" at " + place + millis + " ms");
   }
 }

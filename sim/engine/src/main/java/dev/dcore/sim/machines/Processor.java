@@ -35,6 +35,9 @@ final class Processor extends Event {
   /// Picks the next of the ready threads.
   Choice order;
 
+  /// Called when a timer or an input wakes a thread while no other can run.
+  Runnable onIdleWakeUp = () -> {};
+
   private final BooleanSupplier paused;
   private final LongSupplier extraTurnNanos;
   private final List<SimThread> ready = new ArrayList<>();
@@ -51,6 +54,7 @@ final class Processor extends Event {
   private @Nullable SimThread exclusiveThread;
 
   private long lastTurnNanos;
+  private boolean isInTurn;
 
   /// The number of the last turn in which a thread was interrupted, or -1 if there was none.
   private long interruptStep = -1;
@@ -72,22 +76,41 @@ final class Processor extends Event {
         return;
       }
       exclusiveThread = delay != null && delay.exclusive() ? thread : exclusiveThread;
-      Object token = new Object();
-      delayed.put(thread.number(), token);
-      queue.in(
-          delay == null ? YIELD_NANOS : delay.nanos(),
-          () -> {
-            if (delayed.remove(thread.number(), token)) {
-              ready(thread, false);
-            }
-          });
+      enqueueAfter(delay == null ? YIELD_NANOS : delay.nanos(), thread);
     } else {
-      overtaken.remove(thread);
-      ready.add(thread);
-      if (thread.thread().isInterrupted()) {
-        onInterrupt();
+      if (!isInTurn && !hasRunnableThread()) {
+        onIdleWakeUp.run();
       }
-      wake();
+      enqueue(thread);
+    }
+  }
+
+  private void enqueueAfter(long nanos, SimThread thread) {
+    Object token = new Object();
+    delayed.put(thread.number(), token);
+    queue.in(
+        nanos,
+        () -> {
+          if (delayed.remove(thread.number(), token)) {
+            enqueue(thread);
+          }
+        });
+  }
+
+  private void enqueue(SimThread thread) {
+    overtaken.remove(thread);
+    ready.add(thread);
+    if (thread.thread().isInterrupted()) {
+      onInterrupt();
+    }
+    wake();
+  }
+
+  /// Ends a preemption after this time, or before it if no other thread is ready.
+  void resumeSoon(SimThread thread, long nanos) {
+    if (delayed.containsKey(thread.number())) {
+      enqueueAfter(nanos, thread);
+      resumeWhenIdle(thread, queue.nowNanos() + nanos);
     }
   }
 
@@ -102,7 +125,7 @@ final class Processor extends Event {
   /// other thread is ready.
   void resumeWhenIdle(SimThread thread, long deadlineNanos) {
     overtaken.put(thread, deadlineNanos);
-    world.grantTurn();
+    world.grantTurns(1);
   }
 
   /// Whether a thread other than the running one could run now.
@@ -166,7 +189,9 @@ final class Processor extends Event {
     exclusiveThread = null;
     lastTurnNanos = queue.nowNanos();
     world.onTurn(next);
+    isInTurn = true;
     carrier.step(next);
+    isInTurn = false;
     world.programFaults().afterTurn(next);
     if (ready.isEmpty() && !overtaken.isEmpty()) {
       resumeOvertaken();

@@ -72,6 +72,7 @@ public final class ProgramFaults implements Observer {
 
   private final Evidence evidence;
   private final AimedFaults aimed;
+  private final Overtime overtime;
   private final RandomFaultFilter filter;
   private final List<FaultSchedule> schedules = new ArrayList<>();
   private @Nullable FaultSchedule current;
@@ -98,7 +99,9 @@ public final class ProgramFaults implements Observer {
       Collection<Machine> machines,
       Effects effects,
       IpNetwork network,
-      Evidence evidence) {
+      Evidence evidence,
+      Overtime overtime) {
+    this.overtime = overtime;
     this.effects = effects;
     this.simulation = simulation;
     this.faults = faults;
@@ -115,6 +118,10 @@ public final class ProgramFaults implements Observer {
 
   public ChosenFaults chosen() {
     return chosen;
+  }
+
+  public Overtime overtime() {
+    return overtime;
   }
 
   AimedFaults aimed() {
@@ -233,6 +240,7 @@ public final class ProgramFaults implements Observer {
   /// Creates and activates a schedule whose faults begin between `firstNanos` and `lastNanos`. The
   /// schedule ends when all its faults have ended.
   private FaultSchedule open(long firstNanos, long slot, long lastNanos, long durationMaxNanos) {
+    overtime.cancel();
     endSchedule();
     endNanos = lastNanos + durationMaxNanos;
     List<FaultKind> kinds = FaultPlan.OF_CONSENSUS;
@@ -241,7 +249,11 @@ public final class ProgramFaults implements Observer {
     FaultPlan plan = faults.plan(defaultPlan, List.of(), swarmChoices());
     FaultSchedule schedule = new FaultSchedule(simulation, plan);
     schedule.filter(filter);
-    aimed.begin(schedule, lastNanos);
+    aimed.begin(
+        schedule,
+        lastNanos,
+        (absence, nanos) ->
+            overtime.offer(absence, Math.min(nanos, endNanos - simulation.queue().nowNanos())));
     fileNemesis =
         new FileOperationNemesis(
             simulation, schedule, filter, plan, "file-" + schedules.size() + "-");
@@ -353,6 +365,7 @@ public final class ProgramFaults implements Observer {
   /// Ends all faults, and restarts the nodes that they stopped.
   public void end() {
     chosen.heal();
+    overtime.cancel();
     endSchedule();
   }
 
@@ -371,6 +384,7 @@ public final class ProgramFaults implements Observer {
       fileNemesis = null;
       schedule.heal();
       chosen.reapply();
+      overtime.reapply();
       recover();
     }
   }
@@ -412,7 +426,7 @@ public final class ProgramFaults implements Observer {
 
   /// Returns whether an injected fault could explain a process failure at this moment.
   boolean couldExplainFailure() {
-    return chosen.areActive() || (areActive() && lastFaultEndNanos > 0);
+    return chosen.areActive() || overtime.isActive() || (areActive() && lastFaultEndNanos > 0);
   }
 
   /// Returns an estimate of the remaining fault time. It is zero only when the faults have ended

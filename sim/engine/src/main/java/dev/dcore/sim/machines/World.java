@@ -160,7 +160,8 @@ public final class World {
         new IpNetwork(queue, simulation.network(), simulation.choices("world").of("tcp"));
     Effects effects = new Effects(simulation, network);
     this.programFaults =
-        new ProgramFaults(simulation, faults, machines, effects, network, evidence);
+        new ProgramFaults(
+            simulation, faults, machines, effects, network, evidence, new Overtime(this));
     this.main = new Incarnation(this, null, "main", new SimClock(queue, 0));
     this.leftovers = new LeftoverThreads(this, main);
     simulation.observe(Observer.both(simulation.observer(), programFaults));
@@ -320,9 +321,13 @@ public final class World {
     return carrier.steps() - grantedTurns;
   }
 
-  /// Allows for a turn that a strategy has added, so that a turn limit holds under any strategy.
-  void grantTurn() {
-    grantedTurns++;
+  /// Allows for turns that the simulator has added, so that a turn limit holds in any seed.
+  void grantTurns(long turns) {
+    grantedTurns += turns;
+  }
+
+  SimThread runningThread() {
+    return Objects.requireNonNull(carrier.running());
   }
 
   public Preemption preemption() {

@@ -13,6 +13,7 @@ import dev.dcore.sim.loading.Delegating;
 import dev.dcore.sim.loading.MainMethod;
 import dev.dcore.sim.loading.Reuse;
 import dev.dcore.sim.machines.OutsideCalls;
+import dev.dcore.sim.machines.Overtime;
 import dev.dcore.sim.machines.ProcessMachine;
 import dev.dcore.sim.machines.ProgramFaults;
 import dev.dcore.sim.machines.World;
@@ -253,6 +254,9 @@ public final class Simulated {
   /// Waits until a condition holds, polling it every half second of virtual time. If the limit
   /// expires first, the run fails with a thread dump of all processes.
   ///
+  /// While the test waits only here, a pause or partition may continue for as long as the limit, so
+  /// that long leases expire. That time does not count towards the limit.
+  ///
   /// @param failure the message of that failure, such as `no leader is elected`
   /// @throws Exception if the condition throws
   /// @throws IllegalArgumentException if the limit is not positive
@@ -262,16 +266,18 @@ public final class Simulated {
     if (!limit.isPositive()) {
       throw new IllegalArgumentException("the limit must be positive, but is " + limit);
     }
-    long startNanos = nanos();
-    long limitNanos = TimeUnit.NANOSECONDS.convert(limit);
-    while (!condition.call()) {
-      long leftNanos = limitNanos - (nanos() - startNanos);
-      if (leftNanos <= 0) {
-        AssertionError expired = new AssertionError(failure, SimulatedMachine.expired(limit));
-        Objects.requireNonNull(Carrier.current()).fail(expired); // A thread pool would swallow it.
-        throw expired;
+    Overtime overtime = World.current().programFaults().overtime();
+    try (Overtime.Wait wait = overtime.await(TimeUnit.NANOSECONDS.convert(limit))) {
+      while (!condition.call()) {
+        long leftNanos = wait.leftNanos();
+        if (leftNanos <= 0) {
+          AssertionError expired = new AssertionError(failure, SimulatedMachine.expired(limit));
+          // A thread pool would swallow it.
+          Objects.requireNonNull(Carrier.current()).fail(expired);
+          throw expired;
+        }
+        Thread.sleep(Duration.ofNanos(Math.min(leftNanos, POLL_NANOS)));
       }
-      Thread.sleep(Duration.ofNanos(Math.min(leftNanos, POLL_NANOS)));
     }
   }
 

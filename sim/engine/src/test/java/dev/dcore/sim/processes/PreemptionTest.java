@@ -12,11 +12,14 @@ import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.program.SimulatedMachine;
 import dev.dcore.sim.runtime.Preemption;
+import java.io.IOException;
 import java.io.ObjectStreamClass;
 import java.io.Serializable;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.ref.WeakReference;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Hashtable;
@@ -27,12 +30,15 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -203,6 +209,100 @@ final class PreemptionTest {
   })
   void theOptionSelectsThePoints(String how, Preemption where, boolean found) {
     assertEquals(found, finds("an update is lost", runs(where, LosesAnUpdate.class, how)));
+  }
+
+  /// Threads that wake tens of milliseconds apart each claim one seat.
+  static final class SleepsFirst {
+    final AtomicInteger sold = new AtomicInteger();
+
+    void main() {
+      for (int millis : new int[] {20, 45, 70}) {
+        new Thread(() -> buy(millis)).start();
+      }
+    }
+
+    private void buy(int millis) {
+      LockSupport.parkNanos(millis * 1_000_000L);
+      assert sold.get() > 0 || sold.incrementAndGet() == 1 : "the threads overlap";
+    }
+  }
+
+  /// Only the first of many equal threads leaves the state inconsistent, for one instruction.
+  static final class OpensOnce {
+    final AtomicInteger users = new AtomicInteger();
+    volatile boolean isOpen;
+
+    void main() throws InterruptedException {
+      for (int i = 0; i < 16; i++) {
+        new Thread(this::use).start();
+      }
+      Thread.sleep(20);
+      assert users.get() == 0 || isOpen : "the threads overlap";
+    }
+
+    private synchronized void use() {
+      if (users.incrementAndGet() == 1) {
+        isOpen = true;
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {SleepsFirst.class, OpensOnce.class})
+  void evenSeedsOverlapThreadsThatWakeAtDifferentTimes(Class<?> main) {
+    List<Simulated.Outcome> runs = runs(Preemption.SYNCHRONIZATION, main).toList();
+    long found =
+        IntStream.range(0, SEEDS)
+            .filter(i -> i % 2 == 1 && runs.get(i).why().startsWith("the threads overlap"))
+            .count();
+    assertTrue(found >= 2, found + " even seeds fail");
+  }
+
+  static final class ChecksAMarker {
+    void main() throws Exception {
+      FutureTask<Boolean> other = new FutureTask<>(ChecksAMarker::claim);
+      new Thread(other).start();
+      Thread.sleep(0, 1);
+      boolean claimed = claim();
+      assert claimed != other.get() : "both have claimed the file";
+    }
+
+    private static boolean claim() throws IOException {
+      Path marker = Path.of("/marker");
+      if (Files.exists(marker)) {
+        return false;
+      }
+      Files.write(marker, new byte[1]);
+      return true;
+    }
+  }
+
+  @Test
+  void aThreadCanOvertakeAnotherBetweenTwoFileOperations() {
+    assertTrue(finds("both have claimed", runs(Preemption.SYNCHRONIZATION, ChecksAMarker.class)));
+  }
+
+  /// Takes no time by itself, so only preemptions can make it miss its deadline.
+  static final class HasADeadline {
+    void main() throws InterruptedException {
+      CountDownLatch done = new CountDownLatch(8);
+      for (int i = 0; i < 2; i++) {
+        new Thread(
+                () -> {
+                  done.countDown();
+                  done.countDown();
+                  done.countDown();
+                  done.countDown();
+                })
+            .start();
+      }
+      assert done.await(3, TimeUnit.SECONDS) : "the timer came first";
+    }
+  }
+
+  @Test
+  void aDeadlineThatAllowsForTheDelaysOfOddSeedsHoldsInAll() {
+    runs(Preemption.SYNCHRONIZATION, HasADeadline.class).forEach(Trials::assertPassed);
   }
 
   static final class AwaitsBriefly {

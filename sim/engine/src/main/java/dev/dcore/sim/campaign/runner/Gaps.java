@@ -118,7 +118,7 @@ public final class Gaps {
     }
     gaps.addAll(untriedFaults());
     if (anyFaultHadAnEffect() && !findings.subject().faultsNamed()) {
-      gaps.add("absences of over 45 s");
+      gaps.add("absences of over 45 s, except during Simulated.await");
     }
     Dialect dialect = findings.subject().dialect();
     Preemption preemption = findings.subject().preemption();
