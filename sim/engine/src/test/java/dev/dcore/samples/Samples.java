@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -161,6 +162,13 @@ public final class Samples {
     @SimulatedTest(seeds = 2)
     void simulated() {
       CALLS.add("simulated");
+    }
+  }
+
+  public static class Reporting {
+    @SimulatedTest(seeds = 3)
+    void reports(TestReporter reporter) {
+      reporter.publishEntry("orders", "7");
     }
   }
 

@@ -100,6 +100,9 @@ final class Selection {
     if (target.isFirstRetry()) {
       return target.random.chance(Tuning.retryChance(fault));
     }
+    if (fault == AimedFault.LOST_REQUEST && target.continuesOutage(tuning.outageRequests())) {
+      return true;
+    }
     if (now() < retryEndNanos) {
       return false;
     }

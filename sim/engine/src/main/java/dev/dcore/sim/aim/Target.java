@@ -24,6 +24,7 @@ final class Target {
   long quietVisits;
 
   private int timesStruck;
+  private int strikesInRow;
   private long lastStruckVisit;
   private long lastVisitNanos;
   private long previousVisitNanos;
@@ -48,6 +49,7 @@ final class Target {
   }
 
   void onStrike() {
+    strikesInRow = visits == lastStruckVisit + 1 ? strikesInRow + 1 : 1;
     timesStruck++;
     lastStruckVisit = visits;
   }
@@ -55,6 +57,15 @@ final class Target {
   /// Whether this visit follows the target's first strike, and so is probably a retry.
   boolean isFirstRetry() {
     return timesStruck == 1 && visits == lastStruckVisit + 1;
+  }
+
+  /// Whether this visit continues a first series of strikes that has hit a retry, and is shorter
+  /// than `length`.
+  boolean continuesOutage(int length) {
+    return strikesInRow == timesStruck
+        && strikesInRow > 1
+        && strikesInRow < length
+        && visits == lastStruckVisit + 1;
   }
 
   /// Whether the program has passed here unharmed. Each repetition of a fault waits longer.

@@ -142,6 +142,12 @@ record Tuning(long turn, boolean isEager, List<Family> focus) {
     return drawn("power-loss", 0.4, 0.9);
   }
 
+  /// How many requests in a row are lost at one place, once a retry has been lost too. A long
+  /// series exhausts retries, and opens circuit breakers.
+  int outageRequests() {
+    return (int) drawn("outage", 2, 16);
+  }
+
   /// Draws a constant of this seed, log-uniformly, so that no single value is fitted to the
   /// programs that served for tuning.
   private double drawn(String name, double min, double max) {

@@ -7,6 +7,7 @@ import dev.dcore.sim.junit.SimulatedTest;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.runtime.Preemption;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Disabled;
 import org.junit.platform.engine.ConfigurationParameters;
 import org.junit.platform.engine.EngineExecutionListener;
@@ -18,12 +19,15 @@ import org.opentest4j.TestAbortedException;
 
 /// Runs a campaign for each test of a tree, and reports the results to JUnit. Tests run one at a
 /// time, because a campaign already uses all processors.
-record Execution(EngineExecutionListener listener, ConfigurationParameters parameters) {
+record Execution(
+    EngineExecutionListener listener,
+    ConfigurationParameters parameters,
+    BooleanSupplier isCancelled) {
   void execute(TestDescriptor node) {
-    Optional<String> whyDisabled =
-        node instanceof TestNode test ? whyDisabled(test) : Optional.empty();
-    if (whyDisabled.isPresent()) {
-      listener.executionSkipped(node, whyDisabled.get());
+    Optional<String> whySkipped =
+        node instanceof TestNode test ? whySkipped(test) : Optional.empty();
+    if (whySkipped.isPresent()) {
+      listener.executionSkipped(node, whySkipped.get());
       return;
     }
     listener.executionStarted(node);
@@ -34,7 +38,10 @@ record Execution(EngineExecutionListener listener, ConfigurationParameters param
 
   /// Saves the seeds of a `@Disabled` test. Jupiter evaluates all other conditions inside each run,
   /// and this one too if an IDE may have deactivated it.
-  private Optional<String> whyDisabled(TestNode node) {
+  private Optional<String> whySkipped(TestNode node) {
+    if (isCancelled.getAsBoolean()) {
+      return Optional.of("the build has cancelled the tests");
+    }
     return node.nearest(Disabled.class)
         .filter(_ -> parameters.get("junit.jupiter.conditions.deactivate").isEmpty())
         .map(it -> it.value().isBlank() ? node.getDisplayName() + " is @Disabled" : it.value());
@@ -53,7 +60,11 @@ record Execution(EngineExecutionListener listener, ConfigurationParameters param
     TestProgram program =
         test.program(ClassPath.of(test.method().getJavaClass()), Jupiter.settingsOf(parameters));
     if (test.isTest()) {
-      runSeeds(test, program);
+      try {
+        runSeeds(test, program);
+      } finally {
+        program.entries().forEach(entry -> listener.reportingEntryPublished(test, entry));
+      }
       return;
     }
     for (TestIdentifier each : program.invocations()) {

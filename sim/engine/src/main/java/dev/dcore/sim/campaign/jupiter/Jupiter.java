@@ -68,7 +68,8 @@ final class Jupiter {
   }
 
   /// Executes a test on the calling thread, with the classes of its context class loader.
-  static void execute(UniqueId test, Map<String, String> settings, TestExecutionListener listener) {
+  static void execute(
+      UniqueId test, Map<String, String> settings, TestExecutionListener... listeners) {
     CACHES.forEach(Map::clear);
     LauncherConfig onlyJupiter =
         LauncherConfig.builder()
@@ -86,7 +87,7 @@ final class Jupiter {
                 .enableImplicitConfigurationParameters(false)
                 .configurationParameters(settings)
                 .build(),
-            listener);
+            listeners);
   }
 
   private static Stream<Map<?, ?>> cache(String type, String name) {

@@ -44,7 +44,18 @@ public final class SimulatorEngine implements TestEngine {
 
   @Override
   public void execute(ExecutionRequest request) {
-    new Execution(request.getEngineExecutionListener(), request.getConfigurationParameters())
+    new Execution(
+            request.getEngineExecutionListener(),
+            request.getConfigurationParameters(),
+            () -> isCancelled(request))
         .execute(request.getRootTestDescriptor());
+  }
+
+  private static boolean isCancelled(ExecutionRequest request) {
+    try {
+      return request.getCancellationToken().isCancellationRequested();
+    } catch (NoSuchMethodError _) {
+      return false; // Only JUnit 6 can cancel.
+    }
   }
 }

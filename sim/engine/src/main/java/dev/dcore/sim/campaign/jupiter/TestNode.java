@@ -130,7 +130,8 @@ final class TestNode extends AbstractTestDescriptor {
         id,
         getDisplayName(),
         settings,
-        nearest(SimulatedTest.class).isPresent() || nearest(Seeds.class).isEmpty());
+        nearest(SimulatedTest.class).isPresent() || nearest(Seeds.class).isEmpty(),
+        new Reports());
   }
 
   /// Adds one of this method's [invocations][TestProgram#invocations], and returns it.

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.UniqueId;
+import org.junit.platform.engine.reporting.ReportEntry;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.opentest4j.TestAbortedException;
@@ -32,13 +33,19 @@ import org.opentest4j.TestAbortedException;
 /// @param displayName the name under which the test is reported
 /// @param settings JUnit's configuration parameters
 /// @param failsOnRaces false for a `@Seeds` method, in which a data race is only a warning
+/// @param reports receives what the runs publish through a `TestReporter`
 record TestProgram(
     ClassPath path,
     String className,
     UniqueId id,
     String displayName,
     Map<String, String> settings,
-    boolean failsOnRaces) {
+    boolean failsOnRaces,
+    Reports reports) {
+  List<ReportEntry> entries() {
+    return reports.entries();
+  }
+
   ProgramTarget target(String name) {
     return IsolatedTest.target(name, path, className, _ -> run());
   }
@@ -48,7 +55,7 @@ record TestProgram(
       Simulated.failOnRaces();
     }
     Results results = new Results(this::onStarted);
-    Jupiter.execute(id, settings, results);
+    Jupiter.execute(id, settings, results, reports.ofSeed(World.current().simulation().seed()));
     results.requireNotSkipped();
     if (results.tests.isEmpty()) {
       throw new AssertionError(

@@ -34,6 +34,9 @@ final class Activity {
   /// The polls of which this is one, or else only this activity.
   List<Activity> repeats = List.of(this);
 
+  /// Whether it is the first to get another answer than the poll before it.
+  boolean endsPoll;
+
   private final Set<String> rootPlaces = new TreeSet<>();
   private Span.Time end;
 
@@ -113,6 +116,7 @@ final class Activity {
       List<Activity> same = latest.get(question);
       if (same == null
           || !signature(same.getLast().actions, true).equals(signature(each.actions, true))) {
+        each.endsPoll = same != null && same.size() >= POLLS_MIN;
         same = new ArrayList<>();
         series.add(same);
         latest.put(question, same);

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -86,7 +87,7 @@ public final class Cause {
     relevance.addHit(faults);
     if (preemptions.size() <= PREEMPTIONS_MAX) {
       preemptions.stream()
-          .flatMap(each -> Stream.concat(Stream.of(each), overtakers(each).limit(1)))
+          .flatMap(each -> Stream.concat(Stream.of(each), suspect(overtakers(each)).stream()))
           .forEach(each -> relevance.add(activityOf.get(each), Relevance.SUSPECT));
     }
     addBest(Clues.staleWrites(activities), 1);
@@ -98,7 +99,12 @@ public final class Cause {
         .map(activityOf::get)
         .distinct()
         .forEach(each -> relevance.add(each, Relevance.NAMED));
+    relevance.addChangesDuring(faults);
     relevance.addContext(!hang.isEmpty());
+  }
+
+  private static Optional<Span> suspect(Overtakers overtakers) {
+    return overtakers.nearest().or(() -> overtakers.spans().stream().findFirst());
   }
 
   /// Adds the clues whose activities are the most relevant so far.
@@ -181,17 +187,18 @@ public final class Cause {
                 .toList();
     for (Span each : chosen) {
       decisive.add(each);
+      Overtakers overtakers = overtakers(each);
       if (chosen.size() == preemptions.size()) {
-        overtakers(each)
-            .filter(it -> it.kind() == Kind.STEPS || Sql.writes(it))
-            .findFirst()
-            .ifPresent(it -> clues.add(Clues.overtaking(each, it)));
+        overtakers.clue().ifPresent(clues::add);
       }
       int index = Collections.binarySearch(spans, each);
       Stream.of(
               adjacentSteps(each, spans.subList(0, index).reversed()),
               Stream.of(each),
-              overtakers(each).filter(it -> it.kind() == Kind.STEPS).limit(OVERTAKERS_MAX),
+              Stream.concat(overtakers.nearest().stream(), overtakers.spans().stream())
+                  .distinct()
+                  .filter(it -> it.kind() == Kind.STEPS)
+                  .limit(OVERTAKERS_MAX),
               adjacentSteps(each, spans.subList(index + 1, spans.size())))
           .flatMap(part -> part)
           .forEach(span -> rows.add(span, activityOf.get(span)));
@@ -204,7 +211,7 @@ public final class Cause {
     boolean anyCounts = shown.stream().allMatch(each -> each.resources.isEmpty());
     return preemption.line() != null
         && (anyCounts || shown.contains(activityOf.get(preemption)))
-        && overtakers(preemption)
+        && overtakers(preemption).spans().stream()
             .anyMatch(each -> anyCounts || shown.contains(activityOf.get(each)));
   }
 
@@ -216,15 +223,7 @@ public final class Cause {
         .filter(each -> each.kind() == Kind.STEPS);
   }
 
-  /// Returns what other activities did during a preemption, on the same machine or in a database.
-  private Stream<Span> overtakers(Span preemption) {
-    return spans.subList(Collections.binarySearch(spans, preemption) + 1, spans.size()).stream()
-        .takeWhile(each -> each.start().isBefore(preemption.end()))
-        .filter(each -> each.kind() != Kind.PREEMPTION && activityOf.containsKey(each))
-        .filter(each -> !each.caller().lane().equals(preemption.lane()))
-        .filter(
-            each ->
-                each.kind() == Kind.STATEMENT
-                    || each.lane().machine().equals(preemption.lane().machine()));
+  private Overtakers overtakers(Span preemption) {
+    return Overtakers.of(preemption, spans, activityOf);
   }
 }

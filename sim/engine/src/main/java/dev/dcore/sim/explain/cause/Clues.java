@@ -55,15 +55,18 @@ final class Clues {
     return clues;
   }
 
-  static Clue overtaking(Span preemption, Span other) {
+  static Clue overtaking(Span preemption, Span other, long moreThreads) {
     String text =
-        "overtaken: while %s %s, %s %s%s"
+        "overtaken: while %s %s, %s %s%s%s"
             .formatted(
                 preemption.lane(),
                 Phrases.located(preemption),
                 other.caller().lane(),
                 other.kind() == Kind.STATEMENT ? "runs " : "",
-                Phrases.located(other));
+                Phrases.located(other),
+                moreThreads == 0
+                    ? ""
+                    : " (the nearest of " + (moreThreads + 1) + " threads that run)");
     return new Clue(text, List.of(preemption, other));
   }
 

@@ -141,6 +141,24 @@ final class Relevance {
     hits.forEach((each, score) -> add(each, score / StrictMath.sqrt(faults.size())));
   }
 
+  /// Scores the polls that got a new answer while another machine had a fault. That is how a
+  /// successor takes a lease, a lock or a job.
+  void addChangesDuring(List<Span> faults) {
+    last(
+            each ->
+                each.endsPoll
+                    && !each.hasTrouble()
+                    && faults.stream().anyMatch(fault -> takesOver(each, fault)),
+            FEW)
+        .forEach(each -> add(each, CONTEXT));
+  }
+
+  private static boolean takesOver(Activity activity, Span fault) {
+    return !activity.machine().equals(fault.lane().machine())
+        && fault.start().isBefore(activity.start())
+        && activity.start().nanos() <= fault.end().nanos();
+  }
+
   /// Scores what surrounds the best suspects, and then how the run ends.
   void addContext(boolean hangs) {
     Set<Activity> context = new LinkedHashSet<>();

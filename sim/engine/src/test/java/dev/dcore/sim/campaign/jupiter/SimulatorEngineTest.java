@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -23,9 +24,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.platform.engine.CancellationToken;
 import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.engine.Filter;
 import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.reporting.ReportEntry;
 import org.junit.platform.launcher.EngineFilter;
 import org.junit.platform.launcher.TagFilter;
 import org.junit.platform.launcher.TestExecutionListener;
@@ -69,6 +72,47 @@ final class SimulatorEngineTest {
   void theOtherMethodsOfAClassStayOrdinary() {
     expect(run(selectClass(Samples.Mixed.class)), "real.. SUCCESSFUL", "simulated.. SUCCESSFUL");
     assertEquals("real", Samples.CALLS.removeFirst());
+  }
+
+  @Test
+  void whatATestPublishesIsReportedOnce() {
+    List<Map<String, String>> entries = new ArrayList<>();
+    TestExecutionListener listener =
+        new TestExecutionListener() {
+          @Override
+          public void reportingEntryPublished(TestIdentifier test, ReportEntry entry) {
+            entries.add(entry.getKeyValuePairs());
+          }
+        };
+    var request =
+        LauncherDiscoveryRequestBuilder.request().selectors(selectClass(Samples.Reporting.class));
+
+    LauncherFactory.create().execute(request.build(), listener);
+
+    assertEquals(List.of(Map.of("orders", "7")), entries);
+  }
+
+  @Test
+  void aCancelledBuildStartsNoFurtherTest() {
+    CancellationToken token = CancellationToken.create();
+    List<String> ended = new ArrayList<>();
+    TestExecutionListener listener =
+        new TestExecutionListener() {
+          @Override
+          public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+            if (test.isTest()) {
+              ended.add(test.getDisplayName());
+              token.cancel();
+            }
+          }
+        };
+    var request =
+        LauncherDiscoveryRequestBuilder.request().selectors(selectClass(Samples.ErrorPaths.class));
+
+    LauncherFactory.create()
+        .execute(request.forExecution().listeners(listener).cancellationToken(token).build());
+
+    assertEquals(1, ended.size(), ended::toString);
   }
 
   @Test

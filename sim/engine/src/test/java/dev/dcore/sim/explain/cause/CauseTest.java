@@ -15,6 +15,7 @@ import dev.dcore.sim.explain.spans.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// Tests the choice of clues and rows on spans that are written by hand.
@@ -129,6 +130,41 @@ final class CauseTest {
     String steered = rows(cause("vet 150 is wrong", blamed.client));
     assertTrue(steered.startsWith("sends POST /blamed"), steered);
     assertFalse(steered.contains("150"), steered);
+  }
+
+  @Test
+  void theOvertakerIsTheThreadNearestToThePreemptedLine() {
+    Span preemption = spans.start(Kind.PREEMPTION, thread("buyer", "Till.java:40"), "is preempted");
+    spans.start(Kind.STEPS, thread("metrics", null), "runs Meter.java:40, 41").finish();
+    spans.start(Kind.STEPS, thread("cleaner", null), "runs Till.java:90").finish();
+    spans.start(Kind.STEPS, thread("rival", null), "runs Till.java:7, 39").finish();
+    preemption.finish();
+
+    String clue = cause("sold twice").clues().getFirst().text();
+
+    assertTrue(
+        clue.endsWith("\"rival\" runs Till.java:7, 39 (the nearest of 3 threads that run)"), clue);
+  }
+
+  private Caller thread(String name, @Nullable String line) {
+    return new Caller(new Lane("app", name, ++threads), null, line);
+  }
+
+  @Test
+  void theRequestByWhichASuccessorTakesOverIsShown() {
+    spans.start(Kind.FAULT, Caller.on("east"), "east is paused").finishAfter(20_000_000_000L);
+    Caller west = new Caller(new Lane("west", "elector", ++threads), null, "Elector.java:9");
+    for (int second = 0; second < 15; second++) {
+      nanos += 1_000_000_000;
+      String answer = second < 10 ? "busy" : "granted";
+      spans.start(Kind.REQUEST, west, "POST /lease").finish(answer, List.of(), false);
+    }
+    nanos += 10_000_000_000L;
+    noise();
+
+    String rows = rows(cause("vet 150 has two leaders"));
+
+    assertTrue(rows.contains("POST /lease -> granted"), rows);
   }
 
   @Test
