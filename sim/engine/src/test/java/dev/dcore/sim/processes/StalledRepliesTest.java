@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @SuppressWarnings("AddressSelection") // Names are looked up as programs do it.
 final class StalledRepliesTest {
   /// This seed prefers stalls to delays.
-  private static final long SEED = 6;
+  private static final long SEED = 4;
 
   private static final String ADVICE = "give each read a timeout";
 
