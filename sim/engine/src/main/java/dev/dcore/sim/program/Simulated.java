@@ -230,8 +230,8 @@ public final class Simulated {
   }
 
   /// Ends the current random faults, and injects new ones for the given time. Returns immediately.
-  /// The last faults can outlast that time by up to 30 seconds, unless [#heal] ends them. See
-  /// also [#await].
+  /// The last faults can outlast that time by up to 30 seconds, unless [#heal] ends them. See also
+  /// [#await].
   ///
   /// @throws IllegalStateException outside a run
   public static void faults(Duration time) {

@@ -94,7 +94,8 @@ public final class Clients<I, O> {
     if (!hasAnswer()) {
       throw cluster.failure(
           "the clients' history proves nothing, because no request was answered"
- + (lastError == null ? "" : "; the last error: " + lastError), null);
+              + (lastError == null ? "" : "; the last error: " + lastError),
+          null);
     }
     check(new Answers<>(model, history));
   }
