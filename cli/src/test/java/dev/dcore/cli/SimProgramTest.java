@@ -554,7 +554,7 @@ final class SimProgramTest {
   }
 
   @Test
-  void aRealSocketIsRefusedAtItsLine() throws IOException {
+  void aClosedPortRefusesTheConnectionAtItsLine() throws IOException {
     String program =
         """
         void main() throws Exception {
@@ -562,7 +562,7 @@ final class SimProgramTest {
         }
         """;
 
-    assertPrints(1, ".*\nShop.java:2 opens a real socket.*", run(program, "--runs=1"));
+    assertPrints(1, ".*\nShop.java:2 throws java.net.ConnectException.*", run(program, "--runs=1"));
   }
 
   @Test

@@ -70,6 +70,7 @@ final class Holds implements Strategy {
     this.budget = new Budget(queue::nowNanos, BURST_NANOS, BUDGET_DIVISOR);
     this.draws = draws;
     processor.onIdleWakeUp = this::onIdleWakeUp;
+    processor.onIdle = this::onIdle;
   }
 
   @Override
@@ -123,17 +124,37 @@ final class Holds implements Strategy {
     endDueHolds();
   }
 
+  /// Ends the oldest hold if no thread is left to wait for.
+  private void onIdle() {
+    endDueHolds();
+    if (!holds.isEmpty()
+        && processor.delayedCount() <= holds.size()
+        && !((Incarnation) holds.getFirst().thread.home()).mayWakeUp()) {
+      end(holds.removeFirst(), 1);
+    }
+  }
+
+  @Override
+  public void onLongLoop() {
+    while (!holds.isEmpty()) {
+      end(holds.removeFirst(), 1);
+    }
+  }
+
   private void endDueHolds() {
     for (int i = holds.size() - 1; i >= 0; i--) {
       Hold hold = holds.get(i);
-      long nanos = queue.nowNanos() - hold.sinceNanos;
-      if (nanos >= HOLD_NANOS_MAX || wakeUps >= hold.lastWakeUp) {
-        holds.remove(i);
-        budget.spend(Math.min(nanos, HOLD_NANOS_MAX));
-        if (nanos < HOLD_NANOS_MAX) {
-          processor.resumeSoon(hold.thread, hold.lagNanos);
-        }
+      if (queue.nowNanos() - hold.sinceNanos >= HOLD_NANOS_MAX || wakeUps >= hold.lastWakeUp) {
+        end(holds.remove(i), hold.lagNanos);
       }
+    }
+  }
+
+  private void end(Hold hold, long lagNanos) {
+    long nanos = queue.nowNanos() - hold.sinceNanos;
+    budget.spend(Math.min(nanos, HOLD_NANOS_MAX));
+    if (nanos < HOLD_NANOS_MAX) {
+      processor.resumeSoon(hold.thread, lagNanos);
     }
   }
 }

@@ -64,6 +64,7 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
 
   final SimPlatform platform;
   final Timers timers;
+  private boolean hasSockets;
   final Processor processor;
   final ClockTicks ticks;
 
@@ -384,8 +385,14 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
     world.warn(message);
   }
 
+  /// Whether a timer, a packet or a node may wake one of the threads.
+  boolean mayWakeUp() {
+    return !timers.isEmpty() || hasSockets || world.nodeCount() > 0;
+  }
+
   @Override
   public SimTcp sockets() {
+    hasSockets = true;
     return platform.tcp();
   }
 

@@ -195,6 +195,7 @@ final class Preemptions {
     if (site.slices >= SLICES_BEFORE_HEAP_CHECK) {
       Collector.onLongLoop(world.carrier(), site.slices == SLICES_BEFORE_HEAP_CHECK);
     }
+    strategy().onLongLoop();
     long nanos = Math.max(SPIN_NANOS, lastResumeNanos - now);
     if (site.slices == 1) {
       simulation
@@ -214,7 +215,7 @@ final class Preemptions {
     long resumeNanos = simulation.queue().nowNanos() + pause.nanos();
     if (pause.endsWhenIdle()) {
       processor.resumeWhenIdle(world.runningThread(), resumeNanos);
-    } else {
+    } else if (!pause.mayEndEarly()) {
       lastResumeNanos = Math.max(lastResumeNanos, resumeNanos);
     }
     String place = withOwnLine(line) + (pause.mayEndEarly() ? " for up to " : " for ");

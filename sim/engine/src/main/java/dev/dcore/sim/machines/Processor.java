@@ -38,6 +38,9 @@ final class Processor extends Event {
   /// Called when a timer or an input wakes a thread while no other can run.
   Runnable onIdleWakeUp = () -> {};
 
+  /// Called after a turn that leaves no thread ready.
+  Runnable onIdle = () -> {};
+
   private final BooleanSupplier paused;
   private final LongSupplier extraTurnNanos;
   private final List<SimThread> ready = new ArrayList<>();
@@ -133,6 +136,11 @@ final class Processor extends Event {
     return !ready.isEmpty() || !overtaken.isEmpty();
   }
 
+  /// How many threads are waiting out a delay.
+  int delayedCount() {
+    return delayed.size();
+  }
+
   /// Whether a fault makes each turn take longer. Extra turns would then intensify that fault.
   boolean isSlow() {
     return extraTurnNanos.getAsLong() > 0;
@@ -195,6 +203,9 @@ final class Processor extends Event {
     world.programFaults().afterTurn(next);
     if (ready.isEmpty() && !overtaken.isEmpty()) {
       resumeOvertaken();
+    }
+    if (ready.isEmpty()) {
+      onIdle.run();
     }
     wake();
   }

@@ -24,4 +24,7 @@ interface Strategy {
 
   /// Returns the pause of the running thread, which is being preempted at the site.
   Pause pause(Site site);
+
+  /// Called when a thread is in a long loop, which may be waiting for a paused one.
+  default void onLongLoop() {}
 }

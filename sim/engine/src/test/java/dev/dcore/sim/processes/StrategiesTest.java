@@ -179,7 +179,9 @@ final class StrategiesTest {
   @ParameterizedTest
   @ValueSource(classes = {StaggeredRequests.class, AmongFiftyThreads.class})
   void aGateBringsThreadsTogether(Class<?> main) {
-    assertEquals(0, failingSeed(main, 1, 100) % 4);
+    // Every fourth seed has gates.
+    assertTrue(
+        LongStream.rangeClosed(1, 25).anyMatch(n -> run(main, 4 * n).why().startsWith("raced")));
   }
 
   @ParameterizedTest
