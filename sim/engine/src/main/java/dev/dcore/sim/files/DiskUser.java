@@ -36,6 +36,10 @@ public interface DiskUser {
   /// Lets faults be aimed at this step. They may suspend the calling thread.
   void onStep(Step step, String file);
 
+  /// Called when the process has created or truncated a file. Other threads may see it empty, even
+  /// if one call of the JDK both opens and writes it.
+  void onFileEmpty();
+
   /// Records a sync or a failure for the run's report.
   void note(String description, boolean failure);
 }

@@ -219,6 +219,10 @@ public final class SimFiles extends FileSystemProvider {
       file.close();
       throw e;
     }
+    if ((creates || (writes && options.contains(TRUNCATE_EXISTING)))
+        && calls.caller() instanceof DiskUser user) {
+      user.onFileEmpty();
+    }
     return file;
   }
 

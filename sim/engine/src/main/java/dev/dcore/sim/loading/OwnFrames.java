@@ -62,6 +62,20 @@ public final class OwnFrames {
                 .map(StackWalker.StackFrame::toStackTraceElement));
   }
 
+  /// Returns the frame that has called into the JDK, if it is the user's own and can be preempted.
+  public static Optional<StackTraceElement> callerOfJdk() {
+    return Carrier.outside(
+        () ->
+            STACK
+                .walk(frames -> frames.filter(OwnFrames::isOfRun).findFirst())
+                .filter(frame -> IS_OWN.get(frame.getDeclaringClass()))
+                .map(StackWalker.StackFrame::toStackTraceElement));
+  }
+
+  private static boolean isOfRun(StackWalker.StackFrame frame) {
+    return frame.getDeclaringClass().getClassLoader() instanceof ReusableLoader;
+  }
+
   /// Returns the own frames of a stack trace from the given process.
   ///
   /// @param program the class of the run's `main`, for a process without a class path of its own

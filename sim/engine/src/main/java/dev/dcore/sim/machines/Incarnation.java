@@ -6,12 +6,15 @@ import dev.dcore.kernel.monitoring.TraceEvent.Level;
 import dev.dcore.sim.files.DiskUser;
 import dev.dcore.sim.files.SimFileSystem;
 import dev.dcore.sim.files.SimFiles;
+import dev.dcore.sim.loading.OwnFrames;
 import dev.dcore.sim.monitoring.events.DiskActivity;
 import dev.dcore.sim.runtime.SimClock;
 import dev.dcore.sim.sockets.SimTcp;
 import dev.dcore.sim.threads.OpenDescriptors;
+import dev.dcore.sim.threads.PreemptionHooks;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
+import dev.dcore.sim.threads.Where;
 import dev.dcore.sim.threads.jvm.JdkStatics;
 import dev.dcore.sim.threads.jvm.Jvm;
 import dev.dcore.sim.threads.jvm.JvmHome;
@@ -423,6 +426,15 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   public void onOperation() {
     if (machine != null) {
       world.programFaults().onFileOperation(machine.process);
+    }
+  }
+
+  @Override
+  public void onFileEmpty() {
+    if (world.carrier().where() == Where.THREAD) {
+      OwnFrames.callerOfJdk()
+          .map(Stacks::lineOf)
+          .ifPresent(line -> PreemptionHooks.pointInJdk(line, world.carrier()));
     }
   }
 

@@ -109,7 +109,8 @@ public final class Clients<I, O> {
             && history.stream()
                 .noneMatch(it -> it.returned() && ((MachineModel.Request) it.input()).command())
         ? Optional.of(PROVES_LITTLE + "no command succeeded")
-        : Optional.empty();
+        : Answers.neverAnswered(history)
+            .map(kind -> PROVES_LITTLE + "no request " + kind + " was answered");
   }
 
   private boolean hasAnswer() {

@@ -116,7 +116,8 @@ public final class SimulatedCluster {
     this.machine = machine;
     this.story = new Story(simulation);
     this.properties = new SampledProperties(simulation.queue(), reason -> failure(reason, null));
-    simulation.observe(Observer.both(story, stoppedReplicas));
+    simulation.observe(
+        Observer.both(story, Observer.both(stoppedReplicas, new OversizedMessages())));
     trial.watch().accept(simulation);
   }
 

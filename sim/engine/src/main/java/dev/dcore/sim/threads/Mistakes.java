@@ -1,6 +1,7 @@
 package dev.dcore.sim.threads;
 
 import java.util.ConcurrentModificationException;
+import java.util.IllegalFormatException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
@@ -28,6 +29,9 @@ public final class Mistakes {
         || error instanceof ClassCastException
         || error instanceof IndexOutOfBoundsException
         || error instanceof ArithmeticException
+        || error instanceof IllegalMonitorStateException
+        || error instanceof IllegalFormatException
+        || error instanceof UnsupportedOperationException
         || error instanceof ConcurrentModificationException)) {
       return false;
     }

@@ -101,7 +101,16 @@ final class Preemptibility {
     return describe(false, Walk::line);
   }
 
+  /// Like [#inOwnClass], for a point that no hook has reached, and whose line is known.
+  static String inJdk(String line) {
+    return describe(false, false, _ -> line);
+  }
+
   private static String describe(boolean shared, Function<Walk, String> format) {
+    return describe(shared, true, format);
+  }
+
+  private static String describe(boolean shared, boolean isInHook, Function<Walk, String> format) {
     Carrier carrier = Objects.requireNonNull(Carrier.current());
     SimThread thread = Objects.requireNonNull(carrier.running());
     // Never preempt a static initializer if the JVM itself runs it, or if several nodes share its
@@ -111,6 +120,7 @@ final class Preemptibility {
       return ""; // Empty means that the thread must not be preempted here.
     }
     Walk walk = new Walk(shared, carrier.home().machineJvm());
+    walk.previous = isInHook ? null : Preemptibility.class;
     STACK.forEach(walk);
     if (walk.exemption != null) {
       carrier.unexplored.add("races in calls from " + walk.exemption);

@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.Vector;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Implements the hooks that a rewritten program calls, and emits the bytecode for those calls.
@@ -230,6 +231,11 @@ public final class PreemptionHooks {
   /// Gives the process a chance to preempt the current thread. Points inside a class loader are
   /// ignored, because the JVM decides when classes are loaded.
   public static void point(Carrier carrier, int site, boolean shared) {
+    visit(
+        carrier, site, shared, shared ? Preemptibility::inSharedClass : Preemptibility::inOwnClass);
+  }
+
+  private static void visit(Carrier carrier, int site, boolean shared, Supplier<String> line) {
     SimThread thread = carrier.running();
     if (thread == null
         || thread.boosted
@@ -240,12 +246,16 @@ public final class PreemptionHooks {
       return;
     }
     thread.mayBeInitializing = false;
-    long nanos =
-        thread.home.preemptionNanos(
-            site, shared ? Preemptibility::inSharedClass : Preemptibility::inOwnClass);
+    long nanos = thread.home.preemptionNanos(site, line);
     if (nanos > 0) {
       carrier.preempted.preempt(thread, nanos);
     }
     carrier.observer.onPoint(site);
+  }
+
+  /// A point inside a call of the JDK, which the program has made at this line. With the carrier
+  /// first, it would count as a hook.
+  public static void pointInJdk(String line, Carrier carrier) {
+    visit(carrier, line.hashCode(), false, () -> Preemptibility.inJdk(line));
   }
 }

@@ -282,6 +282,21 @@ final class PreemptionTest {
     assertTrue(finds("both have claimed", runs(Preemption.SYNCHRONIZATION, ChecksAMarker.class)));
   }
 
+  static final class RewritesAFile {
+    void main() throws Exception {
+      Path file = Files.writeString(Path.of("/settings"), "old");
+      var read = new FutureTask<>(() -> Files.readString(file));
+      new Thread(read).start();
+      Files.writeString(file, "new");
+      assert !read.get().isEmpty() : "the file is empty";
+    }
+  }
+
+  @Test
+  void aThreadCanReadAFileThatAnotherHasOnlyTruncated() {
+    assertTrue(finds("the file is empty", runs(Preemption.SYNCHRONIZATION, RewritesAFile.class)));
+  }
+
   /// Takes no time by itself, so only preemptions can make it miss its deadline.
   static final class HasADeadline {
     void main() throws InterruptedException {

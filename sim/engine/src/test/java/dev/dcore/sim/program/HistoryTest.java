@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -228,6 +229,8 @@ class HistoryTest {
     SimulatedClient careless = n -> IO.println(new TreeMap<Integer, String>().get(n).trim());
 
     assertTrue(verdict(() -> SimulatedClient.run(1, careless)).contains("NullPointerException"));
+    SimulatedClient unlocks = _ -> new ReentrantLock().unlock();
+    assertTrue(verdict(() -> SimulatedClient.run(1, unlocks)).contains("IllegalMonitorState"));
     assertEquals(
         "",
         verdict(

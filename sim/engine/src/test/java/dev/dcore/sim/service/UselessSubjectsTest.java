@@ -113,6 +113,28 @@ class UselessSubjectsTest {
   }
 
   @Test
+  void aProtocolThatAnswersNoReadWarns() {
+    SimulatedCluster cluster =
+        new Trial(1, 1)
+            .start(
+                host -> {
+                  host.answer(
+                      Request.class,
+                      (request, answer) -> {
+                        if (request.value != 0) {
+                          answer.accept("ok");
+                        }
+                      });
+                  return new Service() {};
+                });
+    var clients = cluster.clients(3, draw -> new Request(draw.below(3)), new Model());
+    cluster.runFor(Duration.ofSeconds(10));
+    clients.check();
+
+    assertTrue(clients.caveat().orElseThrow().endsWith("no request Request() was answered"));
+  }
+
+  @Test
   void aStateMachineFailsOrWarns() {
     assertThrows(RunFailed.class, () -> checked(null, ""));
     assertTrue(

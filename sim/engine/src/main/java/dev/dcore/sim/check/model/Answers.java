@@ -5,13 +5,16 @@ import dev.dcore.sim.history.Operation;
 import dev.dcore.sim.history.SequentialModel;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Judges the answers to a protocol's clients, in a simulation and in the model checker alike.
@@ -54,19 +57,43 @@ public final class Answers<S, I> implements SequentialModel<S, I, Object> {
 
   /// A write may answer `ok`, so its value is only in the request. A zero could mean "absent".
   private void addArguments(I request) {
+    values.addAll(arguments(request).values());
+  }
+
+  /// Returns the components of a record by name, without those that are null, empty or zero.
+  private static Map<String, Object> arguments(@Nullable Object request) {
+    Map<String, Object> arguments = new LinkedHashMap<>();
     if (request instanceof Record) {
       for (RecordComponent component : request.getClass().getRecordComponents()) {
         try {
           Method accessor = component.getAccessor();
           Object value = accessor.trySetAccessible() ? accessor.invoke(request) : null;
           if (value != null && !List.of("", "0", "false").contains(value.toString())) {
-            values.add(value);
+            arguments.put(component.getName(), value);
           }
         } catch (ReflectiveOperationException _) {
           // The component is no candidate.
         }
       }
     }
+    return arguments;
+  }
+
+  /// Describes a common kind of request that has never been answered, such as `Op()` among
+  /// `Op(value)`. A kind is a class, with the components that are set.
+  public static <I> Optional<String> neverAnswered(List<Operation<I, Object>> history) {
+    Map<String, List<Operation<I, Object>>> kinds = new TreeMap<>();
+    for (Operation<I, Object> each : history) {
+      String set = String.join(", ", arguments(each.input()).keySet());
+      String kind = each.input().getClass().getSimpleName() + "(" + set + ")";
+      kinds.computeIfAbsent(kind, _ -> new ArrayList<>()).add(each);
+    }
+    // Faults can hit all of a few requests.
+    return kinds.entrySet().stream()
+        .filter(each -> each.getValue().size() >= Math.max(3, history.size() / 10))
+        .filter(each -> each.getValue().stream().noneMatch(Operation::returned))
+        .map(Map.Entry::getKey)
+        .findFirst();
   }
 
   /// Returns the output of an operation that got this answer.
