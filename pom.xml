@@ -118,6 +118,9 @@
          the default code cache is too small for the simulator's copies of classes. -->
     <dcore.test.jvmFlags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf=true -Ddcore.seeds.quiet=true -Xshare:auto -XX:ReservedCodeCacheSize=240m -Xmx${dcore.test.heap} ${dcore.test.hugePages}</dcore.test.jvmFlags>
     <dcore.test.heap>2g</dcore.test.heap>
+    <!-- The sources that are compiled for Java 8, because JUnit loads them on any JDK. -->
+    <dcore.portable>none</dcore.portable>
+    <dcore.portable.phase>none</dcore.portable.phase>
   </properties>
 
   <dependencyManagement>
@@ -367,6 +370,28 @@
               <id>default-testCompile</id>
               <configuration>
                 <useModulePath>false</useModulePath>
+              </configuration>
+            </execution>
+            <execution>
+              <id>default-compile</id>
+              <configuration>
+                <excludes>${dcore.portable}</excludes>
+                <implicit>none</implicit>
+              </configuration>
+            </execution>
+            <execution>
+              <id>portable</id>
+              <phase>${dcore.portable.phase}</phase>
+              <goals>
+                <goal>compile</goal>
+              </goals>
+              <configuration>
+                <release>8</release>
+                <includes>${dcore.portable}</includes>
+                <implicit>none</implicit>
+                <!-- The compiler warns of the old release, and of annotations for newer ones. -->
+                <showWarnings>false</showWarnings>
+                <failOnWarning>false</failOnWarning>
               </configuration>
             </execution>
           </executions>

@@ -15,6 +15,9 @@
   <description>Protocols, runtime and ports; deterministic.</description>
 
   <properties>
+    <!-- It marks @SimulatedTest. -->
+    <dcore.portable>**/annotations/Api.java</dcore.portable>
+    <dcore.portable.phase>compile</dcore.portable.phase>
     <dcore.forSim.phase>package</dcore.forSim.phase>
     <!-- Each of them is a function of its own input. -->
     <dcore.test.parallel>true</dcore.test.parallel>

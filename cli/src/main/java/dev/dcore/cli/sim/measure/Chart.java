@@ -1,6 +1,7 @@
 package dev.dcore.cli.sim.measure;
 
-import dev.dcore.kernel.base.ShownText;
+import static dev.dcore.sim.base.Html.escape;
+
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
@@ -192,11 +193,6 @@ final class Chart {
 
   private double y(double millis) {
     return BOTTOM - yAxis.fraction(millis) * (BOTTOM - TOP);
-  }
-
-  /// Escapes the text content of an XML or HTML element.
-  static String escape(String text) {
-    return ShownText.lines(text).replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
   }
 
   @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.

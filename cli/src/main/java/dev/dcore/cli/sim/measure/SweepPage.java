@@ -1,6 +1,6 @@
 package dev.dcore.cli.sim.measure;
 
-import static dev.dcore.cli.sim.measure.Chart.escape;
+import static dev.dcore.sim.base.Html.escape;
 
 import dev.dcore.sim.experiment.Measurement;
 import dev.dcore.sim.experiment.Measurement.Latency;

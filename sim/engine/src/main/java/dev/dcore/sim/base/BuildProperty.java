@@ -8,6 +8,8 @@ import java.util.regex.Pattern;
 public final class BuildProperty {
   // Those that the engine reads.
   public static final String REUSE = "dcore.seeds.reuse";
+  public static final String SIMULATE = "dcore.simulate";
+  public static final String DELAYS = "dcore.seeds.delays";
   public static final String RACES = "dcore.races";
   public static final String RACE_PACKAGES = "dcore.races.packages";
   public static final String ACCEPTED_RACES = "dcore.races.accept";
@@ -18,7 +20,10 @@ public final class BuildProperty {
   private BuildProperty() {}
 
   public static Optional<String> text(Properties properties, String name) {
-    return Optional.of(properties.getProperty(name, "").strip())
-        .filter(UNSET.asMatchPredicate().negate());
+    return Optional.of(properties.getProperty(name, "").strip()).filter(text -> !isUnset(text));
+  }
+
+  public static boolean isUnset(String text) {
+    return UNSET.matcher(text).matches();
   }
 }

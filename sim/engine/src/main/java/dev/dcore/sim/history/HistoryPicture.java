@@ -1,7 +1,7 @@
 package dev.dcore.sim.history;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.base.Html;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -47,13 +47,13 @@ public final class HistoryPicture {
         .append("table{border-collapse:collapse;font:12px monospace}td,th{padding:2px 10px;")
         .append("border-bottom:1px solid #eee;text-align:left}.bad td{background:#f9d7d7}")
         .append("</style><h1>A history that is not linearizable</h1><p>Object <b>")
-        .append(escape(String.valueOf(violation.part())))
+        .append(Html.escape(String.valueOf(violation.part())))
         .append("</b>, ")
         .append(operations.size())
         .append(" operations. The longest valid linearization covers ")
         .append(violation.placed().size())
         .append(" of them; then <b>")
-        .append(escape(model.describe(stuck.input(), stuck.output())))
+        .append(Html.escape(model.describe(stuck.input(), stuck.output())))
         .append("</b> of client ")
         .append(stuck.client())
         .append(" returned, and cannot be appended to it.</p><div class=\"scroll\">");
@@ -134,7 +134,7 @@ public final class HistoryPicture {
               Locale.ROOT,
               "<g><title>%s</title><rect class=\"%s\" x=\"%d\" y=\"%d\" width=\"%d\" height=\"%d\""
                   + " rx=\"3\"/>",
-              escape(label),
+              Html.escape(label),
               kind,
               x,
               y,
@@ -182,7 +182,7 @@ public final class HistoryPicture {
             String.valueOf(operation.client()),
             model.describe(operation.input(), operation.output()),
             resultingState)) {
-      page.append("<td>").append(escape(cell)).append("</td>");
+      page.append("<td>").append(Html.escape(cell)).append("</td>");
     }
     page.append("</tr>");
   }
@@ -200,11 +200,7 @@ public final class HistoryPicture {
 
   private static void text(StringBuilder page, int x, int y, String text) {
     page.append(String.format(Locale.ROOT, "<text x=\"%d\" y=\"%d\">", x, y))
-        .append(escape(text))
+        .append(Html.escape(text))
         .append("</text>");
-  }
-
-  private static String escape(String text) {
-    return ShownText.lines(text).replace("&", "&amp;").replace("<", "&lt;").replace("\"", "&quot;");
   }
 }

@@ -1,5 +1,6 @@
 package dev.dcore.sim.junit;
 
+import dev.dcore.sim.base.Jdk;
 import dev.dcore.sim.machines.TestProcess;
 import dev.dcore.sim.threads.Carrier;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,9 @@ final class OnlySimulated
     implements ExecutionCondition, InvocationInterceptor, TestExecutionExceptionHandler {
   @Override
   public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-    if (Carrier.current() == null) {
+    if (!Jdk.isSupported()) {
+      throw new ExtensionConfigurationException(Jdk.neededBy("@SimulatedTest"));
+    } else if (Carrier.current() == null) {
       throw new ExtensionConfigurationException(
           "@SimulatedTest needs the JUnit engine dcore-simulator: do not exclude that engine, and"
               + " put the simulator on the class path, not the module path");

@@ -254,7 +254,7 @@ public final class ClassPath {
       throw new IllegalArgumentException(
           className + " is in a package that all seeds share: move it to a package of your own");
     }
-    return take(List.of(className, junit), preemption, shared, Role.TEST);
+    return take(junit, preemption, shared, Role.TEST);
   }
 
   /// Returns a new class loader for code that runs without simulated threads. As with [#forMain],
@@ -330,16 +330,16 @@ public final class ClassPath {
     return finder.getResource(name);
   }
 
-  /// Finds the resources with this name. If the program configures no Mockito plug-ins, this
-  /// supplies ones that need no Java agent. Mockito's defaults attach an agent, which would change
-  /// classes for all simulated processes.
   Enumeration<URL> resources(String name) throws IOException {
-    Enumeration<URL> onClassPath = finder.getResources(name);
-    URL preset =
-        name.startsWith("mockito-extensions/org.") && !onClassPath.hasMoreElements()
-            ? Carrier.outside(() -> ClassPath.class.getResource(name))
-            : null;
-    return preset == null ? onClassPath : Collections.enumeration(List.of(preset));
+    URL plugIn = Mocks.plugIn(this, name);
+    if (plugIn != null) {
+      return Collections.enumeration(List.of(plugIn));
+    } else if (!name.startsWith(ModuleServices.DIRECTORY)) {
+      return finder.getResources(name);
+    }
+    List<URL> files = new ArrayList<>(Carrier.outside(() -> ModuleServices.of(finder, name)));
+    files.addAll(Collections.list(finder.getResources(name)));
+    return Collections.enumeration(files);
   }
 
   @Nullable ClassFile find(String type) {
@@ -364,7 +364,9 @@ public final class ClassPath {
     if (code == null) {
       code =
           Preemptible.of(
-              type.replace('.', '/'), file.bytes, new Points(preemption, outlines, isOwn(type)));
+              type.replace('.', '/'),
+              Mocks.patch(type, file.bytes),
+              new Points(preemption, outlines, isOwn(type)));
       boolean isChecked = isChecked(type);
       if (isChecked) {
         checkedPackages.put(type.substring(0, type.lastIndexOf('.') + 1), type);

@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class ProcessLoader extends ReusableLoader implements OwnLoader, ClassPath.Source {
   private static final Set<String> JDK_PACKAGES = new TreeSet<>();
 
-  private static final String SERVICES = "META-INF/services/";
-
   static {
     registerAsParallelCapable();
     ModuleFinder.ofSystem()
@@ -170,6 +168,12 @@ final class ProcessLoader extends ReusableLoader implements OwnLoader, ClassPath
 
   @Override
   public @Nullable URL getResource(String name) {
+    return findResource(name);
+  }
+
+  /// `Module.getResourceAsStream` calls this directly.
+  @Override
+  protected @Nullable URL findResource(String name) {
     URL onClassPath = Carrier.outside(() -> path.resource(name));
     return onClassPath != null || fallback == null ? onClassPath : fallback.getResource(name);
   }
@@ -185,7 +189,7 @@ final class ProcessLoader extends ReusableLoader implements OwnLoader, ClassPath
   /// Whether the resource lists providers of a service interface that is on this class path. The
   /// fallback's providers implement a different copy of that interface, and must not be offered.
   private boolean isOwnService(String resource) {
-    return resource.startsWith(SERVICES)
-        && Carrier.outside(() -> path.has(resource.substring(SERVICES.length())));
+    return resource.startsWith(ModuleServices.DIRECTORY)
+        && Carrier.outside(() -> path.has(resource.substring(ModuleServices.DIRECTORY.length())));
   }
 }

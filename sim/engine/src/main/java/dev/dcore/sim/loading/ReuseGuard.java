@@ -81,7 +81,7 @@ public final class ReuseGuard {
 
   private final String option;
   private final Consumer<String> warnings;
-  private final AtomicLong passes = new AtomicLong();
+  private final AtomicLong passes;
 
   /// The kinds of failure that have also occurred on fresh classes, and so need no further checks.
   private final Set<String> confirmed = new ConcurrentSkipListSet<>();
@@ -96,6 +96,12 @@ public final class ReuseGuard {
   /// @param option the option that turns class reuse off, to be quoted in the warning
   /// @param warnings a callback that receives a warning about the first difference found
   public ReuseGuard(String option, Consumer<String> warnings) {
+    this(option, warnings, new AtomicLong());
+  }
+
+  /// @param passes counts the passing runs of all guards that take their sample together
+  public ReuseGuard(String option, Consumer<String> warnings, AtomicLong passes) {
+    this.passes = passes;
     this.option = option;
     this.warnings = warnings;
   }

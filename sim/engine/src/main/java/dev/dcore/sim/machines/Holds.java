@@ -89,7 +89,7 @@ final class Holds implements Strategy {
     if (!hasSeveralThreads
         || (!isAlone && site.visits > 1)
         || processor.isSlow()
-        || faults.haveEnded()) {
+        || !faults.allowLongDelays()) {
       return 0;
     }
     endDueHolds();

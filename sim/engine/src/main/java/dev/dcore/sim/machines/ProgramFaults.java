@@ -89,6 +89,7 @@ public final class ProgramFaults implements Observer {
   private long lastFaultEndNanos;
   private boolean recovering;
   private boolean haveStruck;
+  private boolean hasShortDelays;
 
   /// How many scheduled faults have been passed to [#effects].
   private int trackedFaultCount;
@@ -413,7 +414,16 @@ public final class ProgramFaults implements Observer {
     return current != null;
   }
 
-  boolean haveEnded() {
+  /// Keeps every preemption of this run as short as those after the faults have ended.
+  public void shortenDelays() {
+    hasShortDelays = true;
+  }
+
+  boolean allowLongDelays() {
+    return !hasShortDelays && !haveEnded();
+  }
+
+  private boolean haveEnded() {
     return begun && !areActive();
   }
 

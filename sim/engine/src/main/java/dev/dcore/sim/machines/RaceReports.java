@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,7 +30,7 @@ public final class RaceReports {
   private final Set<List<String>> seen = new LinkedHashSet<>();
 
   private final Set<String> warned = new LinkedHashSet<>();
-  private boolean fails = RaceOptions.ofJvm().fails();
+  private Predicate<Race> fails = _ -> RaceOptions.ofJvm().fails();
 
   RaceReports(World world) {
     this.world = world;
@@ -58,8 +59,9 @@ public final class RaceReports {
         .collect(Collectors.joining());
   }
 
-  public void failFromNowOn() {
-    fails = true;
+  /// From now on, these races fail the run, and all others are warnings.
+  public void failOn(Predicate<Race> races) {
+    fails = races;
     seen.clear();
   }
 
@@ -84,7 +86,7 @@ public final class RaceReports {
       return;
     }
     String details = ShownText.lines(race.details(world.simulation().seed()));
-    if (fails) {
+    if (world.carrier().really(() -> fails.test(race))) {
       List<String> sites = List.of(race.earlier().site(), race.later().site());
       boolean _ = world.carrier().really(() -> RACY_SITES.addAll(sites));
       world.carrier().fail(race.title() + "; see " + race.lines(), details);

@@ -59,7 +59,7 @@ final class RareCode implements Strategy {
 
   @Override
   public Pause pause(Site site) {
-    long nanosMax = faults.haveEnded() ? SHORT_PAUSE_NANOS : delayNanosMax;
+    long nanosMax = faults.allowLongDelays() ? delayNanosMax : SHORT_PAUSE_NANOS;
     int step = delays.choice(site.visitLabel()).below(STEPS);
     long nanos = (long) (nanosMax / StrictMath.pow(2, HALVINGS * step / (double) STEPS));
     budget.spend(nanos);

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Gives a run's `main` what a process on a machine has: its own classes, JVM and files. A JUnit
 /// test runs in it, so that nothing passes between its seeds, or to the real JVM. No fault strikes
@@ -75,12 +76,23 @@ public final class TestProcess implements Jvm.Supervisor {
     ended.await();
   }
 
+  /// Treats the exception of any of the test's threads as that of a pool's task, which is only a
+  /// warning unless it is a programming error.
+  public static void allowThreadsToThrow(World world) {
+    allowsThreadsToThrow(world).set(true);
+  }
+
+  private static AtomicBoolean allowsThreadsToThrow(World world) {
+    return world.shared(TestProcess.class, AtomicBoolean::new);
+  }
+
   @Override
   public void onUncaught(String thread, Throwable thrown) {
     if (Thread.getDefaultUncaughtExceptionHandler() != null) {
       return;
     }
-    if (Objects.requireNonNull(carrier.running()).isOfPool
+    if ((Objects.requireNonNull(carrier.running()).isOfPool
+            || allowsThreadsToThrow(World.current()).getPlain())
         && thrown instanceof Exception
         && !carrier.really(() -> Mistakes.isProgrammingError(thrown))) {
       String line = carrier.really(() -> Stacks.line(thrown.getStackTrace()));

@@ -16,6 +16,7 @@ import dev.dcore.sim.files.SimFileSystem;
 import dev.dcore.sim.files.SimFiles;
 import dev.dcore.sim.files.StreamHooks;
 import dev.dcore.sim.loading.LatePoints;
+import dev.dcore.sim.loading.Mocks;
 import dev.dcore.sim.monitoring.events.Caveat;
 import dev.dcore.sim.monitoring.events.Content;
 import dev.dcore.sim.monitoring.events.Traffic;
@@ -69,6 +70,7 @@ public final class World {
           AddressHooks.class,
           ClientHooks.class,
           LatePoints.class,
+          Mocks.class,
           FileHooks.class,
           FileHooks.Covers.class,
           Keys.class,
@@ -399,6 +401,7 @@ public final class World {
           + " raise Simulated.waitLimit";
     }
     if (turns() >= turnLimit) {
+      carrier.onGivingUp();
       return " has not ended after "
           + turnLimit
           + " thread turns: if it is not in an infinite loop, raise"

@@ -370,7 +370,7 @@ public final class Simulated {
   ///
   /// @throws IllegalStateException outside a run
   public static void failOnRaces() {
-    World.current().races().failFromNowOn();
+    World.current().races().failOn(_ -> true);
   }
 
   /// From now on, the calling run does not report a data race that is known to be harmless.

@@ -103,6 +103,7 @@ public final class Carrier extends Thread {
 
   private volatile boolean over;
   private volatile boolean abandoned;
+  private volatile boolean hasGivenUp;
 
   /// The process on whose behalf `visit` is running, or null.
   private @Nullable Home visited;
@@ -520,6 +521,18 @@ public final class Carrier extends Thread {
     return failure.get();
   }
 
+  /// Call it before a failure that shows a limit of the simulator, and not a bug of the program.
+  public void onGivingUp() {
+    if (!over && failure() == null) {
+      hasGivenUp = true;
+    }
+  }
+
+  /// Whether the run has failed at a limit of the simulator.
+  public boolean hasGivenUp() {
+    return hasGivenUp;
+  }
+
   /// Lets a run that has ended with a failure pass.
   public void dismissFailure() {
     failure.set(null);
@@ -608,6 +621,7 @@ public final class Carrier extends Thread {
   public RunOver refuse(String what) {
     String why = Stacks.line(Thread.currentThread().getStackTrace()) + " " + what;
     OwnJvm jvm = where() == Where.EVENT_LOOP ? null : home().jvm();
+    onGivingUp();
     if (jvm != null) {
       // The source line may be in a library, so include the stack trace.
       why = jvm.name() + ": " + why;
@@ -617,6 +631,7 @@ public final class Carrier extends Thread {
   }
 
   RunOver unwindFor(String why) {
+    onGivingUp();
     fail(why);
     return new RunOver(why);
   }

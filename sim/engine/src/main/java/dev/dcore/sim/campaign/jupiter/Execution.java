@@ -7,10 +7,10 @@ import dev.dcore.sim.junit.SimulatedTest;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.runtime.Preemption;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Disabled;
 import org.junit.platform.engine.ConfigurationParameters;
 import org.junit.platform.engine.EngineExecutionListener;
+import org.junit.platform.engine.ExecutionRequest;
 import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.support.hierarchical.OpenTest4JAwareThrowableCollector;
 import org.junit.platform.engine.support.hierarchical.ThrowableCollector;
@@ -19,10 +19,25 @@ import org.opentest4j.TestAbortedException;
 
 /// Runs a campaign for each test of a tree, and reports the results to JUnit. Tests run one at a
 /// time, because a campaign already uses all processors.
-record Execution(
-    EngineExecutionListener listener,
-    ConfigurationParameters parameters,
-    BooleanSupplier isCancelled) {
+final class Execution {
+  private final ExecutionRequest request;
+  private final EngineExecutionListener listener;
+  private final ConfigurationParameters parameters;
+
+  Execution(ExecutionRequest request) {
+    this.request = request;
+    this.listener = request.getEngineExecutionListener();
+    this.parameters = request.getConfigurationParameters();
+  }
+
+  private boolean isCancelled() {
+    try {
+      return request.getCancellationToken().isCancellationRequested();
+    } catch (NoSuchMethodError _) {
+      return false; // Only JUnit 6 can cancel.
+    }
+  }
+
   void execute(TestDescriptor node) {
     Optional<String> whySkipped =
         node instanceof TestNode test ? whySkipped(test) : Optional.empty();
@@ -39,7 +54,7 @@ record Execution(
   /// Saves the seeds of a `@Disabled` test. Jupiter evaluates all other conditions inside each run,
   /// and this one too if an IDE may have deactivated it.
   private Optional<String> whySkipped(TestNode node) {
-    if (isCancelled.getAsBoolean()) {
+    if (isCancelled()) {
       return Optional.of("the build has cancelled the tests");
     }
     return node.nearest(Disabled.class)

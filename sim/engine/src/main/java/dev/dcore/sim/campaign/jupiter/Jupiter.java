@@ -2,15 +2,25 @@ package dev.dcore.sim.campaign.jupiter;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.platform.engine.ConfigurationParameters;
 import org.junit.platform.engine.EngineDiscoveryListener;
 import org.junit.platform.engine.EngineDiscoveryRequest;
+import org.junit.platform.engine.EngineExecutionListener;
+import org.junit.platform.engine.ExecutionRequest;
 import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.TestEngine;
 import org.junit.platform.engine.UniqueId;
@@ -23,6 +33,8 @@ import org.junit.platform.launcher.core.LauncherFactory;
 /// Calls the user's own JUnit Jupiter, which can be any version from 5.10 on.
 final class Jupiter {
   static final String ID = "junit-jupiter";
+
+  private static final String PARALLEL = "junit.jupiter.execution.parallel.enabled";
 
   private static final ClassLoader LOADER = Jupiter.class.getClassLoader();
 
@@ -41,17 +53,64 @@ final class Jupiter {
 
   /// Returns the tests that Jupiter finds for a request, with IDs below `root`.
   static TestDescriptor discover(EngineDiscoveryRequest request, UniqueId root) {
-    // Jupiter's own discovery already reports any problems. This is a proxy because the request's
-    // methods differ between versions of JUnit.
-    InvocationHandler withoutListener =
-        (_, method, arguments) ->
-            method.getName().equals("getDiscoveryListener")
-                ? EngineDiscoveryListener.NOOP
-                : method.invoke(request, arguments);
-    Class<?>[] type = {EngineDiscoveryRequest.class};
+    // Jupiter's own discovery already reports any problems.
+    Class<EngineDiscoveryRequest> type = EngineDiscoveryRequest.class;
+    EngineDiscoveryRequest quiet =
+        overriding(type, request, "getDiscoveryListener", _ -> EngineDiscoveryListener.NOOP);
+    ConfigurationParameters build = request.getConfigurationParameters();
+    ConfigurationParameters sequential =
+        overriding(
+            ConfigurationParameters.class,
+            build,
+            "getBoolean",
+            key -> key[0].equals(PARALLEL) ? Optional.of(false) : build.getBoolean("" + key[0]));
     return engine()
-        .discover(
-            (EngineDiscoveryRequest) Proxy.newProxyInstance(LOADER, type, withoutListener), root);
+        .discover(overriding(type, quiet, "getConfigurationParameters", _ -> sequential), root);
+  }
+
+  /// Returns an object that answers the methods with this name itself, and forwards all other
+  /// calls. It is a proxy because JUnit's interfaces differ between versions.
+  static <T> T overriding(
+      Class<T> type, T target, String name, Function<Object[], @Nullable Object> answer) {
+    InvocationHandler handler =
+        (_, method, arguments) -> {
+          try {
+            return method.getName().equals(name)
+                ? answer.apply(arguments)
+                : method.invoke(target, arguments);
+          } catch (InvocationTargetException e) {
+            throw Objects.requireNonNullElse(e.getCause(), e);
+          }
+        };
+    return type.cast(Proxy.newProxyInstance(LOADER, new Class<?>[] {type}, handler));
+  }
+
+  /// Runs a tree from [#discover] in the real JVM, one test at a time.
+  static void executePlainly(ExecutionRequest request, EngineExecutionListener listener) {
+    // Each version of JUnit has added a part to the request, and has kept the older factories.
+    Method create =
+        Stream.of(ExecutionRequest.class.getMethods())
+            .filter(each -> each.getName().equals("create"))
+            .max(
+                Comparator.comparingInt(Method::getParameterCount)
+                    .thenComparing(each -> !each.isAnnotationPresent(Deprecated.class)))
+            .orElseThrow();
+    try {
+      List<Object> parts = new ArrayList<>();
+      for (Class<?> type : create.getParameterTypes()) {
+        parts.add(type == EngineExecutionListener.class ? listener : getter(type).invoke(request));
+      }
+      engine().execute((ExecutionRequest) create.invoke(null, parts.toArray()));
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("the simulator does not support this version of JUnit", e);
+    }
+  }
+
+  private static Method getter(Class<?> part) throws NoSuchMethodException {
+    return Stream.of(ExecutionRequest.class.getMethods())
+        .filter(each -> each.getParameterCount() == 0 && each.getReturnType() == part)
+        .findFirst()
+        .orElseThrow(() -> new NoSuchMethodException(part.getName()));
   }
 
   /// Returns those of the build's settings that also apply inside a run.

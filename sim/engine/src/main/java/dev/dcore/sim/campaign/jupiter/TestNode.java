@@ -37,6 +37,17 @@ final class TestNode extends AbstractTestDescriptor {
     this.type = type;
   }
 
+  /// Returns a node without a parent, for one of Jupiter's methods or invocations.
+  static TestNode of(TestDescriptor test) {
+    // A dynamic test may name any source, so its method is the outermost one.
+    TestDescriptor method =
+        Stream.iterate(test, Objects::nonNull, each -> each.getParent().orElse(null))
+            .filter(each -> each.getSource().orElse(null) instanceof MethodSource)
+            .toList()
+            .getLast();
+    return new TestNode(test.getUniqueId(), method, TestIdentifier.from(test), Type.TEST);
+  }
+
   /// Copies the selected methods below `from`, and the classes that contain them.
   static void copy(TestDescriptor from, TestDescriptor to, Predicate<TestNode> isSelected) {
     for (TestDescriptor each : from.getChildren()) {
@@ -114,12 +125,13 @@ final class TestNode extends AbstractTestDescriptor {
     return own.or(() -> test.getParent().flatMap(parent -> nearest(parent, type)));
   }
 
-  /// Whether the method is in a class that an annotated class encloses. JUnit treats a static
+  /// Whether the method has [SimulatedTest], or any class around it has. JUnit treats a static
   /// nested class as unrelated, so [#nearest] may not find that annotation.
-  boolean isEnclosedBy(Class<? extends Annotation> annotation) {
-    return Stream.<Class<?>>iterate(
-            method().getJavaClass(), Objects::nonNull, Class::getEnclosingClass)
-        .anyMatch(each -> AnnotationSupport.isAnnotated(each, annotation));
+  boolean isAnnotated() {
+    return nearest(SimulatedTest.class).isPresent()
+        || Stream.<Class<?>>iterate(
+                method().getJavaClass(), Objects::nonNull, Class::getEnclosingClass)
+            .anyMatch(each -> AnnotationSupport.isAnnotated(each, SimulatedTest.class));
   }
 
   TestProgram program(ClassPath path, Map<String, String> settings) {
@@ -140,11 +152,6 @@ final class TestNode extends AbstractTestDescriptor {
     TestNode node = new TestNode(id, original, invocation, Type.TEST);
     addChild(node);
     return node;
-  }
-
-  /// Returns the ID that Jupiter's own discovery gives to this test.
-  UniqueId idInJupiter() {
-    return UniqueId.parse(getUniqueId().toString().replace(SimulatorEngine.ID, Jupiter.ID));
   }
 
   private static UniqueId moved(UniqueId id, UniqueId engine) {

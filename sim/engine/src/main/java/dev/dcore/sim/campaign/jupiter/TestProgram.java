@@ -47,13 +47,16 @@ record TestProgram(
   }
 
   ProgramTarget target(String name) {
-    return IsolatedTest.target(name, path, className, _ -> run());
+    return target(name, failsOnRaces ? Simulated::failOnRaces : () -> {});
   }
 
-  private void run() {
-    if (failsOnRaces) {
-      Simulated.failOnRaces();
-    }
+  /// @param prepare is called at the start of each run
+  ProgramTarget target(String name, Runnable prepare) {
+    return IsolatedTest.target(name, path, className, _ -> run(prepare));
+  }
+
+  private void run(Runnable prepare) {
+    prepare.run();
     Results results = new Results(this::onStarted);
     Jupiter.execute(id, settings, results, reports.ofSeed(World.current().simulation().seed()));
     results.requireNotSkipped();

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,9 @@ public final class Campaign {
   /// How many extra times a run is repeated if the target uses a source of nondeterminism, such as
   /// a real clock. A single repetition might give the same result by chance.
   private static final int REPETITIONS = 5;
+
+  /// The tests of a JVM share their loaded classes, so they share the guard's sample too.
+  private static final AtomicLong PASSES_OF_TESTS = new AtomicLong();
 
   private final TargetPlan plan;
   private final SeedRunner.Scope scope;
@@ -54,8 +58,9 @@ public final class Campaign {
     this.scope = scope;
     this.origin = origin;
     this.guard =
-        new ReuseGuard(
-            plan.dialect().either("--no-reuse", "-D" + Reuse.PROPERTY + "=false"), this::warn);
+        plan.dialect() == Dialect.COMMAND
+            ? new ReuseGuard("--no-reuse", this::warn)
+            : new ReuseGuard("-D" + Reuse.PROPERTY + "=false", this::warn, PASSES_OF_TESTS);
     this.runner = new SeedRunner(scope);
     this.findings = new Findings(Findings.Subject.of(plan));
     findings.limitTo(scope);
@@ -75,6 +80,13 @@ public final class Campaign {
             plan.target().difference(plan, nondeterministicSeeds.first(), seenDifference));
       }
       return new Summary(plan, scope, findings, runner.wallSeconds(), shown, messages, null);
+    }
+  }
+
+  /// Runs the seeds, but records and replays none.
+  void sample(Duration limit, Predicate<RunResult> continues) {
+    try (RunLimit runLimit = new RunLimit(plan, limit)) {
+      new SeedRunner(scope, false).run(seed -> continues.test(runSeed(seed, runLimit)));
     }
   }
 

@@ -1,7 +1,9 @@
 package dev.dcore.sim.campaign.runner;
 
+import dev.dcore.sim.loading.Delegating;
 import dev.dcore.sim.loading.Reuse;
 import dev.dcore.sim.machines.LeftoverThreads;
+import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.Simulation;
@@ -40,6 +42,27 @@ public record ProgramTarget(String name, Factory factory, boolean reusesClasses)
   @Override
   public Target withoutReuse() {
     return new ProgramTarget(name, factory, false);
+  }
+
+  /// Returns a target whose threads are never delayed for more than a millisecond.
+  ProgramTarget withShortDelays() {
+    return new ProgramTarget(
+        name,
+        (seed, preemption, check) -> new Hurried(factory.program(seed, preemption, check)),
+        reusesClasses);
+  }
+
+  private record Hurried(Simulated.Program main) implements Simulated.Program, Delegating {
+    @Override
+    public void run() throws Exception {
+      World.current().programFaults().shortenDelays();
+      main.run();
+    }
+
+    @Override
+    public Class<?> target() {
+      return Delegating.originOf(main);
+    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.dcore.sim.campaign.runner;
 
+import dev.dcore.sim.base.BuildProperty;
 import dev.dcore.sim.campaign.seeds.ShellWords;
 import java.io.IOException;
 import java.io.InputStream;
@@ -54,6 +55,11 @@ public final class ReplayCommand {
   public String of(String type, String method) {
     List<String> words = new ArrayList<>(isGradle() ? gradle(type, method) : maven(type, method));
     words.addAll(raceOptions(properties));
+    for (String name : List.of(BuildProperty.SIMULATE, BuildProperty.DELAYS)) {
+      if (properties.containsKey(name)) {
+        words.add(("-D" + name + "=" + properties.getProperty(name)).replaceFirst("=(true)?$", ""));
+      }
+    }
     return ShellWords.join(words);
   }
 
@@ -79,6 +85,14 @@ public final class ReplayCommand {
                     + "="
                     + properties.getProperty(name).replaceAll("\\s*,\\s*", ",").strip())
         .toList();
+  }
+
+  public Path module() {
+    return module;
+  }
+
+  public Path reportDirectory() {
+    return buildDirectory().toAbsolutePath().resolve("dcore-reports");
   }
 
   /// Returns the directory for the build's output: Gradle's `build`, or Maven's `target`. If the

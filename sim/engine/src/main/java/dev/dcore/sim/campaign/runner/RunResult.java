@@ -60,7 +60,7 @@ public record RunResult(
 
   /// Returns whether a failed JUnit assumption aborted the run. Such a run counts as passed, and it
   /// is the only kind of passed run that has details.
-  boolean skipped() {
+  public boolean skipped() {
     return passed() && !details.isEmpty();
   }
 

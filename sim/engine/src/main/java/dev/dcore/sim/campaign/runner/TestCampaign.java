@@ -1,12 +1,17 @@
 package dev.dcore.sim.campaign.runner;
 
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.base.BuildProperty;
 import dev.dcore.sim.base.Debugger;
 import dev.dcore.sim.campaign.seeds.Origin;
 import dev.dcore.sim.campaign.seeds.SeedProperties;
+import dev.dcore.sim.campaign.seeds.SeedRunner;
+import dev.dcore.sim.campaign.seeds.Shard;
+import dev.dcore.sim.campaign.seeds.Workers;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.runtime.Forks;
 import dev.dcore.sim.runtime.Preemption;
+import dev.dcore.sim.threads.races.Race;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the [Campaign] of one test, as the system properties direct. A failure is shrunk, and drawn
@@ -22,6 +28,11 @@ import org.jspecify.annotations.Nullable;
 public final class TestCampaign {
   /// The first runs of a framework can take minutes on a busy machine.
   private static final Duration TIMEOUT_DEFAULT = Duration.ofMinutes(10);
+
+  /// A sample is one of many in a suite, so it cannot take as long.
+  private static final Duration SAMPLE_TIMEOUT = Duration.ofMinutes(2);
+
+  private static final Duration SAMPLE_SHRINK_TIME = Duration.ofSeconds(10);
 
   /// How many of its last messages or lines of output a replay prints.
   private static final int REPLAY_MESSAGES = 40;
@@ -42,7 +53,7 @@ public final class TestCampaign {
     this(type, method, target, System.getProperties());
   }
 
-  TestCampaign(String type, String method, Target target, Properties properties) {
+  public TestCampaign(String type, String method, Target target, Properties properties) {
     this.type = type;
     this.method = method;
     this.target = target;
@@ -58,35 +69,95 @@ public final class TestCampaign {
   /// @throws IllegalArgumentException if a property is mistyped
   public Optional<String> run(
       long firstSeed, int count, FaultChoice faults, Preemption preemption) {
-    properties.checkNames(
-        unknown -> {
-          throw new IllegalArgumentException(unknown);
-        });
+    properties.check();
     properties.checkOrigin();
     TargetPlan plan = plan(faults, preemption);
-    Duration timeout = properties.timeout().orElse(TIMEOUT_DEFAULT);
-    Duration shrinkBudget = shrinkBudget();
+    Duration shrinkBudget = shrinkBudget(null);
     List<Long> seeds = properties.seedsForBudget(firstSeed, count);
     if (seeds.isEmpty()) {
       return Optional.of(properties.whyNoSeeds());
     }
-
     Campaign campaign = new Campaign(plan, properties.scope(seeds), Origin::ofThisJvm);
-    Summary summary = campaign.run(timeout, properties.isReplay() ? REPLAY_MESSAGES : 0, false);
+    Summary summary = campaign.run(timeout(), properties.isReplay() ? REPLAY_MESSAGES : 0, false);
     summary.findings().printWarnings();
-    Shrunk<TargetPlan> shrunk =
-        Duration.ZERO.equals(shrinkBudget) ? null : summary.shrink(timeout, shrinkBudget);
-    Summary explained = summary.with(shrunk, timeout);
-    String report =
-        ShownText.lines(
-            explained.text(true)
-                + (shrunk == null ? "" : describe(shrunk, explained))
-                + save(explained));
+    String report = report(summary, shrinkBudget);
     if (!summary.passed()) {
-      throw new AssertionError(report.stripTrailing());
+      throw new AssertionError((report + delayAdvice(summary)).stripTrailing());
     }
     System.err.print("dcore: " + report);
     return campaign.whyAllSkipped();
+  }
+
+  /// Runs seeds without replaying or reporting any.
+  ///
+  /// @param time the time after which no seed but the first starts
+  /// @param continues receives each result, on any thread
+  public void sample(List<Long> seeds, Duration time, Predicate<RunResult> continues) {
+    SeedRunner.Scope scope = new SeedRunner.Scope(seeds, Shard.ALL, time, Workers.fitting(), false);
+    new Campaign(plan(), scope, null)
+        .sample(properties.timeout().orElse(SAMPLE_TIMEOUT), continues);
+  }
+
+  /// Returns the report of a seed that a [#sample] has seen fail, unless it now passes.
+  public Optional<String> explain(long seed, boolean shrinks) {
+    SeedRunner.Scope scope =
+        new SeedRunner.Scope(List.of(seed), Shard.ALL, null, Workers.fitting(), false);
+    Summary summary = new Campaign(plan(), scope, null).run(timeout(), 0, false);
+    Duration budget = shrinks ? shrinkBudget(SAMPLE_SHRINK_TIME) : Duration.ZERO;
+    return summary.findings().failed() == 0
+        ? Optional.empty()
+        : Optional.of(report(summary, budget).stripTrailing());
+  }
+
+  /// Returns the command that replays a seed.
+  public String replay(long seed) {
+    return plan().replay(seed);
+  }
+
+  /// Returns the name of the HTML report, in the build's
+  /// [directory][ReplayCommand#reportDirectory].
+  public String pageName() {
+    return fileName() + ReportFormat.HTML.extension();
+  }
+
+  private Duration timeout() {
+    return properties.timeout().orElse(TIMEOUT_DEFAULT);
+  }
+
+  private String report(Summary summary, @Nullable Duration shrinkBudget) {
+    Shrunk<TargetPlan> shrunk =
+        Duration.ZERO.equals(shrinkBudget) ? null : summary.shrink(timeout(), shrinkBudget);
+    Summary explained = summary.with(shrunk, timeout());
+    return ShownText.lines(
+        explained.text(true)
+            + (shrunk == null ? "" : describe(shrunk, explained))
+            + save(explained));
+  }
+
+  /// Says so if the failures of a test without machines disappear with its long delays.
+  private String delayAdvice(Summary summary) {
+    if (!(target instanceof ProgramTarget program)
+        || summary.findings().hasMachines()
+        || properties.hasShortDelays()
+        || Debugger.isEnabled()) {
+      return "";
+    }
+    List<Long> seeds =
+        summary.findings().failures().stream()
+            .filter(each -> !each.first().run().timedOut())
+            .filter(each -> !each.first().run().failure().startsWith(Race.TITLE_PREFIX))
+            .flatMap(each -> each.seeds().stream())
+            .limit(Campaign.REASONS_SHOWN)
+            .toList();
+    TargetPlan plan = summary.plan().with(program.withShortDelays());
+    try (RunLimit limit = new RunLimit(plan, timeout())) {
+      return seeds.isEmpty() || !seeds.stream().allMatch(it -> limit.run(plan.trial(it)).passed())
+          ? ""
+          : "  %s if no delay exceeds 1 ms; if the test's timeouts should hold, add -D%s=short\n"
+              .formatted(
+                  seeds.size() == 1 ? "this seed passes" : "the first failing seeds pass",
+                  BuildProperty.DELAYS);
+    }
   }
 
   /// The list of surprises would only repeat an explanation, or bury it.
@@ -96,11 +167,17 @@ public final class TestCampaign {
         : "\n" + shrunk.text();
   }
 
+  private TargetPlan plan() {
+    return plan(FaultChoice.DRAWN, Preemption.SYNCHRONIZATION);
+  }
+
   private TargetPlan plan(FaultChoice faults, Preemption preemption) {
     List<String> only =
         properties.only().map(text -> Draws.parseOnly(text, Dialect.JUNIT)).orElse(null);
     return new TargetPlan(
-        target,
+        properties.hasShortDelays() && target instanceof ProgramTarget program
+            ? program.withShortDelays()
+            : target,
         Dialect.JUNIT,
         build.of(type, method),
         TargetPlan.NODES_SET_BY_PROGRAM,
@@ -111,11 +188,11 @@ public final class TestCampaign {
 
   /// Returns zero for no shrinking, and null for the default. A replay, or a test under a debugger,
   /// is shrunk only on request, since each attempt would stop at the user's breakpoints.
-  private @Nullable Duration shrinkBudget() {
+  private @Nullable Duration shrinkBudget(@Nullable Duration usual) {
     Duration budget =
         properties
             .shrinkBudget()
-            .orElse(properties.isReplay() || Debugger.isEnabled() ? Duration.ZERO : null);
+            .orElse(properties.isReplay() || Debugger.isEnabled() ? Duration.ZERO : usual);
     return properties.only().isPresent() ? Duration.ZERO : budget;
   }
 
@@ -123,7 +200,7 @@ public final class TestCampaign {
   /// show, it deletes the reports of an earlier failure. An error here must not replace the test's
   /// verdict.
   private String save(Summary summary) {
-    Path directory = build.buildDirectory().toAbsolutePath().resolve("dcore-reports");
+    Path directory = build.reportDirectory();
     String line = "";
     for (ReportFormat format : ReportFormat.values()) {
       Path file = directory.resolve(fileName() + format.extension());

@@ -38,6 +38,7 @@ public final class SeedProperties {
           SHRINK,
           ONLY,
           TIMEOUT,
+          BuildProperty.DELAYS,
           BuildProperty.REUSE,
           ORIGIN,
           QUIET,
@@ -75,6 +76,14 @@ public final class SeedProperties {
     for (String name : new TreeSet<>(properties.stringPropertyNames())) {
       PropertyNames.check(name, properties.getProperty(name, ""), onUnknown);
     }
+  }
+
+  /// Throws if a name is misspelt.
+  public void check() {
+    checkNames(
+        unknown -> {
+          throw new IllegalArgumentException(unknown);
+        });
   }
 
   /// Returns the seeds to run for a test that asks for `count` consecutive ones. The list is empty
@@ -162,6 +171,15 @@ public final class SeedProperties {
           ONLY + " replays a shrunk run, so it needs that run's " + SEED);
     }
     return text(ONLY);
+  }
+
+  /// Whether no preemption lasts more than a millisecond.
+  public boolean hasShortDelays() {
+    String value = text(BuildProperty.DELAYS).orElse("long");
+    if (!value.matches("(?i)short|long")) {
+      throw invalid(BuildProperty.DELAYS, "short or long");
+    }
+    return value.equalsIgnoreCase("short");
   }
 
   /// Whether `@Seeds` omits its progress, its summary and its advice.

@@ -5,23 +5,28 @@ import com.sun.tools.attach.AgentLoadException;
 import com.sun.tools.attach.AttachNotSupportedException;
 import com.sun.tools.attach.VirtualMachine;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.classfile.ClassFile;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
+import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.ProtectionDomain;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import javax.management.JMException;
@@ -155,6 +160,62 @@ public final class Agent {
       targetsByPackage.put(name, Collections.singleton(Agent.class.getModule()));
     }
     return targetsByPackage;
+  }
+
+  /// Adds a jar to the boot loader, unless that already has one of its classes.
+  ///
+  /// @return whether it was added
+  public static synchronized boolean addToBootLoader(String sampleClass, byte[] jar) {
+    try {
+      Class.forName(sampleClass, false, null);
+      return false;
+    } catch (ClassNotFoundException _) {
+      // It is needed.
+    }
+    try {
+      Path copy = Files.write(Files.createTempFile("dcore-boot", ".jar"), jar);
+      copy.toFile().deleteOnExit();
+      try (JarFile file = new JarFile(copy.toFile())) {
+        Objects.requireNonNull(attached).appendToBootstrapClassLoaderSearch(file);
+      }
+      return true;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Gives a class new code, or that of its definition if `code` is null.
+  ///
+  /// @return the file from which the class was defined
+  @SuppressWarnings("ReferenceEquality") // Classes are compared by identity.
+  public static byte[] replace(Class<?> type, byte @Nullable [] code) {
+    Instrumentation instrumentation = Objects.requireNonNull(attached);
+    AtomicReference<byte[]> original = new AtomicReference<>(new byte[0]);
+    ClassFileTransformer once =
+        new ClassFileTransformer() {
+          @Override
+          public byte @Nullable [] transform(
+              ClassLoader loader,
+              String name,
+              Class<?> changed,
+              ProtectionDomain domain,
+              byte[] file) {
+            if (changed != type) {
+              return null;
+            }
+            original.set(file);
+            return code;
+          }
+        };
+    instrumentation.addTransformer(once, true);
+    try {
+      instrumentation.retransformClasses(type);
+    } catch (UnmodifiableClassException e) {
+      throw new IllegalArgumentException(e);
+    } finally {
+      instrumentation.removeTransformer(once);
+    }
+    return Objects.requireNonNull(original.get());
   }
 
   /// Retransforms the classes. The JVM rejects the whole batch if one class has failed to link or

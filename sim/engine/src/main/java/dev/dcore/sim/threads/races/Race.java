@@ -17,6 +17,11 @@ public record Race(Object owner, String variable, boolean isField, Access earlie
     return TITLE_PREFIX + variable + (isField ? "" : " in " + name());
   }
 
+  /// Returns the name that accepts the race with this [#title].
+  public static String nameIn(String title) {
+    return title.substring(TITLE_PREFIX.length()).replaceFirst("^[^.]*?\\S+ in (?=\\S+\\.)", "");
+  }
+
   public String lines() {
     return String.join(
         " and ", Stream.of(earlier.line(), later.line()).distinct().sorted().toList());

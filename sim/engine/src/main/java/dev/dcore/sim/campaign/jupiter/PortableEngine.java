@@ -1,0 +1,38 @@
+package dev.dcore.sim.campaign.jupiter;
+
+import dev.dcore.sim.base.Jdk;
+import org.junit.platform.engine.EngineDiscoveryRequest;
+import org.junit.platform.engine.ExecutionRequest;
+import org.junit.platform.engine.TestDescriptor;
+import org.junit.platform.engine.TestEngine;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.UniqueId;
+import org.junit.platform.engine.support.descriptor.EngineDescriptor;
+
+/// An engine that has no tests on an older [Jdk].
+abstract class PortableEngine implements TestEngine {
+  /// Adds tests to the empty root, or returns another root with the same ID.
+  abstract TestDescriptor discover(EngineDiscoveryRequest request, TestDescriptor root);
+
+  /// Is called only if there are tests.
+  abstract void executeTests(ExecutionRequest request);
+
+  @Override
+  public final TestDescriptor discover(EngineDiscoveryRequest request, UniqueId id) {
+    TestDescriptor root = new EngineDescriptor(id, "Simulator");
+    return Jdk.isSupported() ? discover(request, root) : root;
+  }
+
+  @Override
+  public final void execute(ExecutionRequest request) {
+    TestDescriptor root = request.getRootTestDescriptor();
+    if (root.getChildren().isEmpty()) {
+      request.getEngineExecutionListener().executionStarted(root);
+      request
+          .getEngineExecutionListener()
+          .executionFinished(root, TestExecutionResult.successful());
+    } else {
+      executeTests(request);
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package dev.dcore.sim.campaign.suite;
+
+import dev.dcore.sim.base.Reasons;
+import dev.dcore.sim.threads.races.Race;
+
+/// A suspected bug, as one test has shown it.
+///
+/// @param title one line that describes it
+/// @param replay the command that shows it again
+/// @param report the name of its report's file, or an empty string if this test has written none
+record Finding(String title, String replay, String report) {
+  enum Kind {
+    DEADLOCK("deadlock", "deadlocks"),
+    FAILURE("failure in some schedules", "failures in some schedules"),
+    RACE("data race", "data races");
+
+    private final String one;
+    private final String many;
+
+    Kind(String one, String many) {
+      this.one = one;
+      this.many = many;
+    }
+
+    String count(long count) {
+      return count + " " + (count == 1 ? one : many);
+    }
+  }
+
+  static Kind kindOf(String title) {
+    if (title.startsWith(Race.TITLE_PREFIX)) {
+      return Kind.RACE;
+    }
+    return title.matches("deadlock: .*|.* is deadlocked") ? Kind.DEADLOCK : Kind.FAILURE;
+  }
+
+  /// Is equal for the titles of one bug in different seeds and tests.
+  static String keyOf(String title) {
+    return kindOf(title) == Kind.RACE ? title : Reasons.of(title);
+  }
+}

@@ -1,0 +1,129 @@
+package dev.dcore.sim.campaign.suite;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import dev.dcore.sim.base.Html;
+import dev.dcore.sim.campaign.suite.Outcome.Treatment;
+import dev.dcore.sim.threads.races.Race;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// Writes the page that lists a module's findings. Surefire, Failsafe and their forks each run a
+/// part of the tests, so a file beside the page keeps the latest outcome of each test.
+final class Index {
+  private static final String HEAD =
+      """
+      <!doctype html>
+      <html lang="en">
+      <meta charset="utf-8">
+      <meta name="viewport" content="width=device-width">
+      <title>Simulated tests</title>
+      <style>
+      :root { color-scheme: light dark; font: 0.9375rem/1.45 system-ui, sans-serif; }
+      body { max-width: 64rem; margin: 2rem auto; padding: 0 1rem; overflow-wrap: anywhere; }
+      h3 { font-size: inherit; margin-bottom: 0; }
+      pre { white-space: pre-wrap; background: #8882; padding: 0.5rem; }
+      </style>
+      """;
+
+  private Index() {}
+
+  /// Returns the path of the page.
+  static synchronized Path update(Path directory, Map<String, Outcome> latest) throws IOException {
+    Files.createDirectories(directory);
+    try (FileChannel file = FileChannel.open(directory.resolve("outcomes"), CREATE, READ, WRITE);
+        FileLock _ = file.lock()) {
+      Map<String, Outcome> outcomes = read(file);
+      outcomes.putAll(latest);
+      Properties encoded = new Properties();
+      outcomes.forEach((test, outcome) -> encoded.setProperty(test, outcome.encode()));
+      encoded.store(Channels.newOutputStream(file.truncate(0)), null);
+      byte[] page = page(new Overview(outcomes)).getBytes(StandardCharsets.UTF_8);
+      return Files.write(directory.resolve("index.html"), page);
+    }
+  }
+
+  private static Map<String, Outcome> read(FileChannel file) throws IOException {
+    Map<String, Outcome> outcomes = new TreeMap<>();
+    try {
+      Properties encoded = new Properties();
+      encoded.load(Channels.newInputStream(file));
+      encoded.forEach((test, text) -> outcomes.put("" + test, Outcome.decode("" + text)));
+    } catch (IllegalArgumentException _) {
+      outcomes.clear(); // A build was killed while it wrote the file.
+    }
+    return outcomes;
+  }
+
+  private static String page(Overview overview) {
+    StringBuilder page = new StringBuilder(HEAD);
+    page.append(element("h1", overview.findings())).append(element("p", overview.tests()));
+    for (Finding.Kind kind : Finding.Kind.values()) {
+      List<Map<String, Finding>> findings = overview.findings(kind);
+      if (!findings.isEmpty()) {
+        page.append(element("h2", kind.count(findings.size())));
+        findings.forEach(each -> page.append(describe(each)));
+      }
+    }
+    String races =
+        overview.findings(Finding.Kind.RACE).stream()
+            .map(each -> Race.nameIn(reported(each).title()) + "\n")
+            .distinct()
+            .collect(Collectors.joining());
+    if (!races.isEmpty()) {
+      page.append(element("p", "To accept races, copy their lines to " + AcceptedRaces.FILE + ":"));
+      page.append(element("pre", races));
+    }
+    page.append(section("Ran only outside the simulator", overview.with(Treatment.OUTSIDE)));
+    page.append(section("Got no seed", overview.with(Treatment.NO_SEED)));
+    return page.append("</html>\n").toString();
+  }
+
+  private static Finding reported(Map<String, Finding> byTest) {
+    return byTest.values().stream()
+        .min(Comparator.comparing(each -> each.report().isEmpty()))
+        .orElseThrow();
+  }
+
+  private static String describe(Map<String, Finding> byTest) {
+    Finding finding = reported(byTest);
+    String title = Html.escape(finding.title());
+    return (finding.report().isEmpty()
+            ? "<h3>" + title + "</h3>\n"
+            : "<h3><a href=\"%s\">%s</a></h3>\n".formatted(Html.escape(finding.report()), title))
+        + list(byTest.keySet())
+        + element("pre", finding.replay());
+  }
+
+  private static String section(String heading, Map<String, Outcome> tests) {
+    List<String> lines =
+        tests.entrySet().stream()
+            .map(it -> (it.getKey() + ": " + it.getValue().reason()).replaceFirst(": $", ""))
+            .toList();
+    return lines.isEmpty() ? "" : element("h2", heading) + list(lines);
+  }
+
+  private static String list(Collection<String> lines) {
+    return lines.stream()
+        .map(each -> element("li", each))
+        .collect(Collectors.joining("", "<ul>\n", "</ul>\n"));
+  }
+
+  private static String element(String name, String text) {
+    return "<" + name + ">" + Html.escape(text) + "</" + name + ">\n";
+  }
+}

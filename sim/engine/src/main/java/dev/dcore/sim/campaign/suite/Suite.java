@@ -1,0 +1,188 @@
+package dev.dcore.sim.campaign.suite;
+
+import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.base.Warnings;
+import dev.dcore.sim.campaign.runner.ReplayCommand;
+import dev.dcore.sim.campaign.runner.TestCampaign;
+import dev.dcore.sim.campaign.seeds.SeedProperties;
+import dev.dcore.sim.campaign.suite.Outcome.Treatment;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/// Simulates those tests that have used threads in their plain run, and fails the first test that
+/// shows each finding. Its methods must be called on the thread that runs the tests.
+public final class Suite implements AutoCloseable {
+  /// A stress test with millions of operations would otherwise take hours.
+  private static final Duration TIME_PER_SEED = Duration.ofSeconds(3);
+
+  /// What this JVM knows about one module. A build may execute its classes one by one.
+  private static final class Progress {
+    final ThreadWatch watch = new ThreadWatch();
+    final Map<String, Outcome> outcomes = new TreeMap<>();
+
+    /// The test that has reported each finding, by the finding's key.
+    final Map<String, String> reporters = new TreeMap<>();
+
+    Duration spent = Duration.ZERO;
+    int explored;
+
+    Progress() {
+      watch.ignoreNewThreads();
+    }
+  }
+
+  /// The invocations of a method that have been explored, and the seeds that they were offered.
+  private record Invocations(int count, long seeds) {}
+
+  /// By the directory of the reports.
+  private static final Map<Path, Progress> MODULES = new ConcurrentSkipListMap<>();
+
+  private final Properties properties = new Properties();
+  private final SeedProperties seedProperties = new SeedProperties(properties);
+  private final SuiteOptions options;
+  private final List<String> accepted;
+  private final Path directory;
+  private final Progress progress;
+  private final long methodCount;
+
+  /// By the qualified name of each method that has finished.
+  private final Map<String, Invocations> methods = new TreeMap<>();
+
+  /// @param properties is copied, because the tests may change it
+  /// @param methodCount how many test methods will run
+  /// @throws IllegalArgumentException if a property or a file of accepted races is invalid
+  public Suite(Properties properties, long methodCount) {
+    properties.stringPropertyNames().forEach(it -> this.properties.put(it, properties.get(it)));
+    ReplayCommand build = new ReplayCommand(properties);
+    this.options = SuiteOptions.of(properties);
+    this.accepted = AcceptedRaces.around(build.module());
+    this.directory = build.reportDirectory();
+    this.progress = MODULES.computeIfAbsent(directory, _ -> new Progress());
+    this.methodCount = methodCount;
+    seedProperties.check();
+  }
+
+  /// Records a test that has failed its plain run.
+  public void onFailed(SuiteTest test) {
+    boolean _ = progress.watch.haveOthersRun();
+    record(test, Outcome.of(Treatment.FAILED_PLAINLY));
+  }
+
+  /// Simulates a test that has just passed its plain run, if that has used threads.
+  ///
+  /// @throws AssertionError with the report, if the test shows something that no other has
+  public void onPassed(SuiteTest test) {
+    if (!progress.watch.haveOthersRun() && !seedProperties.isReplay()) {
+      record(test, Outcome.of(Treatment.ONE_THREAD));
+      return;
+    }
+    long startNanos = System.nanoTime();
+    List<String> reports = new ArrayList<>();
+    try {
+      record(test, explore(test, reports));
+    } finally {
+      progress.watch.ignoreNewThreads();
+      progress.spent = progress.spent.plusNanos(System.nanoTime() - startNanos);
+      progress.explored++;
+    }
+    if (!reports.isEmpty()) {
+      throw new AssertionError(String.join("\n\n", reports));
+    }
+  }
+
+  private void record(SuiteTest test, Outcome outcome) {
+    progress.outcomes.put(test.qualifiedName(), outcome);
+    methods.putIfAbsent(methodOf(test), new Invocations(0, 0));
+  }
+
+  private static String methodOf(SuiteTest test) {
+    return test.type() + "#" + test.method();
+  }
+
+  private Outcome explore(SuiteTest test, List<String> reports) {
+    // The nth invocation of a method gets an nth of the seeds, and other ones than the rest.
+    Invocations earlier = methods.getOrDefault(methodOf(test), new Invocations(0, 0));
+    int count = Math.ceilDiv(options.seeds(), earlier.count + 1);
+    methods.put(methodOf(test), new Invocations(earlier.count + 1, earlier.seeds + count));
+    List<Long> seeds = seedProperties.seeds(earlier.seeds + 1, count);
+    Duration time = Collections.min(List.of(share(), TIME_PER_SEED.multipliedBy(seeds.size())));
+    if (!time.isPositive()) {
+      return Outcome.of(Treatment.NO_SEED);
+    }
+    Exploration exploration = new Exploration(test, accepted, properties);
+    exploration.run(seeds, seedProperties.isReplay() ? List.of() : spare(seeds), time);
+    Optional<String> whyOutside = exploration.whyOutside(seedProperties.isReplay());
+    if (whyOutside.isPresent()) {
+      return new Outcome(Treatment.OUTSIDE, 0, whyOutside.get(), List.of());
+    }
+    List<Finding> findings = new ArrayList<>();
+    for (Exploration.Suspicion each : exploration.suspicions()) {
+      confirm(test, exploration, each, reports).ifPresent(findings::add);
+    }
+    Treatment treatment = exploration.hasThreads() ? Treatment.SIMULATED : Treatment.ONE_THREAD;
+    return new Outcome(treatment, exploration.seeds(), "", findings);
+  }
+
+  private static List<Long> spare(List<Long> seeds) {
+    List<Long> spare = new ArrayList<>();
+    for (int i = 1; i < Exploration.FAILURES_MAX; i++) {
+      spare.add(seeds.getLast() + i);
+    }
+    return spare;
+  }
+
+  /// Divides the rest of the budget among the tests that will probably have threads.
+  private Duration share() {
+    double withThreads = (progress.explored + 1.0) / (progress.outcomes.size() + 2);
+    long others = Math.round(withThreads * Math.max(0, methodCount - methods.size()));
+    return options.budget().minus(progress.spent).dividedBy(others + 1);
+  }
+
+  /// Reproduces and reports a suspicion, unless another test has done so.
+  private Optional<Finding> confirm(
+      SuiteTest test, Exploration exploration, Exploration.Suspicion found, List<String> reports) {
+    String name = test.name() + (reports.isEmpty() ? "" : "." + (reports.size() + 1));
+    TestCampaign campaign = exploration.reproduction(found, name);
+    String replay = campaign.replay(found.seed());
+    String key = Finding.keyOf(found.title());
+    if (!progress.reporters.getOrDefault(key, test.qualifiedName()).equals(test.qualifiedName())) {
+      return Optional.of(new Finding(found.title(), replay, ""));
+    }
+    boolean isRace = Finding.kindOf(found.title()) == Finding.Kind.RACE;
+    Optional<String> report = campaign.explain(found.seed(), !isRace);
+    if (report.isEmpty()) {
+      Warnings.print(
+          "seed %d of %s does not repeat its failure, so it is not reported: %s"
+              .formatted(found.seed(), test.name(), found.title()));
+      return Optional.empty();
+    }
+    progress.reporters.put(key, test.qualifiedName());
+    reports.add(
+        report.get()
+            + (isRace ? "\n  to accept it without an edit, name it in " + AcceptedRaces.FILE : ""));
+    return Optional.of(new Finding(found.title(), replay, campaign.pageName()));
+  }
+
+  /// Updates the index, and prints the summary of this JVM's tests so far.
+  @Override
+  public void close() {
+    Overview overview = new Overview(progress.outcomes);
+    String where;
+    try {
+      where = ": see " + Index.update(directory, progress.outcomes);
+    } catch (IOException e) {
+      where = "; the index cannot be written to " + directory + " (" + e + ")";
+    }
+    System.err.println("dcore: " + overview.tests());
+    System.err.println("dcore: " + overview.findings() + ShownText.of(where));
+  }
+}

@@ -1,0 +1,108 @@
+package dev.dcore.sim.loading;
+
+import dev.dcore.sim.threads.Carrier;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A `MockMaker` of Mockito that creates a subclass wherever that intercepts as much as an inline
+/// mock would. Subclasses also work for the JDK's classes, and they leave the mocked class
+/// unchanged, so later seeds can reuse it.
+final class HybridMockMaker implements InvocationHandler {
+  private static final String INLINE =
+      "org.mockito.internal.creation.bytebuddy.InlineByteBuddyMockMaker";
+
+  private final Object subclassing;
+  private final Class<?> inlineType;
+
+  /// Null until it is needed, because it is slow to start.
+  private @Nullable Object inlining;
+
+  private HybridMockMaker(Object subclassing, Class<?> inlineType) {
+    this.subclassing = subclassing;
+    this.inlineType = inlineType;
+  }
+
+  static Object around(Object subclassing) {
+    ClassLoader loader = subclassing.getClass().getClassLoader();
+    try {
+      Class<?> inlineType = loader.loadClass(INLINE);
+      return Proxy.newProxyInstance(
+          loader, inlineType.getInterfaces(), new HybridMockMaker(subclassing, inlineType));
+    } catch (ClassNotFoundException _) {
+      return subclassing;
+    }
+  }
+
+  @Override
+  public @Nullable Object invoke(Object proxy, Method method, @Nullable Object[] arguments)
+      throws Throwable {
+    try {
+      Object maker = makerFor(method, arguments == null ? null : arguments[0]);
+      return method.getDeclaringClass().isInstance(maker) ? method.invoke(maker, arguments) : null;
+    } catch (InvocationTargetException e) {
+      throw Objects.requireNonNullElse(e.getCause(), e);
+    }
+  }
+
+  private Object makerFor(Method method, @Nullable Object first)
+      throws ReflectiveOperationException {
+    boolean inlines =
+        switch (method.getName()) {
+          case "isTypeMockable" -> needsInlining((Class<?>) Objects.requireNonNull(first));
+          case "createMock", "createSpy", "createMockType" ->
+              needsInlining(typeIn(method, Objects.requireNonNull(first)));
+          case "getHandler", "resetMock" ->
+              inlining != null
+                  && inlineType.getMethod("getHandler", Object.class).invoke(inlining, first)
+                      != null;
+          // Static mocks, mocks of constructors, and whatever a later version adds.
+          default -> inlining != null || method.getName().startsWith("create");
+        };
+    if (!inlines) {
+      return subclassing;
+    } else if (inlining == null) {
+      inlining = inlineType.getConstructor().newInstance();
+    }
+    return inlining;
+  }
+
+  private static Class<?> typeIn(Method method, Object settings)
+      throws ReflectiveOperationException {
+    return (Class<?>) method.getParameterTypes()[0].getMethod("getTypeToMock").invoke(settings);
+  }
+
+  /// Warns if the choice leaves a method of the JDK unmocked.
+  private static boolean needsInlining(Class<?> mocked) {
+    if (Modifier.isFinal(mocked.getModifiers()) || mocked.isSealed()) {
+      return true;
+    }
+    for (Class<?> type = mocked; type != null && type != Object.class; ) {
+      if (Stream.of(type.getDeclaredMethods()).anyMatch(HybridMockMaker::isFinal)) {
+        if (type.getClassLoader() instanceof ProcessLoader) {
+          return true;
+        }
+        Objects.requireNonNull(Carrier.current())
+            .home()
+            .warn("a mock runs the real final methods of " + type.getName());
+        break;
+      }
+      type = type.getSuperclass();
+    }
+    return false;
+  }
+
+  private static boolean isFinal(Method method) {
+    int callable = Modifier.PUBLIC | Modifier.PROTECTED;
+    int flags = method.getModifiers();
+    boolean isOfJdk = method.getDeclaringClass().getModule().isNamed();
+    return (flags & (Modifier.FINAL | Modifier.STATIC | Modifier.PRIVATE)) == Modifier.FINAL
+        && !method.isSynthetic()
+        && (!isOfJdk || (flags & callable) != 0);
+  }
+}

@@ -1,0 +1,178 @@
+package dev.dcore.samples;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import dev.dcore.sim.junit.SimulatedTest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+
+/// Users' tests that were not written for the simulator, which `SuiteEngineTest` launches.
+public final class Unannotated {
+  /// What has run in the real JVM.
+  public static final List<String> CALLS = new ArrayList<>();
+
+  /// The real JVM's copy of this class runs its threads in turn, so that plain runs pass.
+  public static volatile boolean isPlain;
+
+  private Unannotated() {}
+
+  static void together(Runnable first, Runnable second) throws InterruptedException {
+    Thread thread = new Thread(first);
+    thread.start();
+    if (isPlain) {
+      thread.join();
+    }
+    second.run();
+    thread.join();
+  }
+
+  @TestMethodOrder(MethodOrderer.MethodName.class)
+  public static class Racy {
+    int hits;
+    int misses;
+
+    @Test
+    void a() throws InterruptedException {
+      together(() -> hits++, () -> hits++);
+    }
+
+    @Test
+    void b() throws InterruptedException {
+      together(() -> hits++, () -> hits++);
+    }
+
+    @Test
+    void c() throws InterruptedException {
+      together(() -> misses += hits++, () -> misses += hits++);
+    }
+  }
+
+  public static class Buggy {
+    @Test
+    void deadlocks() throws InterruptedException {
+      Object left = new Object();
+      Object right = new Object();
+      together(() -> lock(left, right), () -> lock(right, left));
+    }
+
+    private static void lock(Object outer, Object inner) {
+      synchronized (outer) {
+        synchronized (inner) {
+          inner.notifyAll();
+        }
+      }
+    }
+
+    @Test
+    void losesAnUpdate() throws InterruptedException {
+      AtomicInteger count = new AtomicInteger();
+      Runnable add = () -> count.set(count.get() + 1);
+      together(add, add);
+      assertEquals(2, count.get(), "<b>count</b>");
+    }
+  }
+
+  @TestMethodOrder(MethodOrderer.MethodName.class)
+  public static class Correct {
+    static boolean isPrepared;
+
+    @Test
+    @Tag("chosen")
+    @Timeout(60)
+    void aHasOneThread() {
+      CALLS.add("plain");
+      isPrepared = true;
+    }
+
+    @Test
+    void bNeedsTheEarlierTest() throws InterruptedException {
+      together(() -> {}, () -> assertTrue(isPrepared));
+    }
+
+    @Test
+    void startsAProcess() throws Exception {
+      together(() -> {}, () -> {});
+      new ProcessBuilder(ProcessHandle.current().info().command().orElse("java"), "--version")
+          .start()
+          .waitFor();
+    }
+
+    @Test
+    void throwsOnPurpose() throws InterruptedException {
+      together(
+          () -> {
+            throw new IllegalStateException("on purpose");
+          },
+          () -> {});
+    }
+
+    @Test
+    void usesTheCommonPool() throws Exception {
+      assertEquals(7, CompletableFuture.supplyAsync(() -> 7).get(1, TimeUnit.MINUTES));
+    }
+
+    @Test
+    void usesAVirtualThread() throws InterruptedException {
+      Thread.startVirtualThread(() -> {}).join();
+    }
+
+    @Test
+    @Disabled
+    void isDisabled() {}
+
+    @SimulatedTest(seeds = 2)
+    void isAnnotated() {
+      CALLS.add("annotated");
+    }
+
+    @Test
+    void fails() {
+      fail("as it does without the property");
+    }
+  }
+
+  public static class Invocations {
+    @RepeatedTest(3)
+    void repeated() throws InterruptedException {
+      together(() -> {}, () -> {});
+    }
+
+    @TestFactory
+    Stream<DynamicTest> dynamic() {
+      return Stream.of(DynamicTest.dynamicTest("loses", new Buggy()::losesAnUpdate));
+    }
+  }
+
+  public static class Impatient {
+    @Test
+    void waits() throws InterruptedException {
+      CountDownLatch done = new CountDownLatch(1);
+      AtomicInteger work = new AtomicInteger();
+      Thread.startVirtualThread(
+          () -> {
+            work.incrementAndGet();
+            done.countDown();
+          });
+      assertTrue(done.await(isPlain ? 60_000 : 20, TimeUnit.MILLISECONDS));
+    }
+  }
+
+  @SimulatedTest
+  public static class AnnotatedImpatient extends Impatient {}
+}
