@@ -2,7 +2,7 @@
 // options: --faults none
 //
 // finding: commons-pool-2
-// seed:    36
+// seed:    65
 // fails:   the pool destroys an object twice
 // real:    RealPool.java twice
 // prints:  created 1, destroyed 2, then lent 2 of at most 1

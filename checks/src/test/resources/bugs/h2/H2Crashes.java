@@ -2,7 +2,7 @@
 // options: --faults none
 //
 // finding: h2-1
-// seed:    12
+// seed:    14
 // fails:   a row is locked after a restart
 // real:    RealHalfCommit.java
 // prints:  the transaction stays half committed

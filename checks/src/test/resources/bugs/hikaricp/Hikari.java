@@ -2,7 +2,7 @@
 // options: --faults none
 //
 // finding: hikaricp-1
-// seed:    74
+// seed:    133
 // fails:   a borrower times out at an unused pool, with suspensions
 // real:    RealHikari.java suspend
 // prints:  the waiter fails: .*total=0

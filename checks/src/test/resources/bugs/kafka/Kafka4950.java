@@ -2,7 +2,7 @@
 // release: org.apache.kafka:kafka-clients:2.0.0
 // fixed:   org.apache.kafka:kafka-clients:2.0.1
 // options: --faults none --preempt fields
-// seed:    13
+// seed:    2
 // fails:   the metric cannot be read: java.util.ConcurrentModificationException
 
 import dev.dcore.sim.program.Simulated;

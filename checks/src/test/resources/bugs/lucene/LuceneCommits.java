@@ -2,7 +2,7 @@
 // options: --faults disk-failures
 //
 // finding: lucene-1
-// seed:    10
+// seed:    67
 // fails:   CorruptIndexException: codec header mismatch: actual header=0
 // real:    RealFailedSync.java
 // prints:  after commit, the index is corrupt.*after rollback, the index opens

@@ -3,7 +3,7 @@
 //
 // finding: quartz-1
 // options: --faults connection-reset
-// seed:    4
+// seed:    2
 // fails:   the job runs twice at once
 // real:    -XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.defaultLogLevel=off RealRepeatedCompletion.java JDBC_URL
 // prints:  run 5 reads the count 1, other runs in progress: 1

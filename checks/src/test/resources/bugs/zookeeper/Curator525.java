@@ -2,7 +2,7 @@
 // release: org.apache.curator:curator-framework:4.3.0 org.apache.zookeeper:zookeeper:3.5.10 org.slf4j:slf4j-api:2.0.17 org.slf4j:slf4j-simple:2.0.17
 // fixed:   org.apache.curator:curator-framework:5.0.0 org.apache.zookeeper:zookeeper:3.5.10 org.slf4j:slf4j-api:2.0.17 org.slf4j:slf4j-simple:2.0.17
 // options: --faults pause --strength light
-// seed:    49
+// seed:    20
 // fails:   but still reports LOST
 
 import dev.dcore.sim.program.Simulated;

@@ -2,7 +2,7 @@
 //
 // finding: curator-4
 // options: --faults partition,crash,connection-reset,pause
-// seed:    8
+// seed:    10
 // fails:   ourPath.* is null
 // real:    RealCurator.java lock
 // prints:  the next caller gets false, lock nodes: 1

@@ -9,14 +9,14 @@
 //
 // finding: zookeeper-3
 // options: --faults partition,crash
-// seed:    202
+// seed:    44
 // fails:   a server has a node that the others lack
 // real:    RealZooKeeper.java uncommitted
 // prints:  1 of 3 servers have the uncommitted node
 //
 // finding: zookeeper-4
 // options: --faults partition,crash
-// seed:    78
+// seed:    230
 // fails:   is older than the last zxid
 // real:    RealZooKeeper.java epoch
 // prints:  is older than the last zxid
