@@ -365,7 +365,7 @@ public final class ClassPath {
       code =
           Preemptible.of(
               type.replace('.', '/'),
-              Mocks.patch(type, file.bytes),
+              Containers.patch(type, Mocks.patch(type, file.bytes)),
               new Points(preemption, outlines, isOwn(type)));
       boolean isChecked = isChecked(type);
       if (isChecked) {

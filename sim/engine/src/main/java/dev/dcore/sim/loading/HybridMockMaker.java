@@ -1,11 +1,14 @@
 package dev.dcore.sim.loading;
 
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.agent.Agent;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +47,12 @@ final class HybridMockMaker implements InvocationHandler {
       throws Throwable {
     try {
       Object maker = makerFor(method, arguments == null ? null : arguments[0]);
-      return method.getDeclaringClass().isInstance(maker) ? method.invoke(maker, arguments) : null;
+      Object result =
+          method.getDeclaringClass().isInstance(maker) ? method.invoke(maker, arguments) : null;
+      if (result != null && method.getName().equals("createMock")) {
+        copyFieldsOfJdk(setting(method, arguments[0], "getSpiedInstance"), result);
+      }
+      return result;
     } catch (InvocationTargetException e) {
       throw Objects.requireNonNullElse(e.getCause(), e);
     }
@@ -56,7 +64,8 @@ final class HybridMockMaker implements InvocationHandler {
         switch (method.getName()) {
           case "isTypeMockable" -> needsInlining((Class<?>) Objects.requireNonNull(first));
           case "createMock", "createSpy", "createMockType" ->
-              needsInlining(typeIn(method, Objects.requireNonNull(first)));
+              needsInlining(
+                  (Class<?>) Objects.requireNonNull(setting(method, first, "getTypeToMock")));
           case "getHandler", "resetMock" ->
               inlining != null
                   && inlineType.getMethod("getHandler", Object.class).invoke(inlining, first)
@@ -72,9 +81,31 @@ final class HybridMockMaker implements InvocationHandler {
     return inlining;
   }
 
-  private static Class<?> typeIn(Method method, Object settings)
+  private static @Nullable Object setting(Method create, @Nullable Object settings, String getter)
       throws ReflectiveOperationException {
-    return (Class<?>) method.getParameterTypes()[0].getMethod("getTypeToMock").invoke(settings);
+    return create.getParameterTypes()[0].getMethod(getter).invoke(settings);
+  }
+
+  /// Mockito copies the other fields to a spy. Without its agent, it cannot reach these.
+  private static void copyFieldsOfJdk(@Nullable Object original, Object spy)
+      throws IllegalAccessException {
+    for (Class<?> type = original == null ? null : original.getClass();
+        type != null;
+        type = type.getSuperclass()) {
+      Class<?> owner = type;
+      if (owner.getModule().isNamed() && owner != Object.class) {
+        for (Field each : Carrier.outside(() -> openedFields(owner))) {
+          each.set(spy, each.get(original));
+        }
+      }
+    }
+  }
+
+  private static List<Field> openedFields(Class<?> type) {
+    Agent.open(type);
+    return Stream.of(type.getDeclaredFields())
+        .filter(each -> !Modifier.isStatic(each.getModifiers()) && each.trySetAccessible())
+        .toList();
   }
 
   /// Warns if the choice leaves a method of the JDK unmocked.

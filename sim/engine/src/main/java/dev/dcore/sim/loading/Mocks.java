@@ -8,14 +8,14 @@ import dev.dcore.sim.threads.patching.Bridge;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.lang.classfile.ClassModel;
+import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassTransform;
-import java.lang.classfile.CodeModel;
 import java.lang.classfile.Opcode;
 import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.constant.MethodTypeDesc;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Adapts Mockito and MockK, whose agents would change the classes of all simulated processes and
@@ -65,41 +65,31 @@ public final class Mocks {
   }
 
   private static byte[] wrapMaker(byte[] file) {
-    return Preemptible.FILES.transformClass(
-        Preemptible.FILES.parse(file),
-        ClassTransform.transformingMethodBodies(
-            (code, each) -> {
-              if (each instanceof FieldInstruction field
-                  && field.opcode() == Opcode.PUTFIELD
-                  && field.name().equalsString("mockMaker")) {
-                code.invokestatic(Bridge.TYPE, "mockMaker", MethodTypeDesc.of(CD_Object, CD_Object))
-                    .checkcast(field.typeSymbol());
-              }
-              code.with(each);
-            }));
+    return ClassFile.of()
+        .transformClass(
+            ClassFile.of().parse(file),
+            ClassTransform.transformingMethodBodies(
+                method -> method.methodName().equalsString("<init>"),
+                (code, each) -> {
+                  if (each instanceof FieldInstruction field
+                      && field.opcode() == Opcode.PUTFIELD
+                      && field.name().equalsString("mockMaker")) {
+                    code.invokestatic(
+                            Bridge.TYPE, "mockMaker", MethodTypeDesc.of(CD_Object, CD_Object))
+                        .checkcast(field.typeSymbol());
+                  }
+                  code.with(each);
+                }));
   }
 
   private static byte[] replaceGetter(byte[] file, String name) {
-    ClassModel type = Preemptible.FILES.parse(file);
-    return Preemptible.FILES.transformClass(
-        type,
-        ClassTransform.transformingMethods(
-            method -> method.methodName().equalsString(name),
-            (method, part) -> {
-              if (part instanceof CodeModel old) {
-                method.withCode(
-                    code ->
-                        code.ldc(type.thisClass())
-                            .invokestatic(
-                                Bridge.TYPE,
-                                "instrumentationOf",
-                                MethodTypeDesc.of(CD_Object, CD_Class))
-                            .checkcast(old.parent().orElseThrow().methodTypeSymbol().returnType())
-                            .areturn());
-              } else {
-                method.with(part);
-              }
-            }));
+    return MethodBodies.replace(
+        file,
+        List.of(name),
+        (code, method) ->
+            code.ldc(method.parent().orElseThrow().thisClass())
+                .invokestatic(
+                    Bridge.TYPE, "instrumentationOf", MethodTypeDesc.of(CD_Object, CD_Class)));
   }
 
   /// The hook that receives the maker that Mockito has loaded, and returns the one to use.

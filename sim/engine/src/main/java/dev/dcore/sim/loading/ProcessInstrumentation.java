@@ -5,6 +5,7 @@ import dev.dcore.sim.threads.agent.Agent;
 import dev.dcore.sim.threads.classes.Mirrors;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.instrument.ClassFileTransformer;
@@ -112,17 +113,18 @@ final class ProcessInstrumentation implements InvocationHandler {
   }
 
   private static byte[] asIfInBootLoader(byte[] file) {
-    return Preemptible.FILES.transformClass(
-        Preemptible.FILES.parse(file),
-        ClassTransform.transformingMethodBodies(
-            (code, each) -> {
-              if (each instanceof InvokeInstruction call
-                  && call.name().equalsString("getClassLoader")) {
-                code.pop().aconst_null();
-              } else {
-                code.with(each);
-              }
-            }));
+    return ClassFile.of()
+        .transformClass(
+            ClassFile.of().parse(file),
+            ClassTransform.transformingMethodBodies(
+                (code, each) -> {
+                  if (each instanceof InvokeInstruction call
+                      && call.name().equalsString("getClassLoader")) {
+                    code.pop().aconst_null();
+                  } else {
+                    code.with(each);
+                  }
+                }));
   }
 
   /// The libraries pass a mocked class together with its supertypes. All runs share those of the

@@ -145,6 +145,11 @@ public final class ProgramFaults implements Observer {
     beginAt(PACES.get(swarmChoices().choice("pace").below(PACES.size())));
   }
 
+  /// Keeps the first process from starting the faults.
+  public void skipDefaults() {
+    begun = true;
+  }
+
   /// Begins injecting faults when the first process starts, unless the program has already started
   /// or ended the faults.
   void onProcessStarted() {

@@ -15,6 +15,7 @@ import dev.dcore.sim.files.Overlay;
 import dev.dcore.sim.files.SimFileSystem;
 import dev.dcore.sim.files.SimFiles;
 import dev.dcore.sim.files.StreamHooks;
+import dev.dcore.sim.loading.Containers;
 import dev.dcore.sim.loading.LatePoints;
 import dev.dcore.sim.loading.Mocks;
 import dev.dcore.sim.monitoring.events.Caveat;
@@ -71,6 +72,7 @@ public final class World {
           ClientHooks.class,
           LatePoints.class,
           Mocks.class,
+          Containers.class,
           FileHooks.class,
           FileHooks.Covers.class,
           Keys.class,

@@ -192,7 +192,7 @@ public final class Stacks {
   }
 
   /// Returns the throwable, followed by its causes.
-  static Stream<Throwable> causes(Throwable thrown) {
+  public static Stream<Throwable> causes(Throwable thrown) {
     return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause).limit(CAUSES_MAX);
   }
 

@@ -7,6 +7,7 @@ import dev.dcore.sim.junit.SimulatedTest;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.runtime.Preemption;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Disabled;
 import org.junit.platform.engine.ConfigurationParameters;
 import org.junit.platform.engine.EngineExecutionListener;
@@ -23,8 +24,16 @@ final class Execution {
   private final ExecutionRequest request;
   private final EngineExecutionListener listener;
   private final ConfigurationParameters parameters;
+  private final BiConsumer<TestNode, TestProgram> campaign;
 
+  /// For tests with [SimulatedTest].
   Execution(ExecutionRequest request) {
+    this(request, Execution::runSeeds);
+  }
+
+  /// @param campaign throws unless the test passes
+  Execution(ExecutionRequest request, BiConsumer<TestNode, TestProgram> campaign) {
+    this.campaign = campaign;
     this.request = request;
     this.listener = request.getEngineExecutionListener();
     this.parameters = request.getConfigurationParameters();
@@ -67,7 +76,7 @@ final class Execution {
       node.getChildren().forEach(this::execute);
       return;
     }
-    if (test.nearest(SimulatedTest.class).isEmpty()) {
+    if (test.isAnnotated() && test.nearest(SimulatedTest.class).isEmpty()) {
       throw new IllegalStateException(
           test.method().getClassName()
               + " does not inherit @SimulatedTest: annotate a static nested class itself, or move it out");
@@ -76,7 +85,7 @@ final class Execution {
         test.program(ClassPath.of(test.method().getJavaClass()), Jupiter.settingsOf(parameters));
     if (test.isTest()) {
       try {
-        runSeeds(test, program);
+        campaign.accept(test, program);
       } finally {
         program.entries().forEach(entry -> listener.reportingEntryPublished(test, entry));
       }

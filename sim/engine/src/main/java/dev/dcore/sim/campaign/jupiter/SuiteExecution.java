@@ -4,23 +4,36 @@ import dev.dcore.sim.campaign.suite.Suite;
 import dev.dcore.sim.campaign.suite.SuiteTest;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.loading.ClassPath;
+import dev.dcore.sim.threads.Stacks;
 import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.platform.engine.EngineExecutionListener;
 import org.junit.platform.engine.ExecutionRequest;
 import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.TestExecutionResult.Status;
+import org.junit.platform.engine.support.descriptor.EngineDescriptor;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.engine.support.hierarchical.OpenTest4JAwareThrowableCollector;
 import org.junit.platform.engine.support.hierarchical.ThrowableCollector;
+import org.opentest4j.TestAbortedException;
 
-/// Lets Jupiter run its tests as usual, and hands each one that passes to the [Suite] before JUnit
-/// learns its verdict.
+/// Lets Jupiter run its tests as usual, and hands each one to the [Suite] before JUnit learns its
+/// verdict. A test that fails or is skipped because Testcontainers finds no Docker gets its verdict
+/// from the simulator.
 final class SuiteExecution {
+  /// Once a test has missed Docker, later ones may only say that their context has failed before.
+  private static volatile boolean lacksDocker;
+
+  private final ExecutionRequest request;
   private final EngineExecutionListener listener;
   private final Map<String, String> settings;
   private final Suite suite;
+  private @Nullable TestDescriptor lastEnded;
 
   private SuiteExecution(ExecutionRequest request, Suite suite) {
+    this.request = request;
     this.listener = request.getEngineExecutionListener();
     this.settings = Jupiter.settingsOf(request.getConfigurationParameters());
     this.suite = suite;
@@ -32,42 +45,98 @@ final class SuiteExecution {
             .filter(each -> each.getSource().orElse(null) instanceof MethodSource)
             .count();
     try (Suite suite = new Suite(System.getProperties(), methods)) {
-      SuiteExecution execution = new SuiteExecution(request, suite);
-      Jupiter.executePlainly(
-          request,
-          Jupiter.overriding(
-              EngineExecutionListener.class,
-              execution.listener,
-              "executionFinished",
-              arguments -> {
-                execution.onFinished(
-                    (TestDescriptor) arguments[0], (TestExecutionResult) arguments[1]);
-                return null;
-              }));
+      Jupiter.executePlainly(request, new SuiteExecution(request, suite).interceptor());
     }
   }
 
-  private void onFinished(TestDescriptor node, TestExecutionResult plain) {
+  private EngineExecutionListener interceptor() {
+    Class<EngineExecutionListener> type = EngineExecutionListener.class;
+    EngineExecutionListener ofSkips =
+        Jupiter.overriding(
+            type,
+            listener,
+            "executionSkipped",
+            with -> onSkipped((TestDescriptor) with[0], (String) with[1]));
+    return Jupiter.overriding(
+        type,
+        ofSkips,
+        "executionFinished",
+        with -> onFinished((TestDescriptor) with[0], (TestExecutionResult) with[1]));
+  }
+
+  private TestDescriptor onSkipped(TestDescriptor node, String reason) {
+    if (node.isContainer() && reason.contains("Docker is not available")) {
+      listener.executionStarted(node);
+      simulateChildren(node, new TestAbortedException(reason));
+      listener.executionFinished(node, TestExecutionResult.successful());
+    } else {
+      listener.executionSkipped(node, reason);
+    }
+    lastEnded = node;
+    return node;
+  }
+
+  private TestDescriptor onFinished(TestDescriptor node, TestExecutionResult plain) {
+    Throwable failure =
+        plain.getStatus() == Status.FAILED ? plain.getThrowable().orElse(null) : null;
+    lacksDocker |= failure != null && Stacks.causes(failure).anyMatch(SuiteExecution::missesDocker);
     ThrowableCollector simulated = new OpenTest4JAwareThrowableCollector();
-    if (node.isTest() && plain.getStatus() != TestExecutionResult.Status.ABORTED) {
-      simulated.execute(() -> explore(TestNode.of(node), plain));
+    TestExecutionResult result = plain;
+    if (node.isTest() && plain.getStatus() != Status.ABORTED) {
+      TestNode test = TestNode.of(node);
+      if (test.nearest(Seeds.class).isPresent()) {
+        // It runs simulations itself.
+      } else if (failure == null) {
+        simulated.execute(() -> suite.onPassed(describe(test)));
+      } else if (lacksDocker) {
+        simulated.execute(() -> simulateInstead(test, failure));
+        result = TestExecutionResult.successful();
+      } else {
+        suite.onFailed(describe(test));
+      }
+    } else if (failure != null && lacksDocker && hasOnlyUnstartedChildren(node)) {
+      simulateChildren(node, failure);
+      result = TestExecutionResult.successful();
     }
+    lastEnded = node;
     listener.executionFinished(
-        node, simulated.isEmpty() ? plain : simulated.toTestExecutionResult());
+        node, simulated.isEmpty() ? result : simulated.toTestExecutionResult());
+    return node;
   }
 
-  private void explore(TestNode node, TestExecutionResult plain) {
-    if (node.nearest(Seeds.class).isPresent()) {
-      return; // It runs simulations itself.
+  private static boolean missesDocker(Throwable thrown) {
+    return String.valueOf(thrown.getMessage())
+        .matches("(?s).*find a (valid )?Docker environment.*");
+  }
+
+  private boolean hasOnlyUnstartedChildren(TestDescriptor node) {
+    return !node.getChildren().isEmpty()
+        && (lastEnded == null || !lastEnded.getUniqueId().hasPrefix(node.getUniqueId()));
+  }
+
+  private void simulateChildren(TestDescriptor node, Throwable plain) {
+    TestDescriptor copy = new EngineDescriptor(node.getUniqueId(), node.getDisplayName());
+    TestNode.copy(node, copy, _ -> true);
+    Execution execution = new Execution(request, (test, _) -> simulateInstead(test, plain));
+    copy.getChildren().forEach(execution::execute);
+  }
+
+  /// Keeps the plain verdict, unless the test passes with a simulated container.
+  private void simulateInstead(TestNode test, Throwable plain) {
+    Optional<String> whyNot = suite.onDockerMissing(describe(test));
+    if (whyNot.isPresent()) {
+      String message = plain.getMessage() + "\nThe simulator cannot stand in: " + whyNot.get();
+      if (plain instanceof TestAbortedException) {
+        throw new TestAbortedException(message);
+      }
+      throw new AssertionError(message, plain);
     }
+  }
+
+  private SuiteTest describe(TestNode node) {
     MethodSource method = node.method();
     TestProgram program = node.program(ClassPath.of(method.getJavaClass()), settings);
-    SuiteTest test =
-        new SuiteTest(method.getClassName(), method.getMethodName(), node.name(), program::target);
-    if (plain.getStatus() == TestExecutionResult.Status.SUCCESSFUL) {
-      suite.onPassed(test);
-    } else {
-      suite.onFailed(test);
-    }
+    return new SuiteTest(
+        method.getClassName(), method.getMethodName(), node.name(), program::target);
   }
 }

@@ -11,9 +11,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.TestTemplate;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.engine.TestDescriptor;
+import org.junit.platform.engine.TestSource;
 import org.junit.platform.engine.TestTag;
 import org.junit.platform.engine.UniqueId;
 import org.junit.platform.engine.support.descriptor.AbstractTestDescriptor;
@@ -31,10 +33,23 @@ final class TestNode extends AbstractTestDescriptor {
   private final Type type;
 
   private TestNode(UniqueId id, TestDescriptor original, TestIdentifier names, Type type) {
-    super(id, names.getDisplayName(), original.getSource().orElse(null));
+    super(id, names.getDisplayName(), sourceOf(original));
     this.original = original;
     this.names = names;
     this.type = type;
+  }
+
+  /// Surefire names a report after its class. If another engine runs the rest of the class, one
+  /// report would replace the other.
+  private static @Nullable TestSource sourceOf(TestDescriptor original) {
+    TestSource source = original.getSource().orElse(null);
+    return source instanceof ClassSource type
+            && System.getProperty("surefire.test.class.path") != null
+            && original.getDescendants().stream()
+                .filter(each -> each.getSource().orElse(null) instanceof MethodSource)
+                .anyMatch(each -> nearest(each, SimulatedTest.class).isEmpty())
+        ? ClassSource.from(type.getClassName() + "-simulated")
+        : source;
   }
 
   /// Returns a node without a parent, for one of Jupiter's methods or invocations.

@@ -122,6 +122,10 @@ final class Exploration {
     return hasThreads;
   }
 
+  synchronized boolean hasMachines() {
+    return runs.values().stream().anyMatch(RunResult::hasMachines);
+  }
+
   synchronized int seeds() {
     return runs.size();
   }

@@ -85,10 +85,29 @@ public final class Suite implements AutoCloseable {
       record(test, Outcome.of(Treatment.ONE_THREAD));
       return;
     }
+    Outcome _ = simulate(test, false);
+  }
+
+  /// Simulates a test that may have failed, or been skipped, only because Docker is missing.
+  ///
+  /// @return why it does not pass with a simulated container either
+  /// @throws AssertionError as [#onPassed] does
+  public Optional<String> onDockerMissing(SuiteTest test) {
+    Outcome outcome = simulate(test, true);
+    return switch (outcome.treatment()) {
+      case ONE_THREAD, SIMULATED -> Optional.empty();
+      case NO_SEED -> Optional.of("the time budget is used up");
+      case OUTSIDE, FAILED_PLAINLY -> Optional.of(outcome.reason());
+    };
+  }
+
+  private Outcome simulate(SuiteTest test, boolean needsContainer) {
     long startNanos = System.nanoTime();
     List<String> reports = new ArrayList<>();
+    Outcome outcome;
     try {
-      record(test, explore(test, reports));
+      outcome = explore(test, needsContainer, reports);
+      record(test, outcome);
     } finally {
       progress.watch.ignoreNewThreads();
       progress.spent = progress.spent.plusNanos(System.nanoTime() - startNanos);
@@ -97,6 +116,7 @@ public final class Suite implements AutoCloseable {
     if (!reports.isEmpty()) {
       throw new AssertionError(String.join("\n\n", reports));
     }
+    return outcome;
   }
 
   private void record(SuiteTest test, Outcome outcome) {
@@ -108,7 +128,7 @@ public final class Suite implements AutoCloseable {
     return test.type() + "#" + test.method();
   }
 
-  private Outcome explore(SuiteTest test, List<String> reports) {
+  private Outcome explore(SuiteTest test, boolean needsContainer, List<String> reports) {
     // The nth invocation of a method gets an nth of the seeds, and other ones than the rest.
     Invocations earlier = methods.getOrDefault(methodOf(test), new Invocations(0, 0));
     int count = Math.ceilDiv(options.seeds(), earlier.count + 1);
@@ -123,6 +143,9 @@ public final class Suite implements AutoCloseable {
     Optional<String> whyOutside = exploration.whyOutside(seedProperties.isReplay());
     if (whyOutside.isPresent()) {
       return new Outcome(Treatment.OUTSIDE, 0, whyOutside.get(), List.of());
+    }
+    if (needsContainer && !exploration.hasMachines()) {
+      return new Outcome(Treatment.FAILED_PLAINLY, 0, "it starts no container", List.of());
     }
     List<Finding> findings = new ArrayList<>();
     for (Exploration.Suspicion each : exploration.suspicions()) {

@@ -1,0 +1,6 @@
+module shop {
+  uses shop.Till;
+
+  provides shop.Till with
+      shop.Till.Cash;
+}
