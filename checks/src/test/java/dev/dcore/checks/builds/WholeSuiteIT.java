@@ -76,6 +76,22 @@ class WholeSuiteIT {
   }
 
   @Test
+  @Tag("soak")
+  @Tag("soak-only")
+  @Needs("gradle")
+  void gradleFindsTheRaceAndReplaysIt() throws Exception {
+    project.write("settings.gradle", "rootProject.name = 'shop'");
+    project.write("build.gradle", ManualSection.of(PAGE, "Gradle").block("groovy"));
+    copy("main/java/shop/Till.java", "test/java/shop/TillTest.java");
+
+    String said = project.shell("gradle test -Ddcore.simulate", 1);
+
+    var _ = find("3 tests completed, 1 failed", said);
+    var _ = find("race on shop.Till", project.shell(find("(?<=again: )gradle .*", said), 1));
+    assertTrue(Files.exists(project.directory().resolve("build/dcore-reports/index.html")));
+  }
+
+  @Test
   void aClassWithBothKindsOfTestsHasAReportForEach() throws Exception {
     lay("6.1.3", "");
     copy("main/java/shop/Till.java", "test/java/shop/TillTest.java");

@@ -6,7 +6,6 @@ import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.threads.Stacks;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.platform.engine.EngineExecutionListener;
 import org.junit.platform.engine.ExecutionRequest;
@@ -44,7 +43,17 @@ final class SuiteExecution {
         request.getRootTestDescriptor().getDescendants().stream()
             .filter(each -> each.getSource().orElse(null) instanceof MethodSource)
             .count();
-    try (Suite suite = new Suite(System.getProperties(), methods)) {
+    Suite suite;
+    try {
+      suite = new Suite(System.getProperties(), methods);
+    } catch (IllegalArgumentException invalid) {
+      EngineExecutionListener listener = request.getEngineExecutionListener();
+      listener.executionStarted(request.getRootTestDescriptor());
+      listener.executionFinished(
+          request.getRootTestDescriptor(), TestExecutionResult.failed(invalid));
+      return;
+    }
+    try (suite) {
       Jupiter.executePlainly(request, new SuiteExecution(request, suite).interceptor());
     }
   }
@@ -121,16 +130,17 @@ final class SuiteExecution {
     copy.getChildren().forEach(execution::execute);
   }
 
-  /// Keeps the plain verdict, unless the test passes with a simulated container.
+  /// Throws the plain run's exception, unless the test passes with a simulated container. The index
+  /// says why it does not.
   private void simulateInstead(TestNode test, Throwable plain) {
-    Optional<String> whyNot = suite.onDockerMissing(describe(test));
-    if (whyNot.isPresent()) {
-      String message = plain.getMessage() + "\nThe simulator cannot stand in: " + whyNot.get();
-      if (plain instanceof TestAbortedException) {
-        throw new TestAbortedException(message);
-      }
-      throw new AssertionError(message, plain);
+    if (!suite.onDockerMissing(describe(test))) {
+      SuiteExecution.<RuntimeException>rethrow(plain);
     }
+  }
+
+  @SuppressWarnings("unchecked") // JUnit accepts any exception as a verdict.
+  private static <T extends Throwable> void rethrow(Throwable thrown) throws T {
+    throw (T) thrown;
   }
 
   private SuiteTest describe(TestNode node) {

@@ -61,7 +61,9 @@ public final class Suite implements AutoCloseable {
   /// @param methodCount how many test methods will run
   /// @throws IllegalArgumentException if a property or a file of accepted races is invalid
   public Suite(Properties properties, long methodCount) {
-    properties.stringPropertyNames().forEach(it -> this.properties.put(it, properties.get(it)));
+    properties
+        .stringPropertyNames()
+        .forEach(it -> this.properties.put(it, properties.getProperty(it)));
     ReplayCommand build = new ReplayCommand(properties);
     this.options = SuiteOptions.of(properties);
     this.accepted = AcceptedRaces.around(build.module());
@@ -90,15 +92,11 @@ public final class Suite implements AutoCloseable {
 
   /// Simulates a test that may have failed, or been skipped, only because Docker is missing.
   ///
-  /// @return why it does not pass with a simulated container either
+  /// @return whether it passes with a simulated container
   /// @throws AssertionError as [#onPassed] does
-  public Optional<String> onDockerMissing(SuiteTest test) {
-    Outcome outcome = simulate(test, true);
-    return switch (outcome.treatment()) {
-      case ONE_THREAD, SIMULATED -> Optional.empty();
-      case NO_SEED -> Optional.of("the time budget is used up");
-      case OUTSIDE, FAILED_PLAINLY -> Optional.of(outcome.reason());
-    };
+  public boolean onDockerMissing(SuiteTest test) {
+    Treatment treatment = simulate(test, true).treatment();
+    return treatment == Treatment.ONE_THREAD || treatment == Treatment.SIMULATED;
   }
 
   private Outcome simulate(SuiteTest test, boolean needsContainer) {
@@ -145,7 +143,7 @@ public final class Suite implements AutoCloseable {
       return new Outcome(Treatment.OUTSIDE, 0, whyOutside.get(), List.of());
     }
     if (needsContainer && !exploration.hasMachines()) {
-      return new Outcome(Treatment.FAILED_PLAINLY, 0, "it starts no container", List.of());
+      return Outcome.of(Treatment.FAILED_PLAINLY);
     }
     List<Finding> findings = new ArrayList<>();
     for (Exploration.Suspicion each : exploration.suspicions()) {

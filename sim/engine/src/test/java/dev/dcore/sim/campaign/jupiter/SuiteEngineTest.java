@@ -117,7 +117,7 @@ final class SuiteEngineTest {
     assertHas(index(), "<h1>nothing found");
 
     Files.writeString(file, "hits\nhits, misses");
-    expect(run(selectClass(Unannotated.Racy.class)), ".* FAILED");
+    expect(run(selectClass(Unannotated.Racy.class)), ".* FAILED .*races.txt:2: expected a name");
   }
 
   @Test
