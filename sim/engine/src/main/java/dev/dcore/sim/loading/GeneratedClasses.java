@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// If a run generates different code under an old name, the new class is renamed with a suffix.
 final class GeneratedClasses {
   /// Maximum number of hidden classes before the loader is no longer reused. Without a limit,
-  /// classes with random names would accumulate.
-  private static final int INVISIBLE_MAX = 500;
+  /// classes with random names would accumulate. A mock has a small class for each of its methods.
+  private static final int INVISIBLE_MAX = 10_000;
 
   static final String SUFFIX = "$$Again";
 

@@ -131,7 +131,7 @@ public final class Suite implements AutoCloseable {
     Invocations earlier = methods.getOrDefault(methodOf(test), new Invocations(0, 0));
     int count = Math.ceilDiv(options.seeds(), earlier.count + 1);
     methods.put(methodOf(test), new Invocations(earlier.count + 1, earlier.seeds + count));
-    List<Long> seeds = seedProperties.seeds(earlier.seeds + 1, count);
+    List<Long> seeds = seedProperties.seeds(firstSeed(test) + earlier.seeds, count);
     Duration time = Collections.min(List.of(share(), TIME_PER_SEED.multipliedBy(seeds.size())));
     if (!time.isPositive()) {
       return Outcome.of(Treatment.NO_SEED);
@@ -151,6 +151,12 @@ public final class Suite implements AutoCloseable {
     }
     Treatment treatment = exploration.hasThreads() ? Treatment.SIMULATED : Treatment.ONE_THREAD;
     return new Outcome(treatment, exploration.seeds(), "", findings);
+  }
+
+  /// With equal seeds, two tests would generate different classes under the same random name, and
+  /// could not share their loaded classes.
+  private static long firstSeed(SuiteTest test) {
+    return 1 + 100L * Math.floorMod(methodOf(test).hashCode(), 10_000);
   }
 
   private static List<Long> spare(List<Long> seeds) {
