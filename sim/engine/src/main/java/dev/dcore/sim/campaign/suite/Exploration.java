@@ -140,8 +140,7 @@ final class Exploration {
       return Optional.of(obstacles.firstEntry().getValue());
     }
     return Optional.of(
-        "no seed passes, so it may need an earlier test: "
-            + Reasons.headline(runs.firstEntry().getValue().failure()));
+        "no seed passes: " + Reasons.headline(runs.firstEntry().getValue().failure()));
   }
 
   /// Returns each distinct race and failure.

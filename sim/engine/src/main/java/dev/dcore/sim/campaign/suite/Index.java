@@ -88,8 +88,16 @@ final class Index {
       page.append(element("p", "To accept races, copy their lines to " + AcceptedRaces.FILE + ":"));
       page.append(element("pre", races));
     }
-    page.append(section("Ran only outside the simulator", overview.with(Treatment.OUTSIDE)));
-    page.append(section("Got no seed", overview.with(Treatment.NO_SEED)));
+    page.append(
+        section(
+            "Ran only outside the simulator",
+            "Each seed runs one test alone, so a test that needs an earlier one passes none.",
+            overview.with(Treatment.OUTSIDE)));
+    page.append(
+        section(
+            "Got no seed",
+            "The time budget was used up, or other shards have their seeds.",
+            overview.with(Treatment.NO_SEED)));
     return page.append("</html>\n").toString();
   }
 
@@ -109,12 +117,12 @@ final class Index {
         + element("pre", finding.replay());
   }
 
-  private static String section(String heading, Map<String, Outcome> tests) {
+  private static String section(String heading, String note, Map<String, Outcome> tests) {
     List<String> lines =
         tests.entrySet().stream()
             .map(it -> (it.getKey() + ": " + it.getValue().reason()).replaceFirst(": $", ""))
             .toList();
-    return lines.isEmpty() ? "" : element("h2", heading) + list(lines);
+    return lines.isEmpty() ? "" : element("h2", heading) + element("p", note) + list(lines);
   }
 
   private static String list(Collection<String> lines) {

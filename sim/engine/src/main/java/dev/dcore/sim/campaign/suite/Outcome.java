@@ -12,7 +12,7 @@ record Outcome(Treatment treatment, int seeds, String reason, List<Finding> find
     ONE_THREAD,
     SIMULATED,
     OUTSIDE,
-    /// The time budget or the shard has left the test no seed.
+    /// The time budget, or the choice of a shard, has left the test no seed.
     NO_SEED,
     FAILED_PLAINLY
   }

@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /// Simulates those tests that have used threads in their plain run, and fails the first test that
@@ -29,8 +31,11 @@ public final class Suite implements AutoCloseable {
     final ThreadWatch watch = new ThreadWatch();
     final Map<String, Outcome> outcomes = new TreeMap<>();
 
-    /// The test that has reported each finding, by the finding's key.
-    final Map<String, String> reporters = new TreeMap<>();
+    /// The keys of the findings that some test has reported.
+    final Set<String> reported = new TreeSet<>();
+
+    /// What each test has reported. A build that retries a failed test gets the same again.
+    final Map<String, String> reports = new TreeMap<>();
 
     Duration spent = Duration.ZERO;
     int explored;
@@ -43,8 +48,8 @@ public final class Suite implements AutoCloseable {
   /// The invocations of a method that have been explored, and the seeds that they were offered.
   private record Invocations(int count, long seeds) {}
 
-  /// By the directory of the reports.
-  private static final Map<Path, Progress> MODULES = new ConcurrentSkipListMap<>();
+  /// By the directory of the reports, and the settings that decide verdicts.
+  private static final Map<String, Progress> MODULES = new ConcurrentSkipListMap<>();
 
   private final Properties properties = new Properties();
   private final SeedProperties seedProperties = new SeedProperties(properties);
@@ -68,7 +73,10 @@ public final class Suite implements AutoCloseable {
     this.options = SuiteOptions.of(properties);
     this.accepted = AcceptedRaces.around(build.module());
     this.directory = build.reportDirectory();
-    this.progress = MODULES.computeIfAbsent(directory, _ -> new Progress());
+    this.progress =
+        MODULES.computeIfAbsent(
+            List.of(directory, options, accepted, seedProperties.seeds(1, 1)).toString(),
+            _ -> new Progress());
     this.methodCount = methodCount;
     seedProperties.check();
   }
@@ -83,7 +91,8 @@ public final class Suite implements AutoCloseable {
   ///
   /// @throws AssertionError with the report, if the test shows something that no other has
   public void onPassed(SuiteTest test) {
-    if (!progress.watch.haveOthersRun() && !seedProperties.isReplay()) {
+    boolean hasThreads = progress.watch.haveOthersRun();
+    if (!hasThreads && !seedProperties.isReplay() && !hasReported(test)) {
       record(test, Outcome.of(Treatment.ONE_THREAD));
       return;
     }
@@ -100,6 +109,9 @@ public final class Suite implements AutoCloseable {
   }
 
   private Outcome simulate(SuiteTest test, boolean needsContainer) {
+    if (hasReported(test)) {
+      throw new AssertionError(progress.reports.get(test.qualifiedName()));
+    }
     long startNanos = System.nanoTime();
     List<String> reports = new ArrayList<>();
     Outcome outcome;
@@ -112,9 +124,14 @@ public final class Suite implements AutoCloseable {
       progress.explored++;
     }
     if (!reports.isEmpty()) {
-      throw new AssertionError(String.join("\n\n", reports));
+      progress.reports.put(test.qualifiedName(), String.join("\n\n", reports));
+      throw new AssertionError(progress.reports.get(test.qualifiedName()));
     }
     return outcome;
+  }
+
+  private boolean hasReported(SuiteTest test) {
+    return progress.reports.containsKey(test.qualifiedName());
   }
 
   private void record(SuiteTest test, Outcome outcome) {
@@ -181,7 +198,7 @@ public final class Suite implements AutoCloseable {
     TestCampaign campaign = exploration.reproduction(found, name);
     String replay = campaign.replay(found.seed());
     String key = Finding.keyOf(found.title());
-    if (!progress.reporters.getOrDefault(key, test.qualifiedName()).equals(test.qualifiedName())) {
+    if (progress.reported.contains(key)) {
       return Optional.of(new Finding(found.title(), replay, ""));
     }
     boolean isRace = Finding.kindOf(found.title()) == Finding.Kind.RACE;
@@ -192,7 +209,7 @@ public final class Suite implements AutoCloseable {
               .formatted(found.seed(), test.name(), found.title()));
       return Optional.empty();
     }
-    progress.reporters.put(key, test.qualifiedName());
+    progress.reported.add(key);
     reports.add(
         report.get()
             + (isRace ? "\n  to accept it without an edit, name it in " + AcceptedRaces.FILE : ""));

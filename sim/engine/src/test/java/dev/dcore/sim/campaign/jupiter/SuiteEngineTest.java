@@ -88,7 +88,7 @@ final class SuiteEngineTest {
         printed.toString(UTF_8),
         "7 tests: 1 has one thread and ran once; 3 ran 20 seeds; 2 ran only outside the simulator;"
             + " 1 failed without the simulator\\Rdcore: nothing found: see .*index.html");
-    assertHas(index(), "bNeedsTheEarlierTest: no seed passes, so it may need an earlier test");
+    assertHas(index(), "needs an earlier one.*bNeedsTheEarlierTest: no seed passes");
     assertHas(index(), "startsAProcess: .*Unannotated.java:\\d+ starts");
   }
 
@@ -104,6 +104,15 @@ final class SuiteEngineTest {
     Matcher link = Pattern.compile("href=\"(.*?)\"").matcher(index());
     assertTrue(
         link.find() && Files.exists(module.resolve("target/dcore-reports/" + link.group(1))));
+  }
+
+  @Test
+  void aRetryFailsAgainAlthoughTheBudgetIsUsedUp() throws IOException {
+    System.setProperty("dcore.simulate", "1ms");
+
+    expect(run(selectMethod(Unannotated.Racy.class, "a")), "a.. FAILED .*data race");
+    expect(run(selectMethod(Unannotated.Racy.class, "a")), "a.. FAILED .*data race");
+    assertHas(index(), "<h1>1 data race");
   }
 
   @Test
