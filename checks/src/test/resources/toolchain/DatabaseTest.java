@@ -74,6 +74,16 @@ class DatabaseTest {
     }
 
     @Test
+    void alwaysFails() {
+      assertEquals("another", db.getUsername());
+    }
+
+    @RepeatedTest(2)
+    void repeatsAnotherContainer() {
+      needsAnotherContainer();
+    }
+
+    @Test
     void needsAnotherContainer() {
       new GenericContainer<>("redis:7").start();
     }

@@ -3,7 +3,7 @@ package dev.dcore.checks.builds;
 import static dev.dcore.checks.builds.Projects.forTests;
 import static dev.dcore.checks.builds.Projects.library;
 import static dev.dcore.checks.builds.Projects.ours;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -118,8 +118,10 @@ class WholeSuiteIT {
 
     String said = project.shell("mvn -B test '-Dtest=Libraries$*Test'", 0);
 
-    var _ = find("Tests run: 14, Failures: 0, Errors: 0, Skipped: 0", said);
-    assertFalse(said.contains("dcore: warning"), said);
+    var _ = find("Tests run: 16, Failures: 0, Errors: 0, Skipped: 0", said);
+    assertEquals(
+        List.of("dcore: warning: a mock runs the real final methods of shop.Libraries$Basket"),
+        said.lines().filter(line -> line.startsWith("dcore: warning")).toList());
   }
 
   @Test
@@ -161,8 +163,10 @@ class WholeSuiteIT {
 
     String said = project.shell("mvn -B test -Ddcore.simulate=8 -Ddcore.seeds.shrink=0", 1);
 
-    var _ = find("Tests run: 6, Failures: 1, Errors: 0, Skipped: 1", said);
+    var _ = find("Tests run: \\d+, Failures: 2, Errors: 0, Skipped: [12]", said);
     var _ = find("losesAnUpdate, seed \\d+: fail", said);
+    var _ = find("expected: <another> but was: <test>", said);
+    var _ = find("7 tests: .* 1 ran only outside", said);
     Path index = project.directory().resolve("target/dcore-reports/index.html");
     var _ = find("needsAnotherContainer: .*a container of redis:7", Files.readString(index));
   }

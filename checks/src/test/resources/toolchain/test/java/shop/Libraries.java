@@ -67,6 +67,17 @@ abstract class Libraries {
     verify(names).add("tea");
   }
 
+  static class Basket extends ArrayList<String> {
+    final void tidy() {}
+  }
+
+  @Test
+  void mocksWhatAClassInheritsFromTheJdk() {
+    Basket basket = mock(Basket.class);
+    when(basket.size()).thenReturn(4);
+    assertEquals(4, basket.size());
+  }
+
   @Test
   void mockKMocksAFinalClass() {
     Price price =

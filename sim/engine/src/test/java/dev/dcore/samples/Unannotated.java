@@ -159,6 +159,24 @@ public final class Unannotated {
     }
   }
 
+  public static class Awkward {
+    @Test
+    void endsInterrupted() throws InterruptedException {
+      together(() -> {}, () -> {});
+      Thread.currentThread().interrupt();
+    }
+
+    @Test
+    void sometimesCallsOut() throws Exception {
+      AtomicInteger count = new AtomicInteger();
+      Runnable add = () -> count.set(count.get() + 1);
+      together(add, add);
+      if (count.get() < 2) {
+        new ProcessBuilder("true").start().waitFor();
+      }
+    }
+  }
+
   public static class Impatient {
     @Test
     void waits() throws InterruptedException {

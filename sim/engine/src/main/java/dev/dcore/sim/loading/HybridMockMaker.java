@@ -60,6 +60,11 @@ final class HybridMockMaker implements InvocationHandler {
 
   private Object makerFor(Method method, @Nullable Object first)
       throws ReflectiveOperationException {
+    if (method.getName().matches("create(Static|Construction)Mock")
+        && first instanceof Class<?> type
+        && !(type.getClassLoader() instanceof ProcessLoader)) {
+      throw ProcessInstrumentation.refuseToChange(type);
+    }
     boolean inlines =
         switch (method.getName()) {
           case "isTypeMockable" -> needsInlining((Class<?>) Objects.requireNonNull(first));
@@ -108,22 +113,25 @@ final class HybridMockMaker implements InvocationHandler {
         .toList();
   }
 
-  /// Warns if the choice leaves a method of the JDK unmocked.
+  /// An inline mock cannot intercept what a class inherits from the JDK, and a subclass cannot
+  /// intercept final methods. If a class has both, this warns and chooses the subclass.
   private static boolean needsInlining(Class<?> mocked) {
     if (Modifier.isFinal(mocked.getModifiers()) || mocked.isSealed()) {
       return true;
     }
-    for (Class<?> type = mocked; type != null && type != Object.class; ) {
+    List<Class<?>> types =
+        Stream.<Class<?>>iterate(
+                mocked, each -> each != null && each != Object.class, Class::getSuperclass)
+            .toList();
+    for (Class<?> type : types) {
       if (Stream.of(type.getDeclaredMethods()).anyMatch(HybridMockMaker::isFinal)) {
-        if (type.getClassLoader() instanceof ProcessLoader) {
+        if (types.getLast().getClassLoader() instanceof ProcessLoader) {
           return true;
         }
         Objects.requireNonNull(Carrier.current())
             .home()
             .warn("a mock runs the real final methods of " + type.getName());
-        break;
       }
-      type = type.getSuperclass();
     }
     return false;
   }

@@ -1,6 +1,7 @@
 package dev.dcore.sim.loading;
 
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.RunOver;
 import dev.dcore.sim.threads.agent.Agent;
 import dev.dcore.sim.threads.classes.Mirrors;
 import java.io.IOException;
@@ -134,17 +135,27 @@ final class ProcessInstrumentation implements InvocationHandler {
     for (Class<?> type : types) {
       if (type.getClassLoader() == loader) {
         retransform(type);
-      } else if (type == Object.class || Modifier.isAbstract(type.getModifiers())) {
-        // A mock of an abstract type is a subclass.
-      } else if (hasOwn) {
-        carrier().home().warn("a mock runs the real methods of its superclass " + type.getName());
-      } else {
-        throw carrier()
-            .refuse(
-                "mocks %s by changing that class, which all runs share: mock a type of your own"
-                    .formatted(type.getName()));
+      } else if (hasOwn && hasCodeToInherit(type)) {
+        carrier().home().warn("a mock runs the real methods of its supertype " + type.getName());
+      } else if (!hasOwn && type != Object.class && !Modifier.isAbstract(type.getModifiers())) {
+        // A mock of an abstract type is a subclass, and needs no change.
+        throw refuseToChange(type);
       }
     }
+  }
+
+  static RunOver refuseToChange(Class<?> type) {
+    return carrier()
+        .refuse(
+            "mocks %s by changing that class, which all runs share: mock a type of your own"
+                .formatted(type.getName()));
+  }
+
+  private static boolean hasCodeToInherit(Class<?> type) {
+    int flags = Modifier.PUBLIC | Modifier.ABSTRACT | Modifier.STATIC;
+    return type != Object.class
+        && Stream.of(type.getDeclaredMethods())
+            .anyMatch(each -> (each.getModifiers() & flags) == Modifier.PUBLIC);
   }
 
   private void retransform(Class<?> type) throws IllegalClassFormatException {

@@ -6,8 +6,10 @@ import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.junit.SimulatedTest;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.runtime.Preemption;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.junit.jupiter.api.Disabled;
 import org.junit.platform.engine.ConfigurationParameters;
 import org.junit.platform.engine.EngineExecutionListener;
@@ -25,14 +27,20 @@ final class Execution {
   private final EngineExecutionListener listener;
   private final ConfigurationParameters parameters;
   private final BiConsumer<TestNode, TestProgram> campaign;
+  private final Function<TestProgram, List<TestIdentifier>> listing;
 
   /// For tests with [SimulatedTest].
   Execution(ExecutionRequest request) {
-    this(request, Execution::runSeeds);
+    this(request, Execution::runSeeds, TestProgram::invocations);
   }
 
   /// @param campaign throws unless the test passes
-  Execution(ExecutionRequest request, BiConsumer<TestNode, TestProgram> campaign) {
+  /// @param listing returns the invocations of a method
+  Execution(
+      ExecutionRequest request,
+      BiConsumer<TestNode, TestProgram> campaign,
+      Function<TestProgram, List<TestIdentifier>> listing) {
+    this.listing = listing;
     this.campaign = campaign;
     this.request = request;
     this.listener = request.getEngineExecutionListener();
@@ -91,7 +99,7 @@ final class Execution {
       }
       return;
     }
-    for (TestIdentifier each : program.invocations()) {
+    for (TestIdentifier each : listing.apply(program)) {
       TestNode invocation = test.add(each);
       listener.dynamicTestRegistered(invocation);
       execute(invocation);

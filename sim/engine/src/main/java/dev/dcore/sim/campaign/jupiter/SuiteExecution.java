@@ -5,6 +5,7 @@ import dev.dcore.sim.campaign.suite.SuiteTest;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.threads.Stacks;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.platform.engine.EngineExecutionListener;
@@ -16,13 +17,14 @@ import org.junit.platform.engine.support.descriptor.EngineDescriptor;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.engine.support.hierarchical.OpenTest4JAwareThrowableCollector;
 import org.junit.platform.engine.support.hierarchical.ThrowableCollector;
+import org.junit.platform.launcher.TestIdentifier;
 import org.opentest4j.TestAbortedException;
 
 /// Lets Jupiter run its tests as usual, and hands each one to the [Suite] before JUnit learns its
 /// verdict. A test that fails or is skipped because Testcontainers finds no Docker gets its verdict
 /// from the simulator.
 final class SuiteExecution {
-  /// Once a test has missed Docker, later ones may only say that their context has failed before.
+  /// Once a test has found no Docker, later ones may only say that their context has failed before.
   private static volatile boolean lacksDocker;
 
   private final ExecutionRequest request;
@@ -89,6 +91,7 @@ final class SuiteExecution {
     Throwable failure =
         plain.getStatus() == Status.FAILED ? plain.getThrowable().orElse(null) : null;
     lacksDocker |= failure != null && Stacks.causes(failure).anyMatch(SuiteExecution::missesDocker);
+    boolean _ = Thread.interrupted(); // A test may leave it set. JUnit clears it next, too.
     ThrowableCollector simulated = new OpenTest4JAwareThrowableCollector();
     TestExecutionResult result = plain;
     if (node.isTest() && plain.getStatus() != Status.ABORTED) {
@@ -126,20 +129,29 @@ final class SuiteExecution {
   private void simulateChildren(TestDescriptor node, Throwable plain) {
     TestDescriptor copy = new EngineDescriptor(node.getUniqueId(), node.getDisplayName());
     TestNode.copy(node, copy, _ -> true);
-    Execution execution = new Execution(request, (test, _) -> simulateInstead(test, plain));
+    Execution execution =
+        new Execution(request, (test, _) -> simulateInstead(test, plain), it -> list(it, plain));
     copy.getChildren().forEach(execution::execute);
+  }
+
+  private static List<TestIdentifier> list(TestProgram method, Throwable plain) {
+    try {
+      return method.invocations();
+    } catch (AssertionError _) {
+      throw SuiteExecution.<RuntimeException>rethrow(plain);
+    }
   }
 
   /// Throws the plain run's exception, unless the test passes with a simulated container. The index
   /// says why it does not.
   private void simulateInstead(TestNode test, Throwable plain) {
     if (!suite.onDockerMissing(describe(test))) {
-      SuiteExecution.<RuntimeException>rethrow(plain);
+      throw SuiteExecution.<RuntimeException>rethrow(plain);
     }
   }
 
   @SuppressWarnings("unchecked") // JUnit accepts any exception as a verdict.
-  private static <T extends Throwable> void rethrow(Throwable thrown) throws T {
+  private static <T extends Throwable> T rethrow(Throwable thrown) throws T {
     throw (T) thrown;
   }
 

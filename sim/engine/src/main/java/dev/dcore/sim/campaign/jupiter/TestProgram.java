@@ -57,7 +57,7 @@ record TestProgram(
 
   private void run(Runnable prepare) {
     prepare.run();
-    Results results = new Results(this::onStarted);
+    Results results = new Results(this::onStarted, false);
     Jupiter.execute(id, settings, results, reports.ofSeed(World.current().simulation().seed()));
     results.requireNotSkipped();
     if (results.tests.isEmpty()) {
@@ -87,7 +87,7 @@ record TestProgram(
   List<TestIdentifier> invocations() {
     Map<String, String> listing = new TreeMap<>(settings);
     listing.put(TestProcess.LISTING, "true");
-    Results results = new Results(_ -> {});
+    Results results = new Results(_ -> {}, true);
     TestProcess.Body list =
         _ -> {
           Simulated.preempt(Preemption.NONE);
@@ -110,9 +110,13 @@ record TestProgram(
   private static final class Results implements TestExecutionListener {
     final List<TestIdentifier> tests = new ArrayList<>();
     private final Consumer<TestIdentifier> onStarted;
+    private final boolean isListing;
     private @Nullable String whySkipped;
 
-    Results(Consumer<TestIdentifier> onStarted) {
+    /// @param isListing whether the tests' own failures are ignored. A listing skips only those
+    ///   that have the annotation
+    Results(Consumer<TestIdentifier> onStarted, boolean isListing) {
+      this.isListing = isListing;
       this.onStarted = onStarted;
     }
 
@@ -132,7 +136,8 @@ record TestProgram(
     @Override
     public void executionFinished(TestIdentifier node, TestExecutionResult result) {
       note(node);
-      if (result.getStatus() == TestExecutionResult.Status.FAILED) {
+      if (result.getStatus() == TestExecutionResult.Status.FAILED
+          && !(isListing && node.isTest())) {
         fail(result.getThrowable().orElseThrow());
       } else if (result.getStatus() == TestExecutionResult.Status.ABORTED) {
         whySkipped = result.getThrowable().map(Throwable::getMessage).orElse("the test is aborted");

@@ -19,13 +19,17 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Runs the seeds of one test that has passed a plain run. Races are only noted, so that one of
 /// them hides neither another race nor a failure.
 final class Exploration {
   /// A test that passes none of this many seeds needs something that the simulator lacks, such as
   /// the state that an earlier test has left.
-  static final int FAILURES_MAX = 5;
+  private static final int FAILURES_MAX = 5;
+
+  private static final int WARNINGS_MAX = 3;
 
   /// The first seed that shows something, with its title.
   record Suspicion(String title, long seed) {}
@@ -53,17 +57,20 @@ final class Exploration {
 
   /// Runs the first seed alone, since it often shows that more would be wasted.
   ///
-  /// @param spare further seeds, for a test that has passed none of the others
-  /// @param time the time after which no further seed starts
-  void run(List<Long> seeds, List<Long> spare, Duration time) {
+  /// @param isReplay whether the user has chosen the only seed
+  /// @param time the time after which no further seed starts, once one has passed
+  void run(List<Long> seeds, boolean isReplay, Duration time) {
     long startNanos = System.nanoTime();
     TestCampaign campaign = campaign(test.name(), this::watch);
     campaign.sample(seeds.subList(0, 1), time, this::record);
-    for (List<Long> more : List.of(seeds.subList(1, seeds.size()), spare)) {
-      Duration left = time.minusNanos(System.nanoTime() - startNanos);
-      if (isWorthwhile() && (!hasPassed() || (left.isPositive() && !more.equals(spare)))) {
-        campaign.sample(more, hasPassed() ? left : time, this::record);
-      }
+    // These run in turn, so that the verdict does not depend on the number of processors.
+    for (int i = 1; i < FAILURES_MAX && !isReplay && !hasPassed() && isWorthwhile(); i++) {
+      long seed = i < seeds.size() ? seeds.get(i) : seeds.getLast() + i;
+      campaign.sample(List.of(seed), time, this::record);
+    }
+    Duration left = time.minusNanos(System.nanoTime() - startNanos);
+    if (hasPassed() && isWorthwhile() && left.isPositive() && seeds() < seeds.size()) {
+      campaign.sample(seeds.subList(seeds(), seeds.size()), left, this::record);
     }
   }
 
@@ -111,10 +118,10 @@ final class Exploration {
   private synchronized boolean isWorthwhile() {
     return hasThreads
         && runs.values().stream().noneMatch(RunResult::timedOut)
-        && (hasPassed() || (obstacles.isEmpty() && runs.size() < FAILURES_MAX));
+        && (hasPassed() || obstacles.isEmpty());
   }
 
-  private synchronized boolean hasPassed() {
+  synchronized boolean hasPassed() {
     return runs.values().stream().anyMatch(run -> run.passed() && !run.skipped());
   }
 
@@ -132,15 +139,28 @@ final class Exploration {
 
   /// Returns why the test cannot be simulated, if no seed has passed.
   ///
-  /// @param isReplay whether the user has chosen the seed, which may then fail
-  synchronized Optional<String> whyOutside(boolean isReplay) {
-    if (hasPassed() || (isReplay && obstacles.isEmpty())) {
+  /// @param mayAlwaysFail whether failures count even then
+  synchronized Optional<String> whyOutside(boolean mayAlwaysFail) {
+    if (hasPassed() || (mayAlwaysFail && obstacles.isEmpty())) {
       return Optional.empty();
     } else if (!obstacles.isEmpty()) {
       return Optional.of(obstacles.firstEntry().getValue());
     }
     return Optional.of(
         "no seed passes: " + Reasons.headline(runs.firstEntry().getValue().failure()));
+  }
+
+  /// Returns the first few things that could have hidden a bug, such as a seed that never ended.
+  synchronized String warnings() {
+    return Stream.concat(
+            obstacles.entrySet().stream()
+                .limit(1)
+                .map(each -> "seed " + each.getKey() + " is unfinished: " + each.getValue()),
+            runs.values().stream().flatMap(run -> run.warnings().stream()).map(Warnings::subject))
+        .filter(each -> !each.startsWith(Race.TITLE_PREFIX))
+        .distinct()
+        .limit(WARNINGS_MAX)
+        .collect(Collectors.joining("; "));
   }
 
   /// Returns each distinct race and failure.

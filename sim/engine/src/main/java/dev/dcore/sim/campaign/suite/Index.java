@@ -98,6 +98,7 @@ final class Index {
             "Got no seed",
             "The time budget was used up, or other shards have their seeds.",
             overview.with(Treatment.NO_SEED)));
+    page.append(section("Warnings", "These could hide a bug.", overview.withWarnings()));
     return page.append("</html>\n").toString();
   }
 
@@ -117,12 +118,12 @@ final class Index {
         + element("pre", finding.replay());
   }
 
-  private static String section(String heading, String note, Map<String, Outcome> tests) {
+  private static String section(String heading, String advice, Map<String, Outcome> tests) {
     List<String> lines =
         tests.entrySet().stream()
-            .map(it -> (it.getKey() + ": " + it.getValue().reason()).replaceFirst(": $", ""))
+            .map(it -> (it.getKey() + ": " + it.getValue().note()).replaceFirst(": $", ""))
             .toList();
-    return lines.isEmpty() ? "" : element("h2", heading) + element("p", note) + list(lines);
+    return lines.isEmpty() ? "" : element("h2", heading) + element("p", advice) + list(lines);
   }
 
   private static String list(Collection<String> lines) {

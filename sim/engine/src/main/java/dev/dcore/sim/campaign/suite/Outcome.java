@@ -6,8 +6,8 @@ import java.util.List;
 /// What has become of one test.
 ///
 /// @param seeds how many seeds have run
-/// @param reason why the test ran only outside the simulator, or an empty string
-record Outcome(Treatment treatment, int seeds, String reason, List<Finding> findings) {
+/// @param note why the test ran only outside the simulator, or else the warnings of its runs
+record Outcome(Treatment treatment, int seeds, String note, List<Finding> findings) {
   enum Treatment {
     ONE_THREAD,
     SIMULATED,
@@ -24,7 +24,7 @@ record Outcome(Treatment treatment, int seeds, String reason, List<Finding> find
   }
 
   String encode() {
-    List<String> fields = new ArrayList<>(List.of(treatment.name(), "" + seeds, reason));
+    List<String> fields = new ArrayList<>(List.of(treatment.name(), "" + seeds, note));
     findings.forEach(it -> fields.addAll(List.of(it.title(), it.replay(), it.report())));
     return String.join(SEPARATOR, fields.stream().map(it -> it.replace(SEPARATOR, "")).toList());
   }

@@ -48,7 +48,9 @@ record Overview(Map<String, Outcome> outcomes) {
         parts.add(each.count(findings(each).size()));
       }
     }
-    return parts.isEmpty() ? "nothing found" : String.join(", ", parts);
+    int warned = withWarnings().size();
+    return (parts.isEmpty() ? "nothing found" : String.join(", ", parts))
+        + (warned == 0 ? "" : "; warnings in " + Plural.of(warned, "test"));
   }
 
   /// Returns each distinct finding, as each of its tests has shown it.
@@ -65,6 +67,12 @@ record Overview(Map<String, Outcome> outcomes) {
           }
         });
     return List.copyOf(byKey.values());
+  }
+
+  Map<String, Outcome> withWarnings() {
+    Map<String, Outcome> matching = new TreeMap<>(outcomes);
+    matching.values().removeIf(it -> it.treatment() == Treatment.OUTSIDE || it.note().isEmpty());
+    return matching;
   }
 
   Map<String, Outcome> with(Treatment treatment) {

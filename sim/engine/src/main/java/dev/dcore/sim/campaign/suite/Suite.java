@@ -150,12 +150,15 @@ public final class Suite implements AutoCloseable {
     methods.put(methodOf(test), new Invocations(earlier.count + 1, earlier.seeds + count));
     List<Long> seeds = seedProperties.seeds(firstSeed(test) + earlier.seeds, count);
     Duration time = Collections.min(List.of(share(), TIME_PER_SEED.multipliedBy(seeds.size())));
-    if (!time.isPositive()) {
+    if (!time.isPositive() && !needsContainer) {
       return Outcome.of(Treatment.NO_SEED);
     }
     Exploration exploration = new Exploration(test, accepted, properties);
-    exploration.run(seeds, seedProperties.isReplay() ? List.of() : spare(seeds), time);
-    Optional<String> whyOutside = exploration.whyOutside(seedProperties.isReplay());
+    boolean isReplay = seedProperties.isReplay();
+    exploration.run(seeds.isEmpty() ? List.of(firstSeed(test)) : seeds, isReplay, time);
+    // With a container, there is no plain verdict to keep.
+    Optional<String> whyOutside =
+        exploration.whyOutside(isReplay || (needsContainer && exploration.hasMachines()));
     if (whyOutside.isPresent()) {
       return new Outcome(Treatment.OUTSIDE, 0, whyOutside.get(), List.of());
     }
@@ -167,21 +170,13 @@ public final class Suite implements AutoCloseable {
       confirm(test, exploration, each, reports).ifPresent(findings::add);
     }
     Treatment treatment = exploration.hasThreads() ? Treatment.SIMULATED : Treatment.ONE_THREAD;
-    return new Outcome(treatment, exploration.seeds(), "", findings);
+    return new Outcome(treatment, exploration.seeds(), exploration.warnings(), findings);
   }
 
   /// With equal seeds, two tests would generate different classes under the same random name, and
   /// could not share their loaded classes.
   private static long firstSeed(SuiteTest test) {
     return 1 + 100L * Math.floorMod(methodOf(test).hashCode(), 10_000);
-  }
-
-  private static List<Long> spare(List<Long> seeds) {
-    List<Long> spare = new ArrayList<>();
-    for (int i = 1; i < Exploration.FAILURES_MAX; i++) {
-      spare.add(seeds.getLast() + i);
-    }
-    return spare;
   }
 
   /// Divides the rest of the budget among the tests that will probably have threads.
@@ -198,12 +193,14 @@ public final class Suite implements AutoCloseable {
     TestCampaign campaign = exploration.reproduction(found, name);
     String replay = campaign.replay(found.seed());
     String key = Finding.keyOf(found.title());
-    if (progress.reported.contains(key)) {
+    if (progress.reported.contains(key) && exploration.hasPassed()) {
       return Optional.of(new Finding(found.title(), replay, ""));
     }
     boolean isRace = Finding.kindOf(found.title()) == Finding.Kind.RACE;
     Optional<String> report = campaign.explain(found.seed(), !isRace);
-    if (report.isEmpty()) {
+    if (report.isEmpty() && !exploration.hasPassed()) {
+      throw new AssertionError(found.title() + "\n  again: " + replay);
+    } else if (report.isEmpty()) {
       Warnings.print(
           "seed %d of %s does not repeat its failure, so it is not reported: %s"
               .formatted(found.seed(), test.name(), found.title()));

@@ -87,7 +87,7 @@ final class SuiteEngineTest {
     assertHas(
         printed.toString(UTF_8),
         "7 tests: 1 has one thread and ran once; 3 ran 20 seeds; 2 ran only outside the simulator;"
-            + " 1 failed without the simulator\\Rdcore: nothing found: see .*index.html");
+            + " 1 failed without the simulator\\Rdcore: nothing found.*: see .*index.html");
     assertHas(index(), "needs an earlier one.*bNeedsTheEarlierTest: no seed passes");
     assertHas(index(), "startsAProcess: .*Unannotated.java:\\d+ starts");
   }
@@ -153,6 +153,13 @@ final class SuiteEngineTest {
         "repetition 3 of 3 SUCCESSFUL");
 
     assertHas(index(), "4 tests: 4 ran 7 to 20 seeds");
+  }
+
+  @Test
+  void anInterruptIsHarmlessAndAnUnfinishedSeedIsListed() throws IOException {
+    expect(run(selectClass(Unannotated.Awkward.class)), ".* SUCCESSFUL", ".* SUCCESSFUL");
+
+    assertHas(index(), "warnings in 1 test.*sometimesCallsOut: seed \\d+ is unfinished");
   }
 
   @Test
