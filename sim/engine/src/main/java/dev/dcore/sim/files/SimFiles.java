@@ -219,8 +219,8 @@ public final class SimFiles extends FileSystemProvider {
       file.close();
       throw e;
     }
-    if ((creates || (writes && options.contains(TRUNCATE_EXISTING)))
-        && calls.caller() instanceof DiskUser user) {
+    DiskUser user = calls.caller();
+    if (user != null && (creates || (writes && options.contains(TRUNCATE_EXISTING)))) {
       user.onFileEmpty();
     }
     return file;

@@ -1,11 +1,10 @@
 package dev.dcore.sim.campaign.jupiter;
 
-import dev.dcore.sim.junit.SimulatedTest;
 import org.junit.platform.engine.EngineDiscoveryRequest;
 import org.junit.platform.engine.ExecutionRequest;
 import org.junit.platform.engine.TestDescriptor;
 
-/// The JUnit engine for [SimulatedTest], which JUnit finds as a service. An extension of Jupiter
+/// The JUnit engine for `@SimulatedTest`, which JUnit finds as a service. An extension of Jupiter
 /// would not do: it cannot keep other extensions, such as Spring's, from running in the real JVM.
 @SuppressWarnings("exports") // Only JUnit calls it.
 public final class SimulatorEngine extends PortableEngine {
