@@ -105,7 +105,7 @@ final class LinearizabilityTest {
     get(2, "<a>", 40, 50);
     String html = HistoryPicture.html(MODEL, assertFails());
     assertTrue(html.contains("class=\"stuck\""), html);
-    assertTrue(html.contains("<b>get → &lt;a></b> of client 2"), html);
+    assertTrue(html.contains("<b>get → &lt;a&gt;</b> of client 2"), html);
     assertTrue(html.contains("<td>2</td><td>1</td><td>put b</td><td>b</td>"), html);
   }
 

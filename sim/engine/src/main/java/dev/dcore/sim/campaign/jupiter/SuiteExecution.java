@@ -151,7 +151,7 @@ final class SuiteExecution {
   }
 
   @SuppressWarnings("unchecked") // JUnit accepts any exception as a verdict.
-  private static <T extends Throwable> T rethrow(Throwable thrown) throws T {
+  private static <T extends Throwable> RuntimeException rethrow(Throwable thrown) throws T {
     throw (T) thrown;
   }
 
