@@ -54,13 +54,15 @@ final class TestNode extends AbstractTestDescriptor {
 
   /// Returns a node without a parent, for one of Jupiter's methods or invocations.
   static TestNode of(TestDescriptor test) {
-    // A dynamic test may name any source, so its method is the outermost one.
-    TestDescriptor method =
-        Stream.iterate(test, Objects::nonNull, each -> each.getParent().orElse(null))
-            .filter(each -> each.getSource().orElse(null) instanceof MethodSource)
-            .toList()
-            .getLast();
-    return new TestNode(test.getUniqueId(), method, TestIdentifier.from(test), Type.TEST);
+    return new TestNode(test.getUniqueId(), methodOf(test), TestIdentifier.from(test), Type.TEST);
+  }
+
+  /// A dynamic test may name any source, so its method is the outermost one.
+  private static TestDescriptor methodOf(TestDescriptor test) {
+    return test.getParent()
+        .map(TestNode::methodOf)
+        .filter(outer -> outer.getSource().orElse(null) instanceof MethodSource)
+        .orElse(test);
   }
 
   /// Copies the selected methods below `from`, and the classes that contain them.
