@@ -45,7 +45,6 @@ class DatabaseTest {
       try (Connection first = DB.createConnection("");
           Connection second = DB.createConnection("")) {
         Thread other = Thread.ofPlatform().start(() -> take(first));
-        Thread.sleep(2);
         take(second);
         other.join();
         assertEquals("8", query(first, "select count from stock"));

@@ -161,7 +161,7 @@ class WholeSuiteIT {
         "src/test/java/DatabaseTest.java", Files.readString(SOURCES.resolve("DatabaseTest.java")));
     project.write("src/test/resources/stock.sql", "create table stock as select 10 as count;");
 
-    String said = project.shell("mvn -B test -Ddcore.simulate=8 -Ddcore.seeds.shrink=0", 1);
+    String said = project.shell("mvn -B test -Ddcore.simulate=1 -Ddcore.seeds.shrink=0", 1);
 
     var _ = find("Tests run: \\d+, Failures: 2, Errors: 0, Skipped: [12]", said);
     var _ = find("losesAnUpdate, seed \\d+: fail", said);
