@@ -60,11 +60,6 @@ final class HybridMockMaker implements InvocationHandler {
 
   private Object makerFor(Method method, @Nullable Object first)
       throws ReflectiveOperationException {
-    if (method.getName().matches("create(Static|Construction)Mock")
-        && first instanceof Class<?> type
-        && !(type.getClassLoader() instanceof ProcessLoader)) {
-      throw ProcessInstrumentation.refuseToChange(type);
-    }
     boolean inlines =
         switch (method.getName()) {
           case "isTypeMockable" -> needsInlining((Class<?>) Objects.requireNonNull(first));
@@ -75,7 +70,14 @@ final class HybridMockMaker implements InvocationHandler {
               inlining != null
                   && inlineType.getMethod("getHandler", Object.class).invoke(inlining, first)
                       != null;
-          // Static mocks, mocks of constructors, and whatever a later version adds.
+          case "createStaticMock", "createConstructionMock" -> {
+            if (first instanceof Class<?> type
+                && !(type.getClassLoader() instanceof ProcessLoader)) {
+              throw ProcessInstrumentation.refuseToChange(type);
+            }
+            yield true;
+          }
+          // Only the inline maker knows the kinds of mock that a later version adds.
           default -> inlining != null || method.getName().startsWith("create");
         };
     if (!inlines) {

@@ -8,6 +8,7 @@ import dev.dcore.sim.threads.patching.Bridge;
 import java.security.CodeSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// Finds the user's own code on a stack, as opposed to libraries, generated classes and dcore; see
@@ -49,25 +50,22 @@ public final class OwnFrames {
 
   /// Returns the frame that has called one of the simulator's hooks, if it is the user's own.
   public static Optional<StackTraceElement> callerOfHook() {
-    return Carrier.outside(
-        () ->
-            STACK
-                .walk(
-                    frames ->
-                        frames
-                            .dropWhile(frame -> !frame.getClassName().equals(Bridge.TYPE_NAME))
-                            .skip(1)
-                            .findFirst())
-                .filter(frame -> IS_OWN.get(frame.getDeclaringClass()))
-                .map(StackWalker.StackFrame::toStackTraceElement));
+    return firstIfOwn(
+        frames ->
+            frames.dropWhile(frame -> !frame.getClassName().equals(Bridge.TYPE_NAME)).skip(1));
   }
 
   /// Returns the frame that has called into the JDK, if it is the user's own and can be preempted.
   public static Optional<StackTraceElement> callerOfJdk() {
+    return firstIfOwn(frames -> frames.filter(OwnFrames::isOfRun));
+  }
+
+  private static Optional<StackTraceElement> firstIfOwn(
+      UnaryOperator<Stream<StackWalker.StackFrame>> selection) {
     return Carrier.outside(
         () ->
             STACK
-                .walk(frames -> frames.filter(OwnFrames::isOfRun).findFirst())
+                .walk(frames -> selection.apply(frames).findFirst())
                 .filter(frame -> IS_OWN.get(frame.getDeclaringClass()))
                 .map(StackWalker.StackFrame::toStackTraceElement));
   }

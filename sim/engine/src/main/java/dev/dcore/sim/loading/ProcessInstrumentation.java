@@ -129,7 +129,7 @@ final class ProcessInstrumentation implements InvocationHandler {
   }
 
   /// The libraries pass a mocked class together with its supertypes. All runs share those of the
-  /// JDK, so they stay unchanged.
+  /// JDK, so they stay unchanged. That is harmless for an abstract type, whose mock is a subclass.
   private void retransform(Class<?>[] types) throws IllegalClassFormatException {
     boolean hasOwn = Stream.of(types).anyMatch(each -> each.getClassLoader() == loader);
     for (Class<?> type : types) {
@@ -138,7 +138,6 @@ final class ProcessInstrumentation implements InvocationHandler {
       } else if (hasOwn && hasCodeToInherit(type)) {
         carrier().home().warn("a mock runs the real methods of its supertype " + type.getName());
       } else if (!hasOwn && type != Object.class && !Modifier.isAbstract(type.getModifiers())) {
-        // A mock of an abstract type is a subclass, and needs no change.
         throw refuseToChange(type);
       }
     }

@@ -253,8 +253,8 @@ public final class PreemptionHooks {
     carrier.observer.onPoint(site);
   }
 
-  /// A point inside a call of the JDK, which the program has made at this line. With the carrier
-  /// first, it would count as a hook.
+  /// A point inside a call of the JDK, which the program has made at this line. The carrier comes
+  /// last, because [Bridge] takes any method that begins with it for a hook.
   public static void pointInJdk(String line, Carrier carrier) {
     visit(carrier, line.hashCode(), false, () -> Preemptibility.inJdk(line));
   }

@@ -26,10 +26,11 @@ final class Discovery {
   }
 
   private static boolean claimIfAnnotated(TestNode test) {
-    if (test.isAnnotated()) {
+    boolean isAnnotated = test.isAnnotated();
+    if (isAnnotated) {
       Takeover.claim(test.getUniqueId(), SimulatorEngine.ID);
     }
-    return test.isAnnotated();
+    return isAnnotated;
   }
 
   /// Returns Jupiter's own tree of all other tests, if the user wants them simulated.
@@ -39,7 +40,7 @@ final class Discovery {
     }
     TestDescriptor all = askJupiter(request, root).orElse(root);
     for (TestDescriptor each : List.copyOf(all.getDescendants())) {
-      if (each.getSource().orElse(null) instanceof MethodSource) {
+      if (TestNode.hasMethodSource(each)) {
         if (TestNode.of(each).isAnnotated()) {
           each.removeFromHierarchy();
         } else {

@@ -43,7 +43,7 @@ final class SuiteExecution {
   static void execute(ExecutionRequest request) {
     long methods =
         request.getRootTestDescriptor().getDescendants().stream()
-            .filter(each -> each.getSource().orElse(null) instanceof MethodSource)
+            .filter(TestNode::hasMethodSource)
             .count();
     Suite suite;
     try {

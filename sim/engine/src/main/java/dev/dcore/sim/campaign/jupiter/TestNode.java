@@ -46,7 +46,7 @@ final class TestNode extends AbstractTestDescriptor {
     return source instanceof ClassSource type
             && System.getProperty("surefire.test.class.path") != null
             && original.getDescendants().stream()
-                .filter(each -> each.getSource().orElse(null) instanceof MethodSource)
+                .filter(TestNode::hasMethodSource)
                 .anyMatch(each -> nearest(each, SimulatedTest.class).isEmpty())
         ? ClassSource.from(type.getClassName() + "-simulated")
         : source;
@@ -59,10 +59,7 @@ final class TestNode extends AbstractTestDescriptor {
 
   /// A dynamic test may name any source, so its method is the outermost one.
   private static TestDescriptor methodOf(TestDescriptor test) {
-    return test.getParent()
-        .map(TestNode::methodOf)
-        .filter(outer -> outer.getSource().orElse(null) instanceof MethodSource)
-        .orElse(test);
+    return test.getParent().map(TestNode::methodOf).filter(TestNode::hasMethodSource).orElse(test);
   }
 
   /// Copies the selected methods below `from`, and the classes that contain them.
@@ -94,7 +91,11 @@ final class TestNode extends AbstractTestDescriptor {
   }
 
   boolean isMethod() {
-    return getSource().orElse(null) instanceof MethodSource;
+    return hasMethodSource(this);
+  }
+
+  static boolean hasMethodSource(TestDescriptor test) {
+    return test.getSource().orElse(null) instanceof MethodSource;
   }
 
   MethodSource method() {

@@ -93,20 +93,22 @@ public final class TestCampaign {
   /// @param time the time after which no seed but the first starts
   /// @param continues receives each result, on any thread
   public void sample(List<Long> seeds, Duration time, Predicate<RunResult> continues) {
-    SeedRunner.Scope scope = new SeedRunner.Scope(seeds, Shard.ALL, time, Workers.fitting(), false);
-    new Campaign(plan(), scope, null)
-        .sample(properties.timeout().orElse(SAMPLE_TIMEOUT), continues);
+    campaignOf(seeds, time).sample(properties.timeout().orElse(SAMPLE_TIMEOUT), continues);
   }
 
   /// Returns the report of a seed that a [#sample] has seen fail, unless it now passes.
   public Optional<String> explain(long seed, boolean shrinks) {
-    SeedRunner.Scope scope =
-        new SeedRunner.Scope(List.of(seed), Shard.ALL, null, Workers.fitting(), false);
-    Summary summary = new Campaign(plan(), scope, null).run(timeout(), 0, false);
+    Summary summary = campaignOf(List.of(seed), null).run(timeout(), 0, false);
     Duration budget = shrinks ? shrinkBudget(SAMPLE_SHRINK_TIME) : Duration.ZERO;
     return summary.findings().failed() == 0
         ? Optional.empty()
         : Optional.of(report(summary, budget).stripTrailing());
+  }
+
+  /// The properties have already selected these seeds, so no shard applies.
+  private Campaign campaignOf(List<Long> seeds, @Nullable Duration time) {
+    return new Campaign(
+        plan(), new SeedRunner.Scope(seeds, Shard.ALL, time, Workers.fitting(), false), null);
   }
 
   /// Returns the command that replays a seed.

@@ -44,8 +44,9 @@ record Overview(Map<String, Outcome> outcomes) {
   String findings() {
     List<String> parts = new ArrayList<>();
     for (Finding.Kind each : Finding.Kind.values()) {
-      if (!findings(each).isEmpty()) {
-        parts.add(each.count(findings(each).size()));
+      int count = findings(each).size();
+      if (count > 0) {
+        parts.add(each.count(count));
       }
     }
     int warned = withWarnings().size();
