@@ -60,6 +60,8 @@ module dev.dcore.kernel {
   exports dev.dcore.kernel.aggregation to
       dev.dcore.node,
       dev.dcore.sim;
+  exports dev.dcore.kernel.channels to
+      dev.dcore.sim.engine;
   exports dev.dcore.kernel.cluster.marks to
       dev.dcore.cli,
       dev.dcore.node,

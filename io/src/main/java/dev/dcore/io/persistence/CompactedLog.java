@@ -4,6 +4,7 @@ import dev.dcore.io.retry.Uninterruptibly;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.compaction.CompactionPlanner;
+import dev.dcore.kernel.persistence.compaction.CompactionPolicy;
 import dev.dcore.kernel.persistence.compaction.KeyedRecord;
 import dev.dcore.kernel.persistence.keyed.KeyedLog;
 import dev.dcore.kernel.persistence.keyed.KeyedLogConfig;
@@ -115,7 +116,15 @@ public final class CompactedLog implements AutoCloseable {
   /// @throws IOException if the compaction fails; the log is unchanged
   public boolean compact(CompactionPlanner planner, long logicalNanos)
       throws IOException, InterruptedException {
-    return call(compacting, new KeyedLogInput.Compact(planner, logicalNanos))
+    return compact((CompactionPolicy) planner, logicalNanos);
+  }
+
+  /// Like [#compact(CompactionPlanner, long)], with a policy of your own.
+  ///
+  /// @throws IOException also if the policy throws, or its plan is unsafe
+  public boolean compact(CompactionPolicy policy, long logicalNanos)
+      throws IOException, InterruptedException {
+    return call(compacting, () -> files.compact(System.nanoTime(), policy, logicalNanos))
         instanceof KeyedLogEffect.Compacted;
   }
 
@@ -149,6 +158,11 @@ public final class CompactedLog implements AutoCloseable {
 
   private KeyedLogEffect call(CallSlot slot, KeyedLogInput input)
       throws IOException, InterruptedException {
+    return call(slot, () -> files.step(System.nanoTime(), input));
+  }
+
+  private KeyedLogEffect call(CallSlot slot, Runnable request)
+      throws IOException, InterruptedException {
     synchronized (slot) {
       // Wait for the previous request, which is still running if its caller was interrupted.
       slot.ended.await();
@@ -159,7 +173,7 @@ public final class CompactedLog implements AutoCloseable {
       if (closed) {
         throw new IOException(CLOSED);
       }
-      step(() -> files.step(System.nanoTime(), input));
+      step(request);
       CountDownLatch ended = new CountDownLatch(1);
       slot.ended = ended;
       var _ = answer.whenComplete((_, _) -> ended.countDown());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.persistence.compaction.CompactionPlan;
 import dev.dcore.kernel.persistence.compaction.Key;
 import dev.dcore.kernel.persistence.compaction.KeyedRecord;
 import dev.dcore.kernel.persistence.compaction.Patching;
@@ -47,6 +48,23 @@ class CompactedLogTest {
       log.scan(found::add);
       assertEquals(KEYS, found.size());
       assertTrue(found.stream().allMatch(each -> each.sequence() > KEYS));
+    }
+  }
+
+  @Test
+  void aPolicyThatThrowsIsNamedAndLeavesTheLogUsable() throws Exception {
+    try (CompactedLog log = CompactedLog.open(directory.resolve("p"), KeyedLogConfig.DEFAULT)) {
+      log.add(records(0), KEYS);
+
+      IOException failure =
+          assertThrows(
+              IOException.class, () -> log.compact((all, _) -> CompactionPlan.merge(all, 99), 0));
+
+      assertTrue(failure.toString().contains("the compaction policy of " + getClass().getName()));
+      assertTrue(log.compact((all, _) -> CompactionPlan.merge(all, 1), 0));
+      List<KeyedRecord> found = new ArrayList<>();
+      log.scan(found::add);
+      assertEquals(KEYS, found.size());
     }
   }
 

@@ -10,7 +10,6 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.messaging.RequestMessages;
 import dev.dcore.kernel.replica.GroupOrigin;
-import dev.dcore.kernel.service.Channel;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.Frame;
 import dev.dcore.kernel.transport.MalformedFrame;
@@ -66,7 +65,7 @@ final class FrameRouter {
   @FunctionalInterface
   interface Receiver<M> {
     /// @param frame the frame that carried the message
-    void received(Frame frame, Address from, M message);
+    void received(Frame frame, Address from, M message) throws MalformedFrame;
   }
 
   /// Receives the reason for each frame that is dropped.
@@ -135,26 +134,6 @@ final class FrameRouter {
   /// Registers a protocol's messages.
   void add(Family<?> family) {
     families.add(family);
-  }
-
-  /// Registers the messages of a user's service.
-  ///
-  /// @throws IllegalArgumentException if one of its type codes is reserved or already registered
-  void addForService(Family<?> family) {
-    for (int code = 0; code < MessageTable.CODES; code++) {
-      int candidateCode = code;
-      if (family.table.knows(code)
-          && (code < Channel.CODE_MIN
-              || families.stream().anyMatch(each -> each.table.knows(candidateCode)))) {
-        throw new IllegalArgumentException(
-            "message code "
-                + code
-                + (code < Channel.CODE_MIN
-                    ? " is reserved for the node: a service's codes are 128 to 255"
-                    : " is taken by another service"));
-      }
-    }
-    add(family);
   }
 
   /// Sets the listener that gets the sender of every accepted frame, whatever its protocol.

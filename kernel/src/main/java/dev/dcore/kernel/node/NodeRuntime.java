@@ -173,7 +173,7 @@ public final class NodeRuntime implements Loop {
             queue,
             choices.of("services"),
             disk,
-            config.cluster(),
+            config,
             this::startIfLoaded);
     this.former =
         new FormerMembers(

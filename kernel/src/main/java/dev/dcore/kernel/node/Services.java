@@ -3,6 +3,8 @@ package dev.dcore.kernel.node;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.EffectQueue;
 import dev.dcore.kernel.base.TimerQueue;
+import dev.dcore.kernel.cluster.FailureDetector;
+import dev.dcore.kernel.cluster.GossipPolicy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.swim.Swim;
@@ -14,6 +16,7 @@ import dev.dcore.kernel.messaging.RequestMessage;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.persistence.SharedDisk;
 import dev.dcore.kernel.runtime.Delivery;
+import dev.dcore.kernel.runtime.NodeConfig;
 import dev.dcore.kernel.runtime.RuntimeInput;
 import dev.dcore.kernel.runtime.RuntimeTrace;
 import dev.dcore.kernel.service.Carrier;
@@ -26,6 +29,7 @@ import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Receiver;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.service.Timers;
+import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.Frame;
 import dev.dcore.kernel.transport.MessageTable;
 import java.util.ArrayList;
@@ -35,8 +39,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.ToIntBiFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +62,7 @@ final class Services implements Part {
   private final LongSupplier wallClock;
   private final Swim swim;
   private final Predicate<NodeId> isWrittenOff;
-  private final FrameRouter router;
+  private final ServiceChannels channels;
   private final Requests requests;
   private final DatagramCalls datagramCalls;
   private final EffectQueue<Runnable> queue;
@@ -64,6 +70,7 @@ final class Services implements Part {
   private final SharedDisk disk;
   private final Runnable onLoaded;
   private final String cluster;
+  private final String name;
   private final Map<String, SavedValue> values = new LinkedHashMap<>();
   private final Map<String, ServiceKeys> keys = new LinkedHashMap<>();
   private final List<Service> services = new ArrayList<>();
@@ -77,6 +84,7 @@ final class Services implements Part {
   /// The number of values and key sets that are still being loaded.
   private int pendingLoads;
 
+  private int createdCount;
   private boolean started;
   private NodeId self = NodeId.NONE;
 
@@ -92,16 +100,17 @@ final class Services implements Part {
       EffectQueue<Runnable> queue,
       Choices choices,
       SharedDisk disk,
-      String cluster,
+      NodeConfig config,
       Runnable onLoaded) {
     this.disk = disk;
-    this.cluster = cluster;
+    this.cluster = config.cluster();
+    this.name = config.settings().name();
     this.onLoaded = onLoaded;
     this.loop = loop;
     this.wallClock = wallClock;
     this.swim = swim;
     this.isWrittenOff = isWrittenOff;
-    this.router = router;
+    this.channels = new ServiceChannels(router);
     this.requests = requests;
     this.queue = queue;
     this.choices = choices;
@@ -112,12 +121,17 @@ final class Services implements Part {
   void add(List<Service.Factory> factories) {
     for (Service.Factory factory : factories) {
       try {
-        Service created = factory.create(host("service-" + services.size()));
-        services.add(Objects.requireNonNull(created, "its factory returned null"));
+        Service _ = create(factory::create);
       } catch (RuntimeException e) {
         throw new IllegalArgumentException("a service cannot be created: " + e, e);
       }
     }
+  }
+
+  private <S extends Service> S create(Function<Host, S> factory) {
+    S service = factory.apply(host("service-" + createdCount++));
+    services.add(Objects.requireNonNull(service, "its factory returned null"));
+    return service;
   }
 
   /// Creates a host with its own source of random choices.
@@ -287,6 +301,33 @@ final class Services implements Part {
     }
 
     @Override
+    public String name() {
+      return name;
+    }
+
+    @Override
+    public <S extends Service> S use(Function<Host, S> factory) {
+      requireConstructing("use another service");
+      return create(factory);
+    }
+
+    @Override
+    public void failureDetector(FailureDetector detector) {
+      requireConstructing("replace the failure detector");
+      swim.use(detector);
+    }
+
+    @Override
+    public void gossipPolicy(GossipPolicy policy) {
+      requireConstructing("replace the gossip policy");
+      swim.use(policy);
+    }
+
+    private void requireConstructing(String action) {
+      require(self.equals(NodeId.NONE), "a service must " + action + " in its constructor");
+    }
+
+    @Override
     public long nowNanos() {
       return loop.nowNanos();
     }
@@ -318,25 +359,22 @@ final class Services implements Part {
 
     @Override
     public <M> Channel<M> channel(MessageTable<M> messages, Carrier carrier, Receiver<M> receiver) {
-      FrameRouter.Family<M> family =
-          new FrameRouter.Family<>(
+      ToIntBiFunction<Address, M> wire =
+          channels.open(
               messages,
-              _ -> carrier == Carrier.DATAGRAM,
-              _ -> true,
-              (frame, _, message) -> {
-                NodeId sender = frame.sender();
+              carrier,
+              (sender, message) -> {
                 if (member(sender) != null) {
                   queue.handle(() -> receiver.receive(sender, message));
                 }
               });
-      router.addForService(family);
       return (to, message) -> {
         requireStarted();
         Member member = member(to);
         if (to.equals(self)) {
           queue.handle(() -> receiver.receive(self, message));
         } else if (member != null) {
-          int oversizeBytes = router.send(member.address(), family, message);
+          int oversizeBytes = wire.applyAsInt(member.address(), message);
           if (oversizeBytes > 0) {
             trace(
                 new RuntimeTrace.MessageTooLarge(
@@ -372,8 +410,7 @@ final class Services implements Part {
     }
 
     private void requireName(String name) {
-      require(
-          self.equals(NodeId.NONE), "a service must open its values and keys in its constructor");
+      requireConstructing("open its values and keys");
       require(
           NAME.matcher(name).matches(),
           "a name needs 1 to 40 lower-case letters, digits or dashes, and no leading dash");

@@ -1,6 +1,6 @@
 package dev.dcore.kernel.resources;
 
-import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.identity.Metadata;
 
 /// A stored record with which a member offers to own resources (units of work, such as shards) of
@@ -14,7 +14,7 @@ import dev.dcore.kernel.identity.Metadata;
 /// @param writes a counter that the member increments to cancel its in-flight writes that assign
 ///   resources to owners. Those writes are conditional on this record being unchanged, so they then
 ///   fail
-@Internal
+@Api
 public record Host(
     String id, String name, Metadata tags, long capacity, boolean draining, long writes) {
   public Host {

@@ -1,16 +1,16 @@
 package dev.dcore.kernel.resources;
 
-import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.annotations.ExtensionPoint;
 import dev.dcore.kernel.base.Mix;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses a resource's owner among the eligible members. It must be a pure function.
-@Internal
+@ExtensionPoint
 @FunctionalInterface
 public interface Strategy {
-  /// @return the chosen owner, which must be one of `question.members()`
+  /// Returns the chosen owner, which must be one of `question.members()`.
   Load choose(Question question);
 
   /// Returns how this strategy rebalances after the members have changed.
@@ -56,10 +56,12 @@ public interface Strategy {
       this.hash = Mix.combine(0, host.name());
     }
 
+    /// Returns the member.
     public Host host() {
       return host;
     }
 
+    /// Returns the total weight of the member's resources.
     public long weight() {
       return weight;
     }

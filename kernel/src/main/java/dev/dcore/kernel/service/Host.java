@@ -2,6 +2,8 @@ package dev.dcore.kernel.service;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.cluster.FailureDetector;
+import dev.dcore.kernel.cluster.GossipPolicy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
@@ -12,12 +14,39 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A service's interface to its node: clock, members, messaging, timers and storage. Confined to
 /// the node's loop.
 @Api
 public interface Host {
+  /// Returns this node's name, such as `n1`. A factory can use it to choose the node's role.
+  default String name() {
+    return members().getFirst().name();
+  }
+
+  /// Creates another service on this node, for this one to build on. The node starts that service
+  /// first, and calls it like any other, so the two can call each other's methods. Call it in the
+  /// constructor: `detector = host.use(Detector::new)`.
+  default <S extends Service> S use(Function<Host, S> factory) {
+    throw new UnsupportedOperationException("this host cannot create services");
+  }
+
+  /// Replaces the node's failure detector. Call it in the constructor.
+  ///
+  /// @throws IllegalArgumentException if a service has already replaced it
+  default void failureDetector(FailureDetector detector) {
+    throw new UnsupportedOperationException("this host has no failure detector");
+  }
+
+  /// Replaces the node's choice of the peers to gossip with. Call it in the constructor.
+  ///
+  /// @throws IllegalArgumentException if a service has already replaced it
+  default void gossipPolicy(GossipPolicy policy) {
+    throw new UnsupportedOperationException("this host does not gossip");
+  }
+
   /// Returns the node's monotonic time in nanoseconds. Call it in [Service#start] or later. Times
   /// from different nodes are not comparable.
   long nowNanos();
@@ -49,18 +78,20 @@ public interface Host {
 
   /// Opens a channel for messages between the instances of this service on all nodes.
   ///
-  /// @param messages the message types. Their codes must be at least [Channel#CODE_MIN], and no
-  ///   other service may use them
+  /// Several channels of a node may use the same codes, if the same one is opened first on all
+  /// nodes.
+  ///
+  /// @param messages the message types. Their codes must be at least [Channel#CODE_MIN]
   /// @param receiver the callback for incoming messages
-  /// @throws IllegalArgumentException if a code is in use or too low
+  /// @throws IllegalArgumentException if a code is too low
   <M> Channel<M> channel(MessageTable<M> messages, Carrier carrier, Receiver<M> receiver);
 
   /// Opens a channel like [#channel(MessageTable, Carrier, Receiver)], deriving the encoding from a
   /// record or a sealed interface of records.
   ///
-  /// Components must be `long`, `int`, `boolean`, `String`, `byte[]`, [NodeId], such records, or
-  /// lists of these. Codes and fields are numbered in declaration order, so all nodes need the same
-  /// declarations. Only one service per node can use such messages.
+  /// Components must be primitive or boxed values, strings, enums or [NodeId]s, or records, arrays,
+  /// lists, sets, maps or `Optional`s of these. None may be null. Codes and fields are numbered in
+  /// declaration order, so all nodes need the same declarations.
   ///
   /// @throws IllegalArgumentException if the messages have any other type
   default <M> Channel<M> channel(Class<M> messages, Carrier carrier, Receiver<M> receiver) {

@@ -4,14 +4,17 @@ import java.time.Duration;
 
 /// Runs a service's action periodically; see [Host#every].
 final class Repetition {
-  /// Timers are identified by keys. Only one timer is needed here, and its key is `true`.
-  private final Timers<Boolean> timers;
+  private final Timers<String> timers;
+
+  /// The key of the only timer, which names it in reports.
+  private final String key;
 
   private final long periodNanos;
   private final Runnable action;
 
   Repetition(Host host, Duration period, Runnable action) {
     this.timers = host.timers(_ -> runAndReschedule());
+    this.key = "every " + period.toMillis() + " ms";
     this.periodNanos = period.toNanos();
     this.action = action;
   }
@@ -19,6 +22,6 @@ final class Repetition {
   /// Runs the action, and schedules the next run.
   void runAndReschedule() {
     action.run();
-    timers.set(true, periodNanos);
+    timers.set(key, periodNanos);
   }
 }

@@ -52,6 +52,14 @@ public final class MessageTable<M> {
     return type >= 0 && type < CODES && byCode[type] != null;
   }
 
+  /// Returns the name of the first message's class, which identifies the family.
+  ///
+  /// @hidden
+  @Internal
+  public String name() {
+    return classes.length == 0 ? "" : classes[0].getName();
+  }
+
   /// Returns a message's fields in the wire format, without the code of its type.
   public byte[] encode(M message) {
     return encode(message, 0, 0).bytes();

@@ -9,7 +9,6 @@ import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,6 +28,10 @@ final class PlainRecords {
           return call(() -> constructor(type));
         }
       };
+
+  /// The types of component that never take an explicit codec.
+  private static final List<Class<?>> BASIC =
+      List.of(long.class, int.class, boolean.class, String.class, byte[].class, NodeId.class);
 
   private PlainRecords() {}
 
@@ -91,57 +94,14 @@ final class PlainRecords {
     accessor.setAccessible(true);
     Function<T, Object> get = record -> call(() -> accessor.invoke(record));
     Class<?> type = component.getType();
-    if (type == long.class || type == int.class) {
-      schema.number(number, record -> ((Number) get.apply(record)).longValue());
-      return type == int.class ? values -> values.integer(number) : values -> values.number(number);
-    } else if (type == boolean.class) {
-      schema.flag(number, record -> (Boolean) get.apply(record));
-      return values -> values.flag(number);
-    } else if (type == String.class) {
-      schema.text(number, record -> (String) get.apply(record));
-      return values -> values.text(number);
-    } else if (type == byte[].class) {
-      schema.bytes(number, record -> (byte[]) get.apply(record));
-      return values -> values.bytes(number);
-    } else if (type == NodeId.class) {
-      schema.id(number, record -> (NodeId) get.apply(record));
-      return values -> values.id(number);
-    } else if (parts.hasNext()) {
-      RecordCodec<?> part = parts.next();
+    if (parts.hasNext() && !BASIC.contains(type)) {
       return type == List.class
-          ? list(schema, number, part, get)
-          : nested(schema, number, part, get);
-    } else if (type.isRecord()) {
-      return nested(schema, number, codec(type.getSimpleName(), type, parts, path), get);
-    } else if (type == List.class
-        && component.getGenericType() instanceof ParameterizedType list
-        && list.getActualTypeArguments()[0] instanceof Class<?> element
-        && element.isRecord()) {
-      // This includes lists of NodeId, whose elements are encoded as records of two numbers.
-      return list(schema, number, codec(element.getSimpleName(), element, parts, path), get);
+          ? PlainFields.list(schema, number, parts.next(), get)
+          : PlainFields.nested(schema, number, parts.next(), get);
     }
-    String kind = component.getGenericType().getTypeName().replaceAll("[\\w.]*[.$]", "");
-    throw new IllegalArgumentException(
-        "a message cannot have "
-            + kind
-            + " "
-            + component.getName()
-            + ": use long, int, boolean, String, byte[], NodeId, a record of them or a List of"
-            + " records");
-  }
-
-  @SuppressWarnings("unchecked") // The codec is that of the component's type.
-  private static <T, M> Function<Values, Object> nested(
-      Schema<T> schema, int number, RecordCodec<M> codec, Function<T, Object> get) {
-    schema.record(number, codec, record -> (M) get.apply(record));
-    return values -> values.record(number, codec);
-  }
-
-  @SuppressWarnings("unchecked") // The codec is that of the component's elements.
-  private static <T, M> Function<Values, Object> list(
-      Schema<T> schema, int number, RecordCodec<M> codec, Function<T, Object> get) {
-    schema.list(number, codec, record -> (List<M>) get.apply(record));
-    return values -> values.list(number, codec);
+    PlainFields fields =
+        new PlainFields(component, record -> codec(record.getSimpleName(), record, parts, path));
+    return fields.add(schema, number, component.getGenericType(), get);
   }
 
   @FunctionalInterface

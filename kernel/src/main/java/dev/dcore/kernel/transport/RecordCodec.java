@@ -32,7 +32,7 @@ public final class RecordCodec<T> {
   /// Maximum number of elements in a decoded list. A decoded element is larger than its encoding,
   /// so a hostile frame could otherwise exhaust the heap. The limit suffices for the member list of
   /// the largest cluster.
-  private static final int LIST_ELEMENTS_MAX = 1 << 17;
+  static final int LIST_ELEMENTS_MAX = 1 << 17;
 
   private final String name;
   private final Field<T>[] fields;

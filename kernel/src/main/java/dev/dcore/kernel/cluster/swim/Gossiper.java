@@ -3,22 +3,18 @@ package dev.dcore.kernel.cluster.swim;
 import dev.dcore.kernel.base.BuggifyPoint;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.cluster.GossipPolicy;
 import dev.dcore.kernel.transport.Frame;
-import java.time.Duration;
 
 /// Sends queued rumors (news about members) in dedicated datagrams, as HashiCorp's memberlist does.
 /// This spreads them faster than piggybacking on pings alone. In each *round*, the rumors are sent
-/// to a few random members.
+/// to the members that the [GossipPolicy] chooses.
 ///
 /// Invariant: a round is scheduled only when rumors are queued, and the sustained rate is at most
 /// one round per gossip period.
 final class Gossiper {
   /// Maximum encoded size of a gossip message, excluding its rumors.
   private static final int FIELDS_BYTES_MAX = 16;
-
-  /// How long a member that was declared dead or forced to leave still receives gossip, so that it
-  /// can refute a mistake.
-  private static final long GOSSIP_TO_DEAD_NANOS = Duration.ofSeconds(30).toNanos();
 
   /// The number of periods between rounds if only [GrayReport]s are queued. These report that
   /// direct pings to a member often fail, but they do not change any member's state.
@@ -31,6 +27,8 @@ final class Gossiper {
   /// Rounds in a burst are at least `period / BURST_SPEEDUP` apart, so that each round has time to
   /// take effect.
   private static final int BURST_SPEEDUP = 10;
+
+  final Replaceable<GossipPolicy> policy = new Replaceable<>("gossip policy", GossipPolicy.RANDOM);
 
   private final SwimConfig config;
   private final View view;
@@ -88,13 +86,13 @@ final class Gossiper {
     }
   }
 
-  /// Sends the queued rumors to random members. A member that is suspected or declared dead also
-  /// receives the accusation against it, so that it can refute the accusation.
+  /// Sends the queued rumors. A member that is suspected or declared dead also receives the
+  /// accusation against it, so that it can refute the accusation.
   void spread(Step step) {
     MemberTable table = view.table();
-    for (int target :
-        table.pick(
-            config.gossip().fanout(), targetChoice, slot -> receivesGossip(step, table, slot))) {
+    GossipRound round =
+        new GossipRound(table, step.nowNanos(), config.gossip().fanout(), targetChoice);
+    for (int target : policy.ask(round::targets)) {
       Rumors rumors =
           view.rumors()
               .take(
@@ -106,11 +104,5 @@ final class Gossiper {
       }
       step.datagram(table.address(target), new SwimMessage.Gossip(rumors));
     }
-  }
-
-  private static boolean receivesGossip(Step step, MemberTable table, int slot) {
-    return table.participates(slot)
-        || (!table.claim(slot).left()
-            && step.nowNanos() - table.sinceNanos(slot) < GOSSIP_TO_DEAD_NANOS);
   }
 }

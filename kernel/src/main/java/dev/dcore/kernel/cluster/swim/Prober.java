@@ -233,7 +233,7 @@ final class Prober {
     }
     probe.log.add(step.nowNanos(), Evidence.Kind.NO_ANSWER, "", "in time on any path");
     step.trace(new SwimTrace.ProbeFailed(probe.name, sequence));
-    view.suspect(step, probe);
+    view.onProbeFailed(step, probe);
   }
 
   /// Counts a relay's nack, which shows that this node can reach the relay.

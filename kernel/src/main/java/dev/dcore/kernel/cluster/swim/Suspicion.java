@@ -109,15 +109,11 @@ final class Suspicion {
     return nowNanos - startedNanos - extensionNanos(stalledTotalNanos);
   }
 
-  /// Returns the time at which the suspicion expires.
-  ///
-  /// @param stalledTotalNanos the current [PauseDetector#totalNanos]
-  long dueNanos(SuspicionConfig config, int members, long periodNanos, long stalledTotalNanos) {
+  /// Returns the age, as in [#waitedNanos], at which the suspicion expires.
+  long timeoutNanos(SuspicionConfig config, int members, long periodNanos) {
     int confirmations =
         declaredDeadElsewhere ? config.confirmations() : Math.max(0, accusers.size() - 1);
-    return startedNanos
-        + extensionNanos(stalledTotalNanos)
-        + timeoutNanos(config, members, periodNanos, confirmations);
+    return timeoutNanos(config, members, periodNanos, confirmations);
   }
 
   private long extensionNanos(long stalledTotalNanos) {

@@ -1,15 +1,19 @@
 package dev.dcore.kernel.cluster.swim;
 
+import dev.dcore.kernel.cluster.FailureDetector;
+import dev.dcore.kernel.cluster.FailureDetector.Observation;
+import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
-/// Tracks the [Suspicion] timeout of each suspected member. Members are identified by their slot,
-/// which is their row in the [MemberTable]. All timeouts share one periodic timer, because half of
-/// a large cluster can be suspected at once.
+/// Tracks the [Suspicion] of each suspected member, and consults the [FailureDetector]. Members are
+/// identified by their slot, which is their row in the [MemberTable]. All timeouts share one
+/// periodic timer, because half of a large cluster can be suspected at once.
 ///
 /// Invariant: each member here is suspect in the table, with the same incarnation.
 final class Suspicions {
@@ -25,7 +29,11 @@ final class Suspicions {
   /// A refutation passes through about this many event loops, each perhaps as late as this node's.
   private static final int LAGS_PER_REFUTATION = 4;
 
+  final Replaceable<FailureDetector> detector =
+      new Replaceable<>("failure detector", FailureDetector.SWIM);
+
   private final SwimConfig config;
+  private final MemberTable table;
   private final PauseDetector pauses;
   private final Map<Integer, Suspicion> bySlot = new LinkedHashMap<>();
 
@@ -37,8 +45,9 @@ final class Suspicions {
 
   private boolean armed;
 
-  Suspicions(SwimConfig config, PauseDetector pauses) {
+  Suspicions(SwimConfig config, MemberTable table, PauseDetector pauses) {
     this.config = config;
+    this.table = table;
     this.pauses = pauses;
   }
 
@@ -130,8 +139,29 @@ final class Suspicions {
         (slot, old) -> old.restarted(step.nowNanos(), pauses.totalNanos(step.nowNanos())));
   }
 
-  /// Handles the periodic timer, and returns the slots whose suspicions have expired. The caller
-  /// must end those suspicions.
+  /// Returns whether the detector accuses a member whose probe has failed.
+  ///
+  /// @param members the number of live members, including this node
+  boolean accusesAfterProbe(Step step, int slot, int members) {
+    return detector.ask(it -> it.suspects(observe(step, slot, members, true)));
+  }
+
+  /// Returns the live members that a replaced detector suspects, although no probe has failed.
+  List<Integer> suspectedUnprobed(Step step, int members) {
+    if (!detector.isReplaced()) {
+      return List.of();
+    }
+    long graceEnd = step.nowNanos() + (SLOW_PERIODS - 1) * config.probe().periodNanos();
+    return IntStream.range(0, table.slots())
+        .filter(slot -> table.has(slot) && table.state(slot) == MemberState.ALIVE)
+        .filter(slot -> slowUntilNanos.getOrDefault(slot, Long.MIN_VALUE) <= graceEnd)
+        .filter(slot -> detector.ask(it -> it.suspects(observe(step, slot, members, false))))
+        .boxed()
+        .toList();
+  }
+
+  /// Handles the periodic timer, and returns the slots of the suspects that the detector declares
+  /// dead. The caller must end those suspicions.
   ///
   /// @param members the number of live members, including this node
   List<Integer> due(Step step, int members) {
@@ -144,13 +174,33 @@ final class Suspicions {
     List<Integer> due = new ArrayList<>();
     bySlot.forEach(
         (slot, suspicion) -> {
-          // The cheap check first: most suspicions are younger than the minimum timeout.
-          if (suspicion.waitedNanos(step.nowNanos(), stalled) >= patienceNanos(step, slot, min)
-              && dueNanos(suspicion, members, stalled) <= step.nowNanos()) {
+          // Most suspicions are younger than the minimum timeout, and cannot concern the default.
+          boolean mayBeDue =
+              detector.isReplaced()
+                  || suspicion.waitedNanos(step.nowNanos(), stalled)
+                      >= patienceNanos(step, slot, min);
+          if (mayBeDue
+              && detector.ask(it -> it.declaresDead(observe(step, slot, members, false)))) {
             due.add(slot);
           }
         });
     return due;
+  }
+
+  private Observation observe(Step step, int slot, int members, boolean probeFailed) {
+    Suspicion suspicion = bySlot.get(slot);
+    if (suspicion == null) {
+      return new Observation(table.view(slot), probeFailed, 0, 0, 0);
+    }
+    long stalled = pauses.totalNanos(step.nowNanos());
+    return new Observation(
+        table.view(slot),
+        probeFailed,
+        suspicion.waitedNanos(step.nowNanos(), stalled),
+        suspicion.accusers().size(),
+        Math.max(
+            patienceNanos(step, slot, config.suspicionMinNanos(members)),
+            suspicion.timeoutNanos(config.suspicion(), members, config.probe().periodNanos())));
   }
 
   /// Returns the suspects that are due for a ping, and schedules their next pings. Suspects are
@@ -173,17 +223,13 @@ final class Suspicions {
     return toPing;
   }
 
-  /// Schedules the next check if any suspicion is running. Checking at a short fixed interval
-  /// detects local pauses, and handles timeouts that a confirmation has shortened.
+  /// Schedules the next check if any suspicion is running, or the detector is replaced. Checking at
+  /// a short fixed interval detects local pauses, and handles timeouts that a confirmation has
+  /// shortened.
   void arm(Step step) {
-    if (!armed && !bySlot.isEmpty()) {
+    if (!armed && (!bySlot.isEmpty() || detector.isReplaced())) {
       armed = true;
       step.timerIn(new SwimTimer.SuspicionRound(), config.suspicion().roundNanos());
     }
-  }
-
-  private long dueNanos(Suspicion suspicion, int members, long stalledNanos) {
-    return suspicion.dueNanos(
-        config.suspicion(), members, config.probe().periodNanos(), stalledNanos);
   }
 }

@@ -7,6 +7,8 @@ import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.base.Protocol;
+import dev.dcore.kernel.cluster.FailureDetector;
+import dev.dcore.kernel.cluster.GossipPolicy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
@@ -286,6 +288,16 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     return table.pick(count, peer, table::participates).stream().map(table::address).toList();
   }
 
+  /// Replaces the failure detector. Call it at most once, before the start.
+  public void use(FailureDetector detector) {
+    view.suspicions().detector.replace(detector);
+  }
+
+  /// Replaces the gossip policy. Call it at most once, before the start.
+  public void use(GossipPolicy policy) {
+    gossiper.policy.replace(policy);
+  }
+
   /// Returns the network measurements of this node's probes.
   public PeerPaths paths() {
     return paths;
@@ -301,6 +313,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     view.publish(step, MemberEvent.Kind.JOINED);
     step.timerIn(new SwimTimer.ReapRound(), REAP_PERIOD_NANOS);
     step.timerIn(new SwimTimer.ProbePeriod(), firstProbe.between(1, config.probe().periodNanos()));
+    view.suspicions().arm(step);
     antiEntropy.begin(step, wasMember);
     if (seeds.isEmpty()) {
       enter(step, Phase.UP);

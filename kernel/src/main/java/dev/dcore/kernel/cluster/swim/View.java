@@ -57,11 +57,11 @@ final class View {
       LocalHealth health,
       PauseDetector pauses) {
     this.health = health;
-    this.suspicions = new Suspicions(config, pauses);
     this.decoder = decoder;
     this.config = config;
     this.self = self;
     this.table = new MemberTable(self.profile().name());
+    this.suspicions = new Suspicions(config, table, pauses);
     this.conflicts = new IdentityConflicts(self, table, choices.choice("twin-sequence"));
     this.order = new ProbeOrder(table, self::id, choices.choice("probe-shuffle"));
     this.rumors = new RumorQueue(config.gossip().transmitMultiplier());
@@ -465,27 +465,39 @@ final class View {
         slot -> table.state(slot) == MemberState.ALIVE && table.address(slot).equals(address));
   }
 
-  /// Suspects the target of a failed local probe, or confirms an existing suspicion.
-  void suspect(Step step, Prober.Probe probe) {
-    Accusation accusation = new Accusation(probe.target, probe.incarnation, false, self.id());
+  /// Accuses the target of a failed local probe, if the failure detector agrees.
+  void onProbeFailed(Step step, Prober.Probe probe) {
+    int slot = table.slot(probe.target);
+    if (slot != MemberTable.NONE
+        && table.participates(slot)
+        && suspicions.accusesAfterProbe(step, slot, size())) {
+      suspect(step, slot, probe.incarnation, probe.log);
+    }
+  }
+
+  /// Suspects a member, or confirms an existing suspicion.
+  private void suspect(Step step, int slot, long incarnation, Evidence.Log evidence) {
+    Accusation accusation = new Accusation(table.id(slot), incarnation, false, self.id());
     MemberEvent.Kind change = table.accuse(step.nowNanos(), accusation);
     if (change != null) {
-      int slot = table.slot(probe.target);
-      table.evidence(slot).addAll(probe.log);
+      table.evidence(slot).addAll(evidence);
       rumors.add(accusation);
       onChanged(step, slot, change);
-      return;
-    }
-    int slot = table.slot(probe.target);
-    if (slot != MemberTable.NONE && suspicions.confirm(slot, accusation.incarnation(), self.id())) {
-      table.evidence(slot).addAll(probe.log);
+    } else if (suspicions.confirm(slot, incarnation, self.id())) {
+      table.evidence(slot).addAll(evidence);
       rumors.add(accusation);
       onConfirmed(step, slot, self.id());
     }
   }
 
-  /// Declares members dead whose suspicion timed out.
+  /// Applies the failure detector's verdicts.
   void onSuspicionRound(Step step) {
+    for (int slot : suspicions.suspectedUnprobed(step, size())) {
+      Evidence.Log evidence = new Evidence.Log();
+      evidence.add(
+          step.nowNanos(), Evidence.Kind.NO_ANSWER, "", "according to " + suspicions.detector);
+      suspect(step, slot, table.incarnation(slot), evidence);
+    }
     for (int slot : suspicions.due(step, size())) {
       NodeId accuser = table.accuser(slot);
       int accuserCount = suspicions.accusers(slot).size();

@@ -1,6 +1,6 @@
 package dev.dcore.kernel.persistence.compaction;
 
-import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.base.Invariant;
 import java.util.List;
 
@@ -13,9 +13,10 @@ import java.util.List;
 /// @param outputLevel the level to write to. Level 0 is ordered by time and gets a single output
 ///   segment. A higher level gets segments with disjoint key ranges.
 /// @param cuts the keys at which a new output segment must begin, in order
-@Internal
+@Api
 public record CompactionPlan(
     List<Long> inputs, List<Long> witnesses, int outputLevel, List<Key> cuts) {
+  /// The plan that compacts nothing.
   public static final CompactionPlan NOTHING =
       new CompactionPlan(List.of(), List.of(), 0, List.of());
 
@@ -29,7 +30,8 @@ public record CompactionPlan(
         witnesses.stream().noneMatch(inputs::contains), "a witness must not also be an input");
   }
 
-  static CompactionPlan merge(List<SegmentStats> inputs, int outputLevel) {
+  /// Returns the plan that merges these segments into the given level.
+  public static CompactionPlan merge(List<SegmentStats> inputs, int outputLevel) {
     return new CompactionPlan(ids(inputs), List.of(), outputLevel, List.of());
   }
 
@@ -37,6 +39,7 @@ public record CompactionPlan(
     return segments.stream().map(SegmentStats::id).toList();
   }
 
+  /// Returns whether the plan has no inputs.
   public boolean isNothing() {
     return inputs.isEmpty();
   }

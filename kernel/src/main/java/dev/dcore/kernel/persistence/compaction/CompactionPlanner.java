@@ -5,12 +5,11 @@ import dev.dcore.kernel.annotations.Internal;
 import java.util.Comparator;
 import java.util.List;
 
-/// A compaction strategy. It chooses which segments of a keyed log to merge next, based only on
-/// their statistics. A planner never selects the active segment, which is still being written. If
+/// A built-in [CompactionPolicy]. It never selects the active segment, which is being written. If
 /// there are no new writes, repeated planning and compaction eventually yield
 /// [CompactionPlan#NOTHING].
 @Api
-public sealed interface CompactionPlanner
+public sealed interface CompactionPlanner extends CompactionPolicy
     permits TimeWindowPlanner, SizeTieredPlanner, LeveledPlanner, DeadRatioPlanner, WholePlanner {
   /// The maximum number of segments with overlapping key ranges in one compaction. Each of them
   /// needs its own read buffer, whereas segments with disjoint keys can be read one after another.
@@ -18,12 +17,7 @@ public sealed interface CompactionPlanner
   /// @hidden
   @Internal int INPUTS_MAX = 32;
 
-  /// Chooses the next compaction.
-  ///
-  /// @param segments all segments of the log, in any order
-  /// @param nowNanos the current time, on the logical clock that timestamps the records
-  /// @hidden
-  @Internal
+  @Override
   CompactionPlan plan(List<SegmentStats> segments, long nowNanos);
 
   /// Returns the segments of level 0, oldest first, except the active segment. The active segment

@@ -1,7 +1,6 @@
 package dev.dcore.kernel.persistence.compaction;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Invariant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,8 +25,6 @@ public record DeadRatioPlanner(double deadShareMin, long workBytesMax)
     Invariant.require(workBytesMax > 0, "workBytesMax must be positive");
   }
 
-  /// @hidden
-  @Internal
   @Override
   public CompactionPlan plan(List<SegmentStats> segments, long nowNanos) {
     return segments.stream()

@@ -1,7 +1,6 @@
 package dev.dcore.kernel.persistence.compaction;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Invariant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,8 +36,6 @@ public record LeveledPlanner(int newestMax, long baseBytes, int fanout, long wor
     Invariant.require(workBytesMax > baseBytes, "workBytesMax must be above baseBytes");
   }
 
-  /// @hidden
-  @Internal
   @Override
   public CompactionPlan plan(List<SegmentStats> segments, long nowNanos) {
     long levelBytesMax = baseBytes;

@@ -1,10 +1,10 @@
 package dev.dcore.kernel.persistence.compaction;
 
-import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.base.Invariant;
 
-/// The statistics of a segment, which is one sorted file of an LSM tree. A [CompactionPlanner]
-/// bases its decisions on these statistics alone.
+/// The statistics of a segment, which is one sorted file of an LSM tree. A [CompactionPolicy] bases
+/// its decisions on these statistics alone.
 ///
 /// Invariants: segments of level 0 have disjoint ranges of sequences (log positions). Within any
 /// other level, segments have disjoint key ranges. Where two levels overlap, the level with the
@@ -17,7 +17,7 @@ import dev.dcore.kernel.base.Invariant;
 /// @param oldestNanos the earliest logical time of its records
 /// @param active whether the segment is still being written. A planner must not select such a
 ///   segment
-@Internal
+@Api
 public record SegmentStats(
     long id,
     int level,
@@ -54,6 +54,7 @@ public record SegmentStats(
     return firstKey.compareTo(other.lastKey) <= 0 && other.firstKey.compareTo(lastKey) <= 0;
   }
 
+  /// Returns whether the key is within the segment's range.
   public boolean mayHold(Key key) {
     return firstKey.compareTo(key) <= 0 && key.compareTo(lastKey) <= 0;
   }

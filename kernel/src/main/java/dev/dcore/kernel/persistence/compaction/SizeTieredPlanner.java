@@ -1,7 +1,6 @@
 package dev.dcore.kernel.persistence.compaction;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Invariant;
 import java.util.List;
 
@@ -31,8 +30,6 @@ public record SizeTieredPlanner(int inputsMin, double sizeRatio, long workBytesM
         "sizeRatio must be at least 1, and workBytesMax positive");
   }
 
-  /// @hidden
-  @Internal
   @Override
   public CompactionPlan plan(List<SegmentStats> segments, long nowNanos) {
     List<SegmentStats> oldestFirst = CompactionPlanner.inTime(segments);

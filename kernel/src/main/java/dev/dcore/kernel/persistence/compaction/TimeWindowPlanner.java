@@ -1,7 +1,6 @@
 package dev.dcore.kernel.persistence.compaction;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Invariant;
 import java.util.List;
 
@@ -20,8 +19,6 @@ public record TimeWindowPlanner(long windowNanos, long workBytesMax, SizeTieredP
         windowNanos > 0 && workBytesMax > 0, "windowNanos and workBytesMax must be positive");
   }
 
-  /// @hidden
-  @Internal
   @Override
   public CompactionPlan plan(List<SegmentStats> segments, long nowNanos) {
     List<SegmentStats> oldestFirst = CompactionPlanner.inTime(segments);

@@ -1,7 +1,6 @@
 package dev.dcore.kernel.persistence.compaction;
 
 import dev.dcore.kernel.annotations.Api;
-import dev.dcore.kernel.annotations.Internal;
 import java.util.Comparator;
 import java.util.List;
 
@@ -11,8 +10,6 @@ import java.util.List;
 public record WholePlanner() implements CompactionPlanner {
   private static final int LEVEL = SegmentStats.LEVELS_MAX - 1;
 
-  /// @hidden
-  @Internal
   @Override
   public CompactionPlan plan(List<SegmentStats> segments, long nowNanos) {
     List<SegmentStats> sealed =

@@ -7,6 +7,7 @@ import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.persistence.SlotPairEffect;
 import dev.dcore.kernel.persistence.compaction.CompactionPlan;
 import dev.dcore.kernel.persistence.compaction.CompactionPlanner;
+import dev.dcore.kernel.persistence.compaction.CompactionPolicy;
 import dev.dcore.kernel.persistence.compaction.KeyedRecord;
 import dev.dcore.kernel.persistence.compaction.SegmentStats;
 import java.util.ArrayDeque;
@@ -111,6 +112,13 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
     }
   }
 
+  /// Like the input [KeyedLogInput.Compact], for any policy.
+  public void compact(
+      long nowNanos, CompactionPolicy policy, long logicalNanos, Effects<KeyedLogEffect> effects) {
+    onCompact(policy, logicalNanos, effects);
+    driveAll(nowNanos, false, effects);
+  }
+
   // ------------------------------------------------------------------------------------- opening
 
   private void onOpen(LogIdentity identity, Effects<KeyedLogEffect> effects) {
@@ -192,11 +200,21 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
   }
 
   private void onCompact(
-      CompactionPlanner planner, long logicalNanos, Effects<KeyedLogEffect> effects) {
+      CompactionPolicy policy, long logicalNanos, Effects<KeyedLogEffect> effects) {
     Invariant.check(
         stage == Stage.OPEN && !compacting(),
         "the log is not open, or a compaction is in progress");
-    CompactionPlan plan = planner.plan(segments(), logicalNanos);
+    CompactionPlan plan;
+    try {
+      plan = policy.plan(segments(), logicalNanos);
+      plan = policy instanceof CompactionPlanner ? plan : PlanCheck.checked(plan, segments());
+    } catch (RuntimeException | AssertionError e) {
+      Class<?> type = policy.getClass();
+      String name = type.isHidden() ? "of " + type.getNestHost().getName() : type.getName();
+      effects.add(
+          new KeyedLogEffect.CompactionFailed("the compaction policy " + name + " failed: " + e));
+      return;
+    }
     if (plan.isNothing()) {
       effects.add(new KeyedLogEffect.NothingToCompact());
       return;

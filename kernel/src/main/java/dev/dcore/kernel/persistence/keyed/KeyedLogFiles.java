@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.DiskEvent;
+import dev.dcore.kernel.persistence.compaction.CompactionPolicy;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
@@ -51,16 +52,20 @@ public final class KeyedLogFiles {
   }
 
   public void step(long nowNanos, KeyedLogInput input) {
-    log.step(
-        nowNanos,
-        input,
-        effect -> {
-          if (effect instanceof KeyedLogEffect.Operate(Lane lane, FileOperation operation)) {
-            submit(lane, operation);
-          } else {
-            otherEffects.add(effect);
-          }
-        });
+    log.step(nowNanos, input, this::execute);
+  }
+
+  /// See [KeyedLog#compact].
+  public void compact(long nowNanos, CompactionPolicy policy, long logicalNanos) {
+    log.compact(nowNanos, policy, logicalNanos, this::execute);
+  }
+
+  private void execute(KeyedLogEffect effect) {
+    if (effect instanceof KeyedLogEffect.Operate(Lane lane, FileOperation operation)) {
+      submit(lane, operation);
+    } else {
+      otherEffects.add(effect);
+    }
   }
 
   /// Returns whether the event completes an operation of this log.

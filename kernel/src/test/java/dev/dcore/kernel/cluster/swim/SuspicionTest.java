@@ -65,8 +65,9 @@ class SuspicionTest {
   void aLocalPauseExtendsTheTimeout() {
     SuspicionConfig config = SuspicionConfig.fixed(2);
     Suspicion suspicion = new Suspicion(7, 5_000, 300);
-    assertEquals(7_000, suspicion.dueNanos(config, 10, PERIOD, 300));
-    assertEquals(8_500, suspicion.dueNanos(config, 10, PERIOD, 1_800));
+    long timeout = suspicion.timeoutNanos(config, 10, PERIOD);
+    assertEquals(timeout, suspicion.waitedNanos(7_000, 300));
+    assertEquals(timeout, suspicion.waitedNanos(8_500, 1_800));
   }
 
   /// The first ping is due at half the minimum timeout of 1,000. Each later ping is due when the
