@@ -55,7 +55,9 @@ public record FaultChoice(List<FaultKind> kinds, Strength strength) {
             : plan.with(
                 kinds.stream()
                     .filter(
-                        each -> FaultPlan.OF_NODES.contains(each) || each == FaultKind.STARVATION)
+                        each ->
+                            FaultPlan.OF_NODES.contains(each)
+                                || FaultPlan.ON_REQUEST.contains(each))
                     .toList());
     return switch (strength) {
       case NONE -> chosen.with(List.of());

@@ -56,5 +56,12 @@ public enum FaultKind {
   REPLY_STALL,
   /// A process has a fraction of a core, and pays for its messages, log entries and TLS handshakes.
   /// This fault is injected only if it is named.
-  STARVATION
+  STARVATION,
+  /// A protocol's node loses power, and never returns. This fault is injected only if it is named.
+  PERMANENT_CRASH,
+  /// A protocol's node loses its disk, and returns with the same name and a new id. This fault is
+  /// injected only if it is named.
+  DISK_LOSS,
+  /// A new node joins a protocol's cluster. This fault is injected only if it is named.
+  LATE_JOIN
 }

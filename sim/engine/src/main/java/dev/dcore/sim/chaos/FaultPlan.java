@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The parameters from which a [FaultSchedule] randomly generates the faults of a run. Time is
 /// divided into *slots*, and at most one fault starts in each slot. The density and the maximum
@@ -36,6 +37,14 @@ public record FaultPlan(
   /// sockets.
   public static final List<FaultKind> OF_NODES =
       List.copyOf(EnumSet.range(FaultKind.CRASH, FaultKind.DISK_FULL));
+
+  /// The kinds that only a protocol's cluster supports.
+  public static final List<FaultKind> OF_CHURN =
+      List.of(FaultKind.PERMANENT_CRASH, FaultKind.DISK_LOSS, FaultKind.LATE_JOIN);
+
+  /// The kinds that are injected only if a user names them.
+  public static final List<FaultKind> ON_REQUEST =
+      Stream.concat(Stream.of(FaultKind.STARVATION), OF_CHURN.stream()).toList();
 
   /// Faults that a cluster's membership must survive.
   public static final List<FaultKind> OF_MEMBERSHIP =

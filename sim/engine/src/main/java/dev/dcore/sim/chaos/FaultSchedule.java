@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ObjLongConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +86,8 @@ public final class FaultSchedule {
   private final Set<SimProcess> staysDown = new LinkedHashSet<>();
   private final List<UnaryOperator<LinkProfile>> degradations = new ArrayList<>();
   private final Set<Integer> starved = new LinkedHashSet<>();
+  private final Map<FaultKind, ObjLongConsumer<SimProcess>> delegates =
+      new EnumMap<>(FaultKind.class);
   private @Nullable Filter filter;
   private boolean healed;
 
@@ -107,6 +110,11 @@ public final class FaultSchedule {
 
   public void filter(Filter next) {
     filter = next;
+  }
+
+  /// Sets the code that injects one of [FaultPlan#OF_CHURN], given the victim and the duration.
+  public void delegate(FaultKind kind, ObjLongConsumer<SimProcess> injector) {
+    delegates.put(kind, injector);
   }
 
   /// Schedules all slots. Call it once, before the plan starts.
@@ -210,6 +218,8 @@ public final class FaultSchedule {
       case DISK_STALLS -> stallDisk(victim, duration, choices);
       case DISK_FAILURES -> failWritesAndSyncs(victim, duration, choices);
       case DISK_FULL -> fillDisk(victim, duration, choices);
+      case PERMANENT_CRASH, DISK_LOSS, LATE_JOIN ->
+          delegates.getOrDefault(kind, (_, _) -> {}).accept(victim, duration);
       // These need simulated sockets.
       case CONNECTION_RESET, IDLE_DROP, DNS_FAILURE, SLOW_DNS, REPLY_STALL -> {}
     }

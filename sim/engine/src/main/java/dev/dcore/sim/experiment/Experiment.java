@@ -2,15 +2,13 @@ package dev.dcore.sim.experiment;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Service;
+import dev.dcore.sim.base.Parameters;
 import dev.dcore.sim.program.Simulated;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Clients send each [Request] to the nearest running node. The run fails unless every key behaves
-/// like a linearizable register.
+/// like a linearizable register, or the command has `--allow-stale`.
 @Api
 public final class Experiment {
   /// Sends the load test's requests to a program that was declared with [Experiment#processes].
@@ -42,8 +40,7 @@ public final class Experiment {
   }
 
   private final int nodes;
-  private final Map<String, String> parameters;
-  private final Set<String> usedParameters = new TreeSet<>();
+  private final Parameters parameters;
   private @Nullable Subject subject;
   private boolean oneKey;
 
@@ -54,7 +51,7 @@ public final class Experiment {
   @Internal
   public Experiment(int nodes, Map<String, String> parameters) {
     this.nodes = nodes;
-    this.parameters = new TreeMap<>(parameters);
+    this.parameters = new Parameters(parameters);
   }
 
   /// Returns the number of nodes, which are named n1 to nN. If the protocol has a fixed leader,
@@ -68,27 +65,14 @@ public final class Experiment {
   ///
   /// @throws IllegalArgumentException if the value is not an integer
   public long parameter(String name, long defaultValue) {
-    String rawValue = rawValue(name);
-    try {
-      return rawValue == null ? defaultValue : Long.parseLong(rawValue);
-    } catch (NumberFormatException e) {
-      throw new IllegalArgumentException(name + " must be an integer, not \"" + rawValue + "\"", e);
-    }
+    return parameters.get(name, defaultValue);
   }
 
   /// Like [#parameter(String, long)], for a duration such as `500ms`.
   ///
   /// @throws IllegalArgumentException if the value is not a duration
   public Duration parameter(String name, Duration defaultValue) {
-    String rawValue = rawValue(name);
-    return rawValue == null
-        ? defaultValue
-        : Duration.ofNanos(Math.round(TypedSpan.nanos(name, rawValue)));
-  }
-
-  private @Nullable String rawValue(String name) {
-    usedParameters.add(name);
-    return parameters.get(name);
+    return parameters.get(name, defaultValue);
   }
 
   /// Declares that the protocol is a single register, so that all requests have the key 0.
@@ -132,7 +116,7 @@ public final class Experiment {
   /// @hidden
   @Internal
   public Set<String> asked() {
-    return usedParameters;
+    return parameters.asked();
   }
 
   Subject subject() {

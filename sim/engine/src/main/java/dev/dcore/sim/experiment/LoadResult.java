@@ -20,6 +20,28 @@ public record LoadResult(Measurement figures, Map<String, Double> failedByRegion
   /// @param watch a callback that receives the simulation before it starts
   public static LoadResult take(
       Experiment experiment, Measurement.Setup setup, long seed, Consumer<Simulation> watch) {
+    LoadRun.Result result = run(experiment, setup, seed, watch);
+    String violation = Registers.violation(result.history());
+    if (!violation.isEmpty()) {
+      throw new AssertionError(violation);
+    }
+    return result.figures();
+  }
+
+  /// Like [#take], but measures stale reads instead of failing on them.
+  public static LoadResult takeStale(
+      Experiment experiment,
+      Measurement.Setup setup,
+      long seed,
+      Consumer<Simulation> watch,
+      Consumer<Staleness> staleness) {
+    LoadRun.Result result = run(experiment, setup, seed, watch);
+    staleness.accept(Registers.staleness(result.history(), result.fromNanos()));
+    return result.figures();
+  }
+
+  private static LoadRun.Result run(
+      Experiment experiment, Measurement.Setup setup, long seed, Consumer<Simulation> watch) {
     AtomicReference<Hardware> hardware = new AtomicReference<>();
     AtomicReference<LoadRun.Result> result = new AtomicReference<>();
     Consumer<Simulation> prepare =
@@ -38,11 +60,6 @@ public record LoadResult(Measurement figures, Map<String, Double> failedByRegion
             result.set(
                 new LoadRun(setup.load(), keys, requireNonNull(hardware.get()), system).run());
     experiment.subject().run(seed, experiment.nodes(), prepare, body);
-    LoadRun.Result runResult = requireNonNull(result.get());
-    String violation = Registers.violation(runResult.history());
-    if (!violation.isEmpty()) {
-      throw new AssertionError(violation);
-    }
-    return runResult.figures();
+    return requireNonNull(result.get());
   }
 }

@@ -69,8 +69,8 @@ final class LoadRun {
   }
 
   /// The measurements, and the history of operations, which has not been checked for
-  /// linearizability yet.
-  record Result(LoadResult figures, List<Operation<Request, Long>> history) {}
+  /// linearizability yet. It includes the warm-up, which ends at `fromNanos`.
+  record Result(LoadResult figures, List<Operation<Request, Long>> history, long fromNanos) {}
 
   /// Runs all phases of the test.
   ///
@@ -85,7 +85,8 @@ final class LoadRun {
     finished = true;
     boolean overdue = calls.longestWaitNanos() > OVERDUE_FACTOR * idleNanos;
     Runnable drain = () -> runFor(Calls.TIMEOUT_NANOS + 1, calls::allEnded);
-    return new Result(window.close(queue.nowNanos(), overdue, drain), calls.history());
+    return new Result(
+        window.close(queue.nowNanos(), overdue, drain), calls.history(), window.startNanos);
   }
 
   /// Sends a write from each region, retrying until it succeeds. Returns the highest latency, which

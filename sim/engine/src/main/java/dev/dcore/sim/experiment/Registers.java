@@ -2,11 +2,17 @@ package dev.dcore.sim.experiment;
 
 import dev.dcore.sim.history.Operation;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /// Checks that a history of reads and unique writes is linearizable, in O(n log n).
 ///
@@ -45,28 +51,88 @@ final class Registers {
 
   /// Returns why the history is not linearizable, or an empty string if it is linearizable.
   static String violation(List<Operation<Request, Long>> history) {
-    Map<Long, List<Operation<Request, Long>>> keys = new LinkedHashMap<>();
-    for (Operation<Request, Long> operation : history) {
-      keys.computeIfAbsent(operation.input().key(), _ -> new ArrayList<>()).add(operation);
-    }
-    for (var key : keys.entrySet()) {
-      String reason = violation(key.getKey(), key.getValue());
+    for (List<Operation<Request, Long>> operations : byKey(history)) {
+      Map<Long, Group> groups = writes(operations);
+      String reason = addReads(operations, groups);
+      reason = reason.isEmpty() ? findCycle(new ArrayList<>(groups.values())) : reason;
       if (!reason.isEmpty()) {
-        return "the history of key " + key.getKey() + " is not linearizable: " + reason;
+        return notLinearizable(operations, reason);
       }
     }
     return "";
   }
 
-  private static String violation(long key, List<Operation<Request, Long>> operations) {
+  /// Measures the reads that were sent at or after a time.
+  ///
+  /// @throws AssertionError if a read returns a value that nobody had written
+  static Staleness staleness(List<Operation<Request, Long>> history, long fromNanos) {
+    LongStream.Builder ages = LongStream.builder();
+    for (List<Operation<Request, Long>> operations : byKey(history)) {
+      Map<Long, Group> groups = writes(operations);
+      String reason = addReads(operations, groups);
+      if (!reason.isEmpty()) {
+        throw new AssertionError(notLinearizable(operations, reason));
+      }
+      // For each time, when the first of the writes invoked since then was known to be done.
+      NavigableMap<Long, Long> replacedNanos = new TreeMap<>();
+      groups
+          .values()
+          .forEach(
+              it ->
+                  replacedNanos.merge(
+                      it.write.invokedNanos(), it.firstReturned.returnedNanos(), Math::min));
+      long earliest = Operation.NEVER;
+      for (Map.Entry<Long, Long> entry : replacedNanos.reversed().entrySet()) {
+        earliest = Math.min(earliest, entry.getValue());
+        entry.setValue(earliest);
+      }
+      for (Operation<Request, Long> read : operations) {
+        if (read.input().isRead() && read.returned() && read.invokedNanos() >= fromNanos) {
+          Group group = Objects.requireNonNull(groups.get(read.output()));
+          var later = replacedNanos.higherEntry(group.firstReturned.returnedNanos());
+          ages.add(later == null ? 0 : Math.max(0, read.invokedNanos() - later.getValue()));
+        }
+      }
+    }
+    long[] all = ages.build().toArray();
+    long[] stale = LongStream.of(all).filter(age -> age > 0).toArray();
+    return new Staleness(
+        violation(history), stale.length / (double) all.length, Window.latency(Stream.of(stale)));
+  }
+
+  private static Collection<List<Operation<Request, Long>>> byKey(
+      List<Operation<Request, Long>> history) {
+    Map<Long, List<Operation<Request, Long>>> keys = new LinkedHashMap<>();
+    for (Operation<Request, Long> operation : history) {
+      keys.computeIfAbsent(operation.input().key(), _ -> new ArrayList<>()).add(operation);
+    }
+    return keys.values();
+  }
+
+  private static String notLinearizable(List<Operation<Request, Long>> operations, String reason) {
+    return "the history of key "
+        + operations.getFirst().input().key()
+        + " is not linearizable: "
+        + reason;
+  }
+
+  /// Returns a group for each write of one key, by its value.
+  private static Map<Long, Group> writes(List<Operation<Request, Long>> operations) {
     Map<Long, Group> groups = new LinkedHashMap<>();
     // Model the initial value, 0, as a write that precedes all operations.
-    groups.put(0L, new Group(new Operation<>(0, new Request(key, 0), 0L, BEFORE_ALL, BEFORE_ALL)));
+    Request initial = new Request(operations.getFirst().input().key(), 0);
+    groups.put(0L, new Group(new Operation<>(0, initial, 0L, BEFORE_ALL, BEFORE_ALL)));
     for (Operation<Request, Long> operation : operations) {
       if (!operation.input().isRead()) {
         groups.put(operation.input().value(), new Group(operation));
       }
     }
+    return groups;
+  }
+
+  /// Adds each read to its group. Returns why one has none, or an empty string.
+  private static String addReads(
+      List<Operation<Request, Long>> operations, Map<Long, Group> groups) {
     for (Operation<Request, Long> operation : operations) {
       if (operation.input().isRead() && operation.returned()) {
         Group group = groups.get(operation.output());
@@ -76,7 +142,7 @@ final class Registers {
         group.add(operation);
       }
     }
-    return findCycle(new ArrayList<>(groups.values()));
+    return "";
   }
 
   /// Looks for two groups that must each precede the other, and describes them. Returns an empty

@@ -37,7 +37,7 @@ final class Window {
 
   private final Load load;
   private final Hardware hardware;
-  private final long startNanos;
+  final long startNanos;
   private final long firstFaultNanos;
   private final Map<Integer, LongStream.Builder> latencies = new LinkedHashMap<>();
   private final LongStream.Builder reads = LongStream.builder();
@@ -187,7 +187,7 @@ final class Window {
     return Math.min(usage.share(), usage.resource() == Usage.Resource.DISK ? DISK_SHARE_MAX : 1);
   }
 
-  private static Measurement.Latency latency(Stream<long[]> samples) {
+  static Measurement.Latency latency(Stream<long[]> samples) {
     long[] nanos = samples.flatMapToLong(LongStream::of).sorted().toArray();
     return new Measurement.Latency(
         LongStream.of(nanos).average().orElse(Double.NaN) / 1e6,

@@ -5,6 +5,7 @@ import dev.dcore.sim.base.Html;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Renders a non-linearizable history as one HTML file without scripts. Each client has a row, and
@@ -68,6 +69,14 @@ public final class HistoryPicture {
   /// Describes a violation in a few lines: the last operations that could be ordered, and the
   /// operation that could not.
   public static <S, I, O> String text(SequentialModel<S, I, O> model, Verdict.Violation violation) {
+    return text(model, violation, _ -> "");
+  }
+
+  /// Like [#text(SequentialModel, Verdict.Violation)], with a remark after each operation.
+  public static <S, I, O> String text(
+      SequentialModel<S, I, O> model,
+      Verdict.Violation violation,
+      Function<Operation<I, O>, String> remark) {
     @SuppressWarnings("unchecked") // a violation holds the operations that the model checked
     List<Operation<I, O>> operations = (List<Operation<I, O>>) violation.operations();
     List<Integer> linearized = violation.placed();
@@ -79,10 +88,13 @@ public final class HistoryPicture {
     text.append("; the longest valid order has ").append(linearized.size()).append(", ending with");
     for (int i :
         linearized.subList(Math.max(0, linearized.size() - SHOWN_IN_TEXT), linearized.size())) {
-      text.append("\n    ").append(line(model, operations.get(i)));
+      text.append("\n    ")
+          .append(line(model, operations.get(i)))
+          .append(remark.apply(operations.get(i)));
     }
     return text.append("\n  and this operation cannot follow:\n    ")
         .append(line(model, operations.get(violation.stuck())))
+        .append(remark.apply(operations.get(violation.stuck())))
         .toString();
   }
 

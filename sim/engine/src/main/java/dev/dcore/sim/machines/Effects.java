@@ -79,6 +79,7 @@ final class Effects {
                   .sum();
       case CRASH, POWER_LOSS, POWER_LOSS_OF_ALL, DISK_ERRORS, LEAVE -> null;
       case PAUSE, SUSPEND, CLOCK_DRIFT, SLOW_PROCESS, STARVATION -> null;
+      case PERMANENT_CRASH, DISK_LOSS, LATE_JOIN -> null;
       case CONNECTION_RESET, IDLE_DROP, DNS_FAILURE, SLOW_DNS, REPLY_STALL -> null;
     };
   }

@@ -1,24 +1,15 @@
 package dev.dcore.sim.picture;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.base.Slice;
-import dev.dcore.kernel.cluster.ClusterMessages;
-import dev.dcore.kernel.cluster.events.EventMessages;
-import dev.dcore.kernel.cluster.stable.StableMessages;
-import dev.dcore.kernel.cluster.swim.SwimMessages;
-import dev.dcore.kernel.consensus.RaftMessages;
 import dev.dcore.kernel.consensus.RaftTrace;
 import dev.dcore.kernel.consensus.Role;
-import dev.dcore.kernel.leaderless.DatagramMessage;
-import dev.dcore.kernel.messaging.RequestMessages;
 import dev.dcore.kernel.monitoring.Remark;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.TraceText;
-import dev.dcore.kernel.store.ClientMessages;
-import dev.dcore.kernel.transport.Frame;
-import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.sim.explain.spans.Explanation;
+import dev.dcore.sim.explain.state.ServicesOfNodes;
+import dev.dcore.sim.explain.state.StateLog;
 import dev.dcore.sim.monitoring.events.ApplicationFailure;
 import dev.dcore.sim.monitoring.events.DiskActivity;
 import dev.dcore.sim.monitoring.events.Traffic;
@@ -74,17 +65,7 @@ public final class Recording implements Observer, NetworkTap {
   private static final int MAIN = -2;
 
   private final Simulation simulation;
-  private final List<MessageTable<?>> tables =
-      new ArrayList<>(
-          List.of(
-              SwimMessages.TABLE,
-              ClusterMessages.TABLE,
-              StableMessages.TABLE,
-              EventMessages.TABLE,
-              RequestMessages.TABLE,
-              DatagramMessage.TABLE,
-              RaftMessages.TABLE,
-              ClientMessages.TABLE));
+  private final FrameReader frames = new FrameReader();
   private final Set<String> userProtocols = new TreeSet<>();
   private final Map<Integer, Moment> openDowntimes = new TreeMap<>();
   private final Map<Integer, Moment> openLeaderships = new TreeMap<>();
@@ -95,6 +76,7 @@ public final class Recording implements Observer, NetworkTap {
   private final Deque<Moment> frequent = new ArrayDeque<>();
   private final Deque<Moment> preemptions = new ArrayDeque<>();
   private Explanation explanation = Explanation.NONE;
+  private @Nullable StateRecorder states;
   private long dropped;
   private boolean showMainRow;
 
@@ -194,7 +176,19 @@ public final class Recording implements Observer, NetworkTap {
   public void noted(TraceEvent event) {
     if (event instanceof Explanation ofRun) {
       explanation = ofRun;
+    } else if (event instanceof ServicesOfNodes services) {
+      states = new StateRecorder(simulation, frames, services.lookup());
     }
+  }
+
+  /// Returns how the fields of a protocol's services changed. It is empty for a program.
+  StateLog states() {
+    return states == null ? new StateLog(simulation::named) : states.log();
+  }
+
+  /// Returns the fields of a protocol's services, by node.
+  public Map<String, Map<String, String>> state() {
+    return states().state();
   }
 
   long now() {
@@ -239,6 +233,9 @@ public final class Recording implements Observer, NetworkTap {
         process.index(),
         stoppedByFault ? newDowntime.withText(rare.removeLast().text()) : newDowntime);
     endLeadership(process);
+    if (states != null) {
+      states.onStopped(process);
+    }
   }
 
   private static Moment down(SimProcess process, long since) {
@@ -291,9 +288,7 @@ public final class Recording implements Observer, NetworkTap {
   /// Registers the message types of a custom service, so that its frames can be decoded.
   @Override
   public void speaks(MessageTable<?> messages) {
-    if (!tables.contains(messages)) {
-      tables.add(messages);
-    }
+    frames.add(messages);
   }
 
   @Override
@@ -344,12 +339,12 @@ public final class Recording implements Observer, NetworkTap {
 
   @Override
   public void datagramPasses(int from, int to, byte[] frame, long arrivesNanos) {
-    message(from, to, read(frame, true), now(), arrivesNanos);
+    message(from, to, frames.read(frame, true), now(), arrivesNanos);
   }
 
   @Override
   public void streamFramePassed(int from, int to, byte[] frame, long sentNanos, long arrivedNanos) {
-    message(from, to, read(frame, false), sentNanos, arrivedNanos);
+    message(from, to, frames.read(frame, false), sentNanos, arrivedNanos);
   }
 
   private void message(int from, int to, @Nullable Object message, long sent, long arrives) {
@@ -365,25 +360,6 @@ public final class Recording implements Observer, NetworkTap {
         lost ? sent : arrives,
         message == null ? "" : protocolOf(message),
         message == null ? "message" : MessageText.of(message));
-  }
-
-  /// Decodes a frame, or returns null if it is unreadable or of an unknown type.
-  private @Nullable Object read(byte[] bytes, boolean datagram) {
-    try {
-      Frame frame = datagram ? Frame.ofDatagram(bytes) : Frame.ofStreamFrame(bytes);
-      return read(frame.type(), frame.body());
-    } catch (MalformedFrame _) {
-      return null;
-    }
-  }
-
-  private @Nullable Object read(int type, Slice body) throws MalformedFrame {
-    for (MessageTable<?> table : tables) {
-      if (table.knows(type)) {
-        return table.decode(type, body);
-      }
-    }
-    return null;
   }
 
   /// Returns the protocol of an event or message, such as `Raft` for `RaftTrace.Started` and

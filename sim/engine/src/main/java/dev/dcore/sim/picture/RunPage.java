@@ -6,6 +6,8 @@ import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.check.Step;
 import dev.dcore.sim.explain.spans.Explanation;
 import dev.dcore.sim.explain.spans.ExplanationJson;
+import dev.dcore.sim.explain.state.ExplainedRun;
+import dev.dcore.sim.explain.state.StateLog;
 import dev.dcore.sim.picture.Moment.Kind;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -36,7 +39,14 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Times are in microseconds. A moment's start is relative to the start of the previous moment. A
-/// program's spans and the cause of its failure are embedded separately, as [ExplanationJson].
+/// program's spans and the cause of its failure are embedded separately, as [ExplanationJson]. So
+/// are the fields of a protocol's services, whose values have no tabs:
+///
+/// ```text
+/// each step:    step, time, cause
+/// each change:  change, node, field, earlier value unless it had none
+/// each field:   final, node, field, last value
+/// ```
 @Internal
 public final class RunPage {
   /// Maximum number of messages and detail events on one page, so that a browser stays responsive.
@@ -46,7 +56,8 @@ public final class RunPage {
   private static final int TEXT_MAX = 2_000;
   private static final long NANOS_PER_MICRO = 1_000;
 
-  private static final List<String> STYLES = List.of("page.css", "timeline.css", "story.css");
+  private static final List<String> STYLES =
+      List.of("page.css", "timeline.css", "states.css", "story.css");
 
   /// The common parts, the timeline of moments, the story of spans, and last what starts them.
   private static final List<String> SCRIPTS =
@@ -58,6 +69,7 @@ public final class RunPage {
           "overview.js",
           "gestures.js",
           "timeline.js",
+          "states.js",
           "values.js",
           "trace.js",
           "bars.js",
@@ -76,7 +88,8 @@ public final class RunPage {
       long dropped,
       String initialProtocol,
       String unit,
-      Explanation explanation) {}
+      Explanation explanation,
+      StateLog states) {}
 
   private final Supplier<Content> content;
 
@@ -90,7 +103,8 @@ public final class RunPage {
                 recording.dropped(),
                 recording.initialProtocol(),
                 "s",
-                recording.explanation());
+                recording.explanation(),
+                recording.states());
   }
 
   private RunPage(Content content) {
@@ -104,7 +118,15 @@ public final class RunPage {
     List<String> names = IntStream.rangeClosed(1, nodes).mapToObj(i -> "n" + i).toList();
     long end = (run.size() + 1) * StepMoments.STEP_NANOS;
     return new RunPage(
-        new Content(names, StepMoments.of(run, violation), end, 0, "", "step", Explanation.NONE));
+        new Content(
+            names,
+            StepMoments.of(run, violation),
+            end,
+            0,
+            "",
+            "step",
+            Explanation.NONE,
+            ExplainedRun.of(run).states()));
   }
 
   /// Returns the page's HTML.
@@ -130,6 +152,7 @@ public final class RunPage {
         .replace("/* script */", resources(SCRIPTS))
         .replace("data-of-the-history", Base64.getEncoder().encodeToString(operations))
         .replace("data-of-the-run", packed(lines(run, title, command)))
+        .replace("data-of-the-states", packed(lines(run.states())))
         .replace("data-of-the-spans", packed(spans));
   }
 
@@ -154,6 +177,25 @@ public final class RunPage {
       previousStart = from;
     }
     return lines.toString();
+  }
+
+  private static String lines(StateLog states) {
+    StringBuilder lines = new StringBuilder();
+    Map<String, Map<String, String>> state = states.state();
+    for (StateLog.Step step : state.isEmpty() ? List.<StateLog.Step>of() : states.steps()) {
+      lines.append("step\t" + step.nanos() / NANOS_PER_MICRO + '\t' + text(step.cause()) + '\n');
+      for (StateLog.Change change : step.changes()) {
+        lines.append(fieldLine("change", change.node(), change.field(), change.before()));
+      }
+    }
+    state.forEach(
+        (node, fields) ->
+            fields.forEach((name, value) -> lines.append(fieldLine("final", node, name, value))));
+    return lines.toString();
+  }
+
+  private static String fieldLine(String kind, String node, String field, @Nullable String value) {
+    return kind + '\t' + node + '\t' + text(field) + (value == null ? "" : '\t' + value) + '\n';
   }
 
   /// Compresses text, and encodes it so that it cannot be taken for markup.

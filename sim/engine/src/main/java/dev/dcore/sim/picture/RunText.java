@@ -1,6 +1,7 @@
 package dev.dcore.sim.picture;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.sim.explain.state.StateLog;
 import dev.dcore.sim.picture.Moment.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.Locale;
 @Internal
 public final class RunText {
   private static final int LINES_MAX = 100;
+  private static final int CHANGES_LISTED = 3;
   private static final long LEAD_UP_NANOS = Duration.ofSeconds(1).toNanos();
 
   private RunText() {}
@@ -64,6 +66,24 @@ public final class RunText {
                     each.text(),
                     each.kind() == Kind.LOST ? ", lost" : ""))
         .toList();
+  }
+
+  /// Returns the last changes of a protocol's fields, and all fields, as an indented paragraph.
+  public static String state(Recording recording) {
+    StateLog states = recording.states();
+    List<StateLog.Step> steps =
+        states.steps().stream().filter(it -> !phrases(it).isEmpty()).toList();
+    StringBuilder text = new StringBuilder(steps.isEmpty() ? "" : "  the last changes:\n");
+    for (StateLog.Step step :
+        steps.subList(Math.max(0, steps.size() - CHANGES_LISTED), steps.size())) {
+      text.append(String.format(Locale.ROOT, "%10.3f %s\n", step.nanos() / 1e9, step.cause()));
+      phrases(step).forEach(it -> text.append(it.indent(13)));
+    }
+    return text + states.text();
+  }
+
+  private static List<String> phrases(StateLog.Step step) {
+    return step.phrases(step.changes().getFirst().node());
   }
 
   private static boolean isShown(Moment moment, long violationNanos) {

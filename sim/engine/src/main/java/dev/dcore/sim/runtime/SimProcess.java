@@ -98,6 +98,7 @@ public final class SimProcess {
   private @Nullable Incarnation incarnation;
   private @Nullable Modelled modelled;
   private boolean keepsState;
+  private boolean retired;
   private int starts;
   private long processingNanos;
   private long applyingNanos;
@@ -199,7 +200,15 @@ public final class SimProcess {
   /// @hidden
   @Internal
   public boolean restartable() {
-    return guest == null || guest.isRestartable();
+    return guest == null ? !retired : guest.isRestartable();
+  }
+
+  /// Keeps faults from restarting the node, until [#start] is called.
+  ///
+  /// @hidden
+  @Internal
+  public void retire() {
+    retired = true;
   }
 
   /// Returns the machine's clocks, with which a test can make the wall clock jump.
@@ -269,6 +278,7 @@ public final class SimProcess {
       throw new IllegalStateException(name() + " is already running: test node.running() first");
     }
     starts++;
+    retired = false;
     Hardware hardware = simulation.network().hardware();
     if (hardware != null) {
       hardware.onStarted(index);
@@ -711,7 +721,11 @@ public final class SimProcess {
     }
 
     private void processInput(RuntimeInput input) {
-      runtime.step(clock.nowNanos(), input);
+      try {
+        runtime.step(clock.nowNanos(), input);
+      } finally {
+        simulation.stepped(SimProcess.this, input);
+      }
       if (stopping && alive) {
         kill();
       }

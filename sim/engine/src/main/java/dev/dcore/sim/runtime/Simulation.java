@@ -12,6 +12,7 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.replica.GroupTrace;
 import dev.dcore.kernel.runtime.NodeConfig;
+import dev.dcore.kernel.runtime.RuntimeInput;
 import dev.dcore.kernel.runtime.RuntimeTrace;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.MalformedFrame;
@@ -26,7 +27,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// One simulated run: virtual time, a network and processes, all determined by one seed. Two runs
 /// of a seed are identical, event by event, in any JVM on any machine. Confined to one thread.
@@ -49,6 +52,7 @@ public final class Simulation {
   private final Map<String, String> names = new TreeMap<>();
 
   private Observer observer = Observer.NONE;
+  private @Nullable BiConsumer<SimProcess, RuntimeInput> stepListener;
 
   /// Creates a simulation without any processes.
   ///
@@ -101,6 +105,17 @@ public final class Simulation {
 
   public void observe(Observer next) {
     observer = next;
+  }
+
+  /// Sets the listener that is called after a node has processed an input, or has failed to.
+  public void afterStep(BiConsumer<SimProcess, RuntimeInput> listener) {
+    stepListener = listener;
+  }
+
+  void stepped(SimProcess process, RuntimeInput input) {
+    if (stepListener != null) {
+      stepListener.accept(process, input);
+    }
   }
 
   /// Returns the source of randomness for one node, or for one part of the environment.

@@ -32,7 +32,8 @@ public enum Directive {
   AWAIT_COUNT("await N|all see COUNT alive within TIME", "waits for that many live members"),
   AWAIT_STATE(
       "await N|all see MEMBER STATE [newer] [other] within TIME",
-      "waits until MEMBER has that state; 'newer' also requires a restart, and 'other' a new id"),
+      "waits until MEMBER has that state; 'newer' also requires a restart since an earlier await,"
+          + " and 'other' a new id"),
   AWAIT_LEADER("await leader within TIME", "waits for a leader"),
   AWAIT_VALUE(
       "await N|all reads KEY VALUE within TIME",

@@ -218,6 +218,13 @@ final class ScriptRun {
     }
     String subject = arguments.get(2);
     List<String> wanted = arguments.subList(3, withinKeywordIndex);
+    if (parsed != Directive.AWAIT_COUNT && wanted.size() > 1 && !lastAwaited.containsKey(subject)) {
+      throw new ScriptFailed(
+          "newer and other compare with an earlier await of "
+              + subject
+              + ", but there is none: "
+              + directive);
+    }
     BooleanSupplier condition =
         parsed == Directive.AWAIT_COUNT
             ? () ->

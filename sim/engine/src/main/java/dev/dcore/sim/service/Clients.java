@@ -14,7 +14,10 @@ import dev.dcore.sim.history.Verdict;
 import dev.dcore.sim.runtime.SimProcess;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -53,6 +56,10 @@ public final class Clients<I, O> {
   private final Sender<I, O> sender;
   private final SequentialModel<?, I, O> model;
   private final List<Operation<I, Object>> history = new ArrayList<>();
+
+  /// The node of each operation, by its client and start time.
+  private final Map<String, SimProcess> targets = new LinkedHashMap<>();
+
   private boolean stopped;
 
   /// The latest refusal or unknown outcome.
@@ -125,11 +132,19 @@ public final class Clients<I, O> {
     switch (verdict) {
       case Verdict.Linearizable _ -> {}
       case Verdict.Violation violation ->
-          throw cluster.failure(HistoryPicture.text(sequential, violation), null);
+          throw cluster.failure(
+              HistoryPicture.text(sequential, violation, this::whereAndUntil), null);
       case Verdict.Unknown _ ->
           throw cluster.failure(
               "the history is too long to check: use fewer clients or a shorter run", null);
     }
+  }
+
+  private String whereAndUntil(Operation<I, Object> operation) {
+    SimProcess node = targets.get(operation.client() + " " + operation.invokedNanos());
+    return operation.returned()
+        ? String.format(Locale.ROOT, ", at %s until %.3f", node, operation.returnedNanos() / 1e9)
+        : ", at " + node;
   }
 
   private final class Client {
@@ -164,6 +179,7 @@ public final class Clients<I, O> {
       int current = ++currentOperationId;
       I request = inputs.apply(input);
       long startNanos = cluster.simulation().queue().nowNanos();
+      targets.put(number + " " + startNanos, target);
       sender.ask(
           target, request, answer -> complete(current, request, startNanos, Answers.of(answer)));
       cluster

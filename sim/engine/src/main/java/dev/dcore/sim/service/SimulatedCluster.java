@@ -5,9 +5,7 @@ import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.Invariant;
-import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.runtime.Delivery;
@@ -28,6 +26,8 @@ import dev.dcore.sim.chaos.FaultPlan;
 import dev.dcore.sim.chaos.FaultSchedule;
 import dev.dcore.sim.check.NotCheckable;
 import dev.dcore.sim.check.model.Subject;
+import dev.dcore.sim.explain.state.ServicesOfNodes;
+import dev.dcore.sim.explain.state.StateLog;
 import dev.dcore.sim.explain.story.Story;
 import dev.dcore.sim.history.SequentialModel;
 import dev.dcore.sim.runtime.Observer;
@@ -100,11 +100,17 @@ public final class SimulatedCluster {
   private final Story story;
   private final StoppedReplicas stoppedReplicas = new StoppedReplicas();
   private final SampledProperties properties;
-  private final EnumSet<FaultKind> excluded = EnumSet.noneOf(FaultKind.class);
+  private final EnumSet<FaultKind> excluded = EnumSet.copyOf(FaultPlan.ON_REQUEST);
   private final Map<SimProcess, List<Service>> services = new LinkedHashMap<>();
   private volatile boolean checkingHistory;
   private boolean hasClients;
-  private boolean starves;
+
+  /// Whether the test has listed all its faults.
+  private boolean restricted;
+
+  private List<Service.Factory> factories = List.of();
+  private final Map<Long, List<Object>> appliedEffects = new TreeMap<>();
+  private final Churn churn;
   private final List<FaultSchedule> schedules = new ArrayList<>();
 
   SimulatedCluster(
@@ -115,6 +121,7 @@ public final class SimulatedCluster {
     this.trial = trial;
     this.machine = machine;
     this.story = new Story(simulation);
+    this.churn = new Churn(simulation, trial.nodes(), this::addNode);
     this.properties = new SampledProperties(simulation.queue(), reason -> failure(reason, null));
     simulation.observe(
         Observer.both(story, Observer.both(stoppedReplicas, new OversizedMessages())));
@@ -171,24 +178,32 @@ public final class SimulatedCluster {
       }
       return this;
     }
-    List<NodeId> ids =
-        LongStream.rangeClosed(1, trial.nodes()).mapToObj(i -> new NodeId(0, i)).toList();
-    Map<Long, List<Object>> effects = new TreeMap<>();
-    for (NodeId id : ids) {
-      SimProcess node = simulation.add("simulated", "n" + id.low(), List.of("n1"));
-      if (machine != null) {
-        WatchedMachine watched = new WatchedMachine(machine, effects, this::fail);
-        GroupConfig group = GroupConfig.of(ids).withCheckpointBytes(CHECKPOINT_BYTES);
-        node.configure(node.config().withGroup(group.withMachine(new UserMachine(watched))));
-      }
-      node.disk().load(IdentityFiles.of(id));
-      List<Service> nodeServices = new ArrayList<>();
-      this.services.put(node, nodeServices);
-      node.services(services.stream().map(each -> recording(each, nodeServices)).toList());
-      node.start();
+    factories = services;
+    simulation.observer().noted(new ServicesOfNodes(this::runningServices));
+    for (int node = 0; node < trial.nodes(); node++) {
+      addNode().start();
     }
     runFor(STARTUP_TIME);
     return this;
+  }
+
+  /// Adds the next node. One that joins late does not vote.
+  private SimProcess addNode() {
+    int number = nodes().size() + 1;
+    SimProcess node = simulation.add("simulated", "n" + number, List.of("n1"));
+    if (machine != null) {
+      List<NodeId> voters =
+          LongStream.rangeClosed(1, trial.nodes()).mapToObj(i -> new NodeId(0, i)).toList();
+      WatchedMachine watched = new WatchedMachine(machine, appliedEffects, this::fail);
+      GroupConfig group = GroupConfig.of(voters).withCheckpointBytes(CHECKPOINT_BYTES);
+      node.configure(node.config().withGroup(group.withMachine(new UserMachine(watched))));
+    }
+    node.disk().load(IdentityFiles.of(new NodeId(0, number)));
+    List<Service> started = new ArrayList<>();
+    services.put(node, started);
+    node.services(
+        factories.stream().map(it -> WatchedHost.around(it, simulation, started)).toList());
+    return node;
   }
 
   /// If the model checker is running the test, records the declaration and returns true. In an
@@ -205,27 +220,6 @@ public final class SimulatedCluster {
       throw new NotCheckable(
           "the model checker does not support calling " + method + " on the cluster");
     }
-  }
-
-  /// Wraps a factory so that its services add themselves to the list when they start.
-  private Service.Factory recording(Service.Factory factory, List<Service> started) {
-    Service.Factory watched = WatchedHost.around(factory, simulation);
-    return host -> {
-      started.clear(); // A node creates all its services before it starts any.
-      Service service = watched.create(host);
-      return new Service() {
-        @Override
-        public void start(NodeIdentity self) {
-          started.add(service);
-          service.start(self);
-        }
-
-        @Override
-        public void onMember(MemberEvent event) {
-          service.onMember(event);
-        }
-      };
-    };
   }
 
   /// Returns the most recent events, one per line, as they are printed when the run fails.
@@ -261,8 +255,8 @@ public final class SimulatedCluster {
 
   /// Advances virtual time while injecting faults. Nodes crash, lose power, pause and leave; clocks
   /// drift; disks fail; and the network partitions, and drops, duplicates and reorders messages.
-  /// The seed determines which kinds occur and how severe they are. Afterwards all nodes are
-  /// running and can reach each other.
+  /// The seed determines which kinds occur and how severe they are. Afterwards all nodes can reach
+  /// each other, and are running unless they have crashed permanently.
   public void runWithFaults(Duration time) {
     if (recordIfModelChecking(it -> it.faults(EnumSet.complementOf(excluded)))) {
       return;
@@ -296,12 +290,14 @@ public final class SimulatedCluster {
         machine == null ? FaultPlan.over(now, end).returning() : FaultPlan.ofConsensus(now, end);
     Choices draws = simulation.choices("chaos").of("swarm");
     FaultChoice choice = trial.faults();
-    if (starves && choice.kinds().isEmpty()) {
-      choice = new FaultChoice(List.copyOf(EnumSet.complementOf(excluded)), choice.strength());
+    if (!excluded.containsAll(FaultPlan.ON_REQUEST) && choice.kinds().isEmpty()) {
+      choice = new FaultChoice(named(defaultPlan), choice.strength());
     }
     FaultPlan plan = choice.plan(defaultPlan, excluded, draws);
     Faults faults = new Faults(simulation, schedules.size(), plan, trial.faults(), excluded);
     schedules.add(faults.schedule());
+    churn.serve(
+        faults.schedule(), it -> !excluded.contains(it) || trial.faults().kinds().contains(it));
 
     List<String> violations =
         scenario.run(
@@ -316,6 +312,21 @@ public final class SimulatedCluster {
     }
   }
 
+  /// Returns the kinds of fault to inject, if the test has named one that needs naming.
+  private List<FaultKind> named(FaultPlan defaultPlan) {
+    return EnumSet.complementOf(excluded).stream()
+        .filter(
+            it ->
+                restricted || defaultPlan.kinds().contains(it) || FaultPlan.ON_REQUEST.contains(it))
+        .toList();
+  }
+
+  /// Adds these kinds of fault from now on. Use it for those that occur only if they are named,
+  /// such as [FaultKind#PERMANENT_CRASH].
+  public void withFaults(FaultKind... kinds) {
+    List.of(kinds).forEach(excluded::remove);
+  }
+
   /// Excludes these kinds of fault from now on, for a protocol that does not claim to tolerate
   /// them. An excluded fault still occurs if the user explicitly requests it when starting the
   /// simulation.
@@ -323,11 +334,16 @@ public final class SimulatedCluster {
     excluded.addAll(List.of(kinds));
   }
 
-  /// Excludes all other kinds of fault from now on; see [#withoutFaults].
+  /// Excludes all other kinds of fault from now on; see [#withoutFaults]. A list that was derived
+  /// from all kinds, and so has those of sockets, does not ask for permanent crashes, lost disks or
+  /// late joins.
   public void onlyFaults(FaultKind... kinds) {
     excluded.addAll(EnumSet.allOf(FaultKind.class));
-    List.of(kinds).forEach(excluded::remove);
-    starves = List.of(kinds).contains(FaultKind.STARVATION);
+    withFaults(kinds);
+    restricted = true;
+    if (List.of(kinds).contains(FaultKind.DNS_FAILURE)) {
+      excluded.addAll(FaultPlan.OF_CHURN);
+    }
   }
 
   /// Returns the number of faults that have occurred, by kind.
@@ -477,6 +493,17 @@ public final class SimulatedCluster {
     return Collections.unmodifiableList(found);
   }
 
+  /// Returns one node's service of the given class, even if the node is paused or busy.
+  ///
+  /// @return empty if the node is down, or has not started the service
+  public <S extends Service> Optional<S> service(SimProcess node, Class<S> type) {
+    return runningServices(node).stream().filter(type::isInstance).map(type::cast).findFirst();
+  }
+
+  private List<Service> runningServices(SimProcess node) {
+    return node.running() ? servicesOf(node) : List.of();
+  }
+
   private List<Service> servicesOf(SimProcess node) {
     return subject == null
         ? services.getOrDefault(node, List.of())
@@ -573,7 +600,9 @@ public final class SimulatedCluster {
   RunFailed failure(String violation, @Nullable Throwable cause) {
     String reason = simulation.named(violation);
     simulation.observer().violated(reason);
-    return new RunFailed(
-        Story.report(simulation.seed(), nowNanos(), reason, story.excerpt(reason)), reason, cause);
+    StateLog states = new StateLog(simulation::named);
+    nodes().forEach(node -> states.read(node.name(), runningServices(node)));
+    String report = Story.report(simulation.seed(), nowNanos(), reason, story.excerpt(reason));
+    return new RunFailed((report + "\n" + states.text()).stripTrailing(), reason, cause);
   }
 }

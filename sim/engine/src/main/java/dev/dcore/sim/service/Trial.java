@@ -4,12 +4,17 @@ import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.store.StateMachine;
+import dev.dcore.sim.base.Parameters;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.check.NotCheckable;
 import dev.dcore.sim.check.model.Subject;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.Simulation;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +38,10 @@ public final class Trial {
   private final FaultChoice faults;
   private final RunChoices choices;
   private final Consumer<Simulation> beforeStart;
+  private Parameters parameters = new Parameters(Collections.emptyMap());
   private @Nullable Subject subject;
   private @Nullable SimulatedCluster cluster;
+  private boolean onlyLists;
 
   /// Creates a trial.
   ///
@@ -100,6 +107,64 @@ public final class Trial {
     return nodes;
   }
 
+  /// Returns this run's value of `--vary NAME=…`, or `defaultValue` if the option is absent.
+  ///
+  /// @throws IllegalArgumentException if the value is not an integer
+  public long parameter(String name, long defaultValue) {
+    return parameters.get(name, defaultValue);
+  }
+
+  /// Like [#parameter(String, long)], for a duration such as `500ms`.
+  ///
+  /// @throws IllegalArgumentException if the value is not a duration
+  public Duration parameter(String name, Duration defaultValue) {
+    return parameters.get(name, defaultValue);
+  }
+
+  /// Sets the values of the parameters, and returns this trial.
+  ///
+  /// @hidden
+  @Internal
+  public Trial with(Map<String, String> values) {
+    parameters = new Parameters(values);
+    return this;
+  }
+
+  /// Returns the names that have been passed to `parameter`.
+  ///
+  /// @hidden
+  @Internal
+  public Set<String> asked() {
+    return parameters.asked();
+  }
+
+  /// Returns the services that `simulate` would start on this many nodes. The method is cut short
+  /// at that point, and nothing is simulated.
+  ///
+  /// @throws IllegalArgumentException if it starts no cluster, or replicates a state machine
+  /// @hidden
+  @Internal
+  public static List<Service.Factory> servicesOf(Consumer<Trial> simulate, int nodes) {
+    Trial trial = new Trial(0, nodes);
+    trial.onlyLists = true;
+    try {
+      simulate.accept(trial);
+    } catch (Listed listed) {
+      return listed.services;
+    }
+    throw new IllegalArgumentException("simulate starts no cluster: it needs trial.start(…)");
+  }
+
+  /// Ends `simulate` for [#servicesOf].
+  private static final class Listed extends Error {
+    private static final long serialVersionUID = 1;
+    private final transient List<Service.Factory> services;
+
+    Listed(List<Service.Factory> services) {
+      this.services = services;
+    }
+  }
+
   /// Starts a cluster like [SimulatedCluster#start].
   public SimulatedCluster start(Service.Factory... services) {
     return begin(null, services);
@@ -113,6 +178,12 @@ public final class Trial {
 
   private SimulatedCluster begin(
       @Nullable Supplier<? extends StateMachine> machine, Service.Factory... services) {
+    if (onlyLists && machine != null) {
+      throw new IllegalArgumentException(
+          "a state machine is deployed by an Application, not by trial.replicated");
+    } else if (onlyLists) {
+      throw new Listed(List.of(services));
+    }
     SimulatedCluster newCluster = new SimulatedCluster(this, machine, subject);
     cluster = newCluster; // Assign first, so that cluster() works even if the start fails.
     return newCluster.start(List.of(services));

@@ -1,8 +1,12 @@
 package dev.dcore.sim.service;
 
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.cluster.FailureDetector;
+import dev.dcore.kernel.cluster.GossipPolicy;
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.service.Carrier;
@@ -18,16 +22,63 @@ import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.sim.runtime.Simulation;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Wraps the `Host` on which a service runs, and forwards every call unchanged. When the service
-/// opens a channel, the wrapper also tells the simulation's observer about the channel's message
-/// types, so that reports can decode the messages.
-record WatchedHost(Host host, Simulation simulation) implements Host {
-  static Service.Factory around(Service.Factory service, Simulation simulation) {
-    return host -> service.create(new WatchedHost(host, simulation));
+/// Wraps the `Host` on which a service runs, and forwards every call. It also lists the node's
+/// services, and tells the simulation's observer about message types, so that reports can decode
+/// the messages.
+///
+/// @param started receives each service of the node when it starts
+record WatchedHost(Host host, Simulation simulation, List<Service> started) implements Host {
+  /// A service that lists itself when it starts.
+  private record Listed<S extends Service>(S service, List<Service> started) implements Service {
+    @Override
+    public void start(NodeIdentity self) {
+      started.add(service);
+      service.start(self);
+    }
+
+    @Override
+    public void onMember(MemberEvent event) {
+      service.onMember(event);
+    }
+  }
+
+  static Service.Factory around(
+      Service.Factory factory, Simulation simulation, List<Service> started) {
+    return host -> {
+      started.clear(); // A node creates all its services before it starts any.
+      return new WatchedHost(host, simulation, started).create(factory::create);
+    };
+  }
+
+  private <S extends Service> Listed<S> create(Function<Host, S> factory) {
+    return new Listed<>(
+        Objects.requireNonNull(factory.apply(this), "its factory returned null"), started);
+  }
+
+  @Override
+  public <S extends Service> S use(Function<Host, S> factory) {
+    return host.use(inner -> new WatchedHost(inner, simulation, started).create(factory)).service;
+  }
+
+  @Override
+  public String name() {
+    return host.name();
+  }
+
+  @Override
+  public void failureDetector(FailureDetector detector) {
+    host.failureDetector(detector);
+  }
+
+  @Override
+  public void gossipPolicy(GossipPolicy policy) {
+    host.gossipPolicy(policy);
   }
 
   @Override

@@ -101,6 +101,7 @@ async function open() {
     $('tabs').firstElementChild.hidden = !trace.hasCause;
     $('tabs').onclick = event => event.target.value && showView(event.target.value);
   }
+  openStates((await unpack($('states-data'))).split('\n'));
   showHead();
   showReplay();
   showHistory();

@@ -44,6 +44,7 @@ function choose(i) {
   $('details').hidden = i < 0;
   if (i >= 0) {
     showDetails(i);
+    states?.follow(i);
     lanes.reveal(i);
     moments.reveal(place(i));
   } else {

@@ -31,7 +31,7 @@ final class KeyedLogRandomTest {
   private static final int STEPS = 60;
 
   private static final SizeTieredPlanner TIERED = new SizeTieredPlanner(2, 4, 1 << 20);
-  private static final List<CompactionPlanner> PLANNERS =
+  static final List<CompactionPlanner> PLANNERS =
       List.of(
           TIERED,
           new TimeWindowPlanner(10, 1 << 20, TIERED),

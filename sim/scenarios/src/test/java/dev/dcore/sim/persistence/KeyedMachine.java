@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.compaction.CompactionPlanner;
+import dev.dcore.kernel.persistence.compaction.CompactionPolicy;
 import dev.dcore.kernel.persistence.compaction.Key;
 import dev.dcore.kernel.persistence.compaction.KeyedRecord;
 import dev.dcore.kernel.persistence.keyed.KeyedLog;
@@ -19,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -160,6 +162,10 @@ final class KeyedMachine {
 
   void compact(CompactionPlanner planner) {
     step(new KeyedLogInput.Compact(planner, 0));
+  }
+
+  void compactBy(CompactionPolicy policy) {
+    Objects.requireNonNull(files).compact(queue.nowNanos(), policy, 0);
   }
 
   void settle() {

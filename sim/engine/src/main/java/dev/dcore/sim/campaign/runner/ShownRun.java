@@ -14,6 +14,7 @@ import dev.dcore.sim.runtime.Simulation;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -117,6 +118,11 @@ record ShownRun(RunResult run, @Nullable Observers observers) {
     return Double.parseDouble(line.strip().replaceFirst(" .*", ""));
   }
 
+  /// Returns the last fields of a protocol's services, by node.
+  Map<String, Map<String, String>> state() {
+    return observers == null ? Collections.emptyMap() : observers.recording.state();
+  }
+
   /// Whether the run's spans explain its failure; see [Story#isExplained].
   boolean isExplained() {
     return observers != null && observers.story.isExplained();
@@ -149,7 +155,8 @@ record ShownRun(RunResult run, @Nullable Observers observers) {
           + run.details().indent(2);
     } else if (!isExplained()) {
       return FindingsText.describeRun(
-          run, Stream.concat(cause().stream(), lines(messages).stream()).toList());
+              run, Stream.concat(cause().stream(), lines(messages).stream()).toList())
+          + (observers == null || run.passed() ? "" : RunText.state(observers.recording));
     }
     String heading =
         "  seed " + run.seed() + ", at " + Phrases.seconds(run.nanos()) + " s, and before that:\n";
@@ -194,6 +201,9 @@ record ShownRun(RunResult run, @Nullable Observers observers) {
         header.put("failure", run.violation());
         header.put("details", (run.details() + "\n" + explanation.threadDump()).strip());
         header.put("events", lines(Integer.MAX_VALUE));
+        if (!state().isEmpty()) {
+          header.put("state", state());
+        }
         yield ExplanationJson.of(explanation, header) + "\n";
       }
     };

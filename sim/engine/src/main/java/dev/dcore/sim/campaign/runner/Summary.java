@@ -8,6 +8,7 @@ import dev.dcore.sim.campaign.seeds.SeedRunner;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -127,6 +128,11 @@ public record Summary(
     return reduced != null
         ? reduced.shown.cause()
         : chosen().map(ShownRun::cause).orElse(List.of());
+  }
+
+  /// Returns the last fields of a protocol's services in the [#chosen] run, by node.
+  public Map<String, Map<String, String>> state() {
+    return chosen().map(ShownRun::state).orElseGet(Collections::emptyMap);
   }
 
   /// Returns the events of the runs that are shown in detail.

@@ -160,6 +160,10 @@ public final class Suite implements AutoCloseable {
     Optional<String> whyOutside =
         exploration.whyOutside(isReplay || (needsContainer && exploration.hasMachines()));
     if (whyOutside.isPresent()) {
+      if (needsContainer && exploration.hasMachines()) {
+        Warnings.print(
+            test.name() + " needs Docker, because its simulation failed: " + whyOutside.get());
+      }
       return new Outcome(Treatment.OUTSIDE, 0, whyOutside.get(), List.of());
     }
     if (needsContainer && !exploration.hasMachines()) {

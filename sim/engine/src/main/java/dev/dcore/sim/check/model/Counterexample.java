@@ -3,6 +3,9 @@ package dev.dcore.sim.check.model;
 import dev.dcore.sim.check.CheckResult;
 import dev.dcore.sim.check.NotCheckable;
 import dev.dcore.sim.check.Step;
+import dev.dcore.sim.explain.state.ExplainedRun;
+import dev.dcore.sim.explain.state.StateLog;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -80,8 +83,13 @@ final class Counterexample {
 
   static CheckResult.Verdict of(Rules rules, List<Edge> run, Failure failure) {
     List<Step> steps = new ArrayList<>();
+    List<List<String>> changes = new ArrayList<>();
+    StateLog states = new StateLog(Counterexample::readable);
     Map<Integer, Deque<Integer>> sendingSteps = new TreeMap<>();
     for (Edge edge : run) {
+      if (!steps.isEmpty()) {
+        rules.nodes.restore(rules.layout.view(run.get(steps.size() - 1).next()));
+      }
       // The index of the step that sent this step's message, or -1 if it involves no message.
       int senderStep = -1;
       if (edge.message() >= 0) {
@@ -92,9 +100,26 @@ final class Counterexample {
         sendingSteps.computeIfAbsent(message, _ -> new ArrayDeque<>()).add(steps.size());
       }
       steps.add(step(rules, edge, senderStep));
+      changes.add(record(rules, steps, states));
     }
     return new CheckResult.Verdict.Violated(
-        readable(failure.why()), List.copyOf(steps), failure.thrown());
+        readable(failure.why()), new ExplainedRun(steps, changes, states), failure.thrown());
+  }
+
+  /// Records the fields after the latest step, and describes the changes. It reads all nodes,
+  /// because they may share an object.
+  private static List<String> record(Rules rules, List<Step> steps, StateLog states) {
+    Step step = steps.getLast();
+    List<StateLog.Change> changes = new ArrayList<>();
+    for (int node = 1; node <= Math.min(rules.layout.nodes(), steps.size()); node++) {
+      changes.addAll(states.read("n" + node, rules.nodes.services(node - 1)));
+    }
+    long nanos = Duration.ofSeconds(steps.size()).toNanos();
+    StateLog.Step recorded = new StateLog.Step(nanos, step.toString(), changes);
+    states.add(recorded);
+    List<String> phrases = recorded.phrases("n" + step.node());
+    boolean starts = step.kind() == Step.Kind.START || step.kind() == Step.Kind.RESTART;
+    return starts && !phrases.isEmpty() ? List.of(String.join(", ", phrases)) : phrases;
   }
 
   private static Step step(Rules rules, Edge edge, int senderStep) {

@@ -10,8 +10,9 @@ import java.util.function.Supplier;
 record Message(int from, int to, boolean stream, Payload payload, Supplier<String> text) {
   sealed interface Payload {}
 
-  /// An encoded message that a service sent on a `Channel`, with its type code.
-  record Frame(int code, byte[] body) implements Payload {}
+  /// An encoded message that a service sent on a `Channel`, with the channel's id and its type
+  /// code.
+  record Frame(long channel, int code, byte[] body) implements Payload {}
 
   /// An RPC request.
   ///
@@ -20,8 +21,10 @@ record Message(int from, int to, boolean stream, Payload payload, Supplier<Strin
 
   record Response(long call, Outcome outcome) implements Payload {}
 
-  /// Returns the type code of a [Frame], or -1 for a request or response.
+  /// Returns a number for the type of a [Frame], or -1 for a request or response.
   int type() {
-    return payload instanceof Frame frame ? frame.code : -1;
+    return payload instanceof Frame frame
+        ? (Long.hashCode(frame.channel) << Byte.SIZE | frame.code) & Integer.MAX_VALUE
+        : -1;
   }
 }

@@ -3,6 +3,9 @@ package dev.dcore.sim.check.model;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.base.Mix;
+import dev.dcore.kernel.channels.Envelope;
+import dev.dcore.kernel.cluster.FailureDetector;
+import dev.dcore.kernel.cluster.GossipPolicy;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
@@ -63,16 +66,17 @@ final class ModelHost implements Host {
   private record Codecs<M>(MessageTable<M> table) implements Shape.Stateless {}
 
   private record ModelChannel<M>(
-      ModelHost host, Codecs<M> codecs, boolean stream, Receiver<M> receiver)
+      ModelHost host, long id, Codecs<M> codecs, boolean stream, Receiver<M> receiver)
       implements Channel<M> {
     @Override
     public void send(NodeId to, M message) {
       host.requireStarted();
-      if (to.equals(id(host.node))) {
+      if (to.equals(ModelHost.id(host.node))) {
         host.turn.note(() -> "tells itself " + message);
         host.later(() -> receiver.receive(to, message));
       } else if (host.member(to) != null) {
-        var frame = new Message.Frame(codecs.table.typeOf(message), codecs.table.encode(message));
+        var frame =
+            new Message.Frame(id, codecs.table.typeOf(message), codecs.table.encode(message));
         if (frame.body().length > Frame.STREAM_BODY_BYTES_MAX) {
           throw new NotCheckable(
               "a message of " + frame.body().length + " bytes is too large to send");
@@ -159,12 +163,34 @@ final class ModelHost implements Host {
 
   /// Creates the services without starting them.
   void create(List<Service.Factory> factories) {
-    Boot newBoot = new Boot();
-    boot = newBoot;
+    boot = new Boot();
     starts++;
     for (Service.Factory factory : factories) {
-      newBoot.services.add(Objects.requireNonNull(factory.create(this), "a factory returned null"));
+      Service _ = use(factory::create);
     }
+  }
+
+  @Override
+  public <S extends Service> S use(Function<Host, S> factory) {
+    require(!boot().started, "a service must use another service in its constructor");
+    S service = Objects.requireNonNull(factory.apply(this), "a factory returned null");
+    boot().services.add(service);
+    return service;
+  }
+
+  @Override
+  public String name() {
+    return "n" + (node + 1);
+  }
+
+  @Override
+  public void failureDetector(FailureDetector detector) {
+    // The search itself declares members dead, at any time.
+  }
+
+  @Override
+  public void gossipPolicy(GossipPolicy policy) {
+    // The model has no gossip.
   }
 
   void onStart(List<Service.Factory> factories) {
@@ -190,7 +216,9 @@ final class ModelHost implements Host {
     switch (payload) {
       case Message.Frame frame ->
           boot().channels.stream()
-              .filter(channel -> channel.codecs.table.knows(frame.code()))
+              .filter(
+                  channel ->
+                      channel.id == frame.channel() && channel.codecs.table.knows(frame.code()))
               .findFirst()
               .ifPresent(channel -> channel.receive(id(from), frame));
       case Message.Request request -> boot().calls.onRequest(id(from), request);
@@ -340,13 +368,13 @@ final class ModelHost implements Host {
 
   @Override
   public <M> Channel<M> channel(MessageTable<M> messages, Carrier carrier, Receiver<M> receiver) {
-    for (int code : IntStream.range(0, MessageTable.CODES).filter(messages::knows).toArray()) {
-      boolean free =
-          boot().channels.stream().noneMatch(channel -> channel.codecs.table.knows(code));
-      require(free && code >= Channel.CODE_MIN, "the message code " + code + " is already in use");
-    }
+    require(
+        IntStream.range(0, Channel.CODE_MIN).noneMatch(messages::knows),
+        "a service's message codes are 128 to 255");
+    long id =
+        Envelope.channelOf(messages, boot().channels.stream().map(it -> it.codecs.table).toList());
     ModelChannel<M> channel =
-        new ModelChannel<>(this, new Codecs<>(messages), carrier == Carrier.STREAM, receiver);
+        new ModelChannel<>(this, id, new Codecs<>(messages), carrier == Carrier.STREAM, receiver);
     boot().channels.add(channel);
     return channel;
   }

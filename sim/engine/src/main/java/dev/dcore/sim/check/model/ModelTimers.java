@@ -44,9 +44,8 @@ final class ModelTimers {
   /// Returns the timer's name.
   String name(int index) {
     Timer timer = pending.get(index);
-    // Fall back to the group's number if the key is meaningless, like the Boolean that `Host.every`
-    // uses. Group 0 belongs to the host, so the user's groups are numbered from 1.
-    return timer.key instanceof Boolean || timer.label.isEmpty() ? "#" + timer.group : timer.label;
+    // Group 0 belongs to the host, so the user's groups are numbered from 1.
+    return timer.label.isEmpty() || timer.key instanceof Boolean ? "#" + timer.group : timer.label;
   }
 
   void fire(int index) {

@@ -1,6 +1,7 @@
 package dev.dcore.sim.check.model;
 
 import dev.dcore.kernel.base.Choice;
+import dev.dcore.kernel.service.Service;
 import dev.dcore.sim.check.Bounds;
 import dev.dcore.sim.check.NotCheckable;
 import java.util.ArrayList;
@@ -251,7 +252,7 @@ final class Nodes {
   }
 
   /// Evaluates the invariants, and the `sometimes` properties, which must each hold in at least one
-  /// reachable state. See [#evaluateIn] for the layout of `view`.
+  /// reachable state. See [#restore] for the layout of `view`.
   synchronized Judgement judge(int[] view) {
     BitSet reached = new BitSet();
     Failure failure =
@@ -274,22 +275,31 @@ final class Nodes {
         view, () -> firstFalse(subject.goals, "nothing more can happen, and it is not true that "));
   }
 
-  /// Restores a cluster state, and evaluates properties in it.
+  /// Restores a cluster state.
   ///
   /// @param view the ids of each node's state, then of each node's time, and finally of the global
   ///   state
-  private @Nullable Failure evaluateIn(int[] view, Supplier<Optional<Failure>> properties) {
+  synchronized void restore(int[] view) {
     int nodes = hosts.size();
     for (int node = 0; node < nodes; node++) {
       local(view[node]).snapshot().restore();
       turn.clocksNanos[node] = clocks.nanos(view[nodes + node]);
     }
     globals.restore(view[2 * nodes]);
+  }
+
+  /// Returns a node's services, in the state that was last restored or computed.
+  synchronized List<Service> services(int node) {
+    return hosts.get(node).services();
+  }
+
+  private @Nullable Failure evaluateIn(int[] view, Supplier<Optional<Failure>> properties) {
+    restore(view);
     turn.begin(new int[0]);
     subject.readableHosts = hosts;
     try {
       Failure failure = evaluate("a property", properties);
-      for (int node = 0; failure == null && node < nodes; node++) {
+      for (int node = 0; failure == null && node < hosts.size(); node++) {
         requireUnchanged(node, view[node]);
       }
       return failure;

@@ -1,5 +1,6 @@
 package dev.dcore.sim.check.model;
 
+import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.check.Bounds;
 import dev.dcore.sim.check.Effort;
 import dev.dcore.sim.check.Step;
@@ -141,7 +142,7 @@ final class Rules {
     for (int node = 0; node < bounds.nodes(); node++) {
       Local local = nodes.local(state[node]);
       Local.Status status = local.status();
-      if (!status.up()
+      if ((!status.up() && !subject.faults.contains(FaultKind.PERMANENT_CRASH))
           || local.dead() != 0
           || !status.timers().isEmpty()
           || !status.saves().isEmpty()) {
@@ -153,7 +154,9 @@ final class Rules {
     for (int messageIndex = layout.network(); messageIndex < state.length; messageIndex++) {
       int messageId = state[messageIndex] >> 1;
       int to = nodes.message(messageId).to();
-      if (!reductionsEnabled || nodes.message(messageId).stream()) {
+      if (!nodes.local(state[to]).status().up()) {
+        continue; // It never arrives.
+      } else if (!reductionsEnabled || nodes.message(messageId).stream()) {
         return null;
       }
       Move.Cause cause =
@@ -266,7 +269,14 @@ final class Rules {
 
     void addFaultSteps(int node) {
       if (!status(node).up()) {
-        step(Step.Kind.RESTART, node, Input.START.of(0), -1, timeAfter(node, Clocks.RESTART_NANOS));
+        if (Scope.restarts(subject.faults)) {
+          step(
+              Step.Kind.RESTART,
+              node,
+              Input.START.of(0),
+              -1,
+              timeAfter(node, Clocks.RESTART_NANOS));
+        }
       } else if (state[layout.crashes()] < bounds.crashes()) {
         step(Step.Kind.CRASH, node, Input.CRASH.of(0), -1, time(node));
       }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Resolves the automatic bounds of a model check, and describes the bounds for its report.
 final class Scope {
@@ -24,11 +25,20 @@ final class Scope {
       time = faults.contains(FaultKind.SUSPEND) ? Bounds.Time.FREE : Bounds.Time.SHARED;
     }
     return requested
-        .withCrashes(resolve(requested.crashes(), CRASHES, faults))
+        .withCrashes(
+            resolve(
+                requested.crashes(),
+                Stream.concat(CRASHES.stream(), Stream.of(FaultKind.PERMANENT_CRASH)).toList(),
+                faults))
         .withLosses(resolve(requested.losses(), LOSSES, faults))
         .withDuplicates(resolve(requested.duplicates(), List.of(FaultKind.DUPLICATION), faults))
         .withPauses(time == Bounds.Time.PUNCTUAL ? 0 : requested.pauses())
         .withTime(time);
+  }
+
+  /// Returns whether a crashed node may restart. It also may never do so.
+  static boolean restarts(Set<FaultKind> faults) {
+    return !faults.contains(FaultKind.PERMANENT_CRASH) || !Collections.disjoint(CRASHES, faults);
   }
 
   private static int resolve(int requested, List<FaultKind> kinds, Set<FaultKind> faults) {
@@ -45,7 +55,12 @@ final class Scope {
   static List<String> describe(Bounds bounds, Subject subject, Turn turn) {
     List<String> phrases = new ArrayList<>();
     phrases.add(count(bounds.nodes(), "node", "nodes"));
-    phrases.add(count(bounds.crashes(), "crash", "crashes"));
+    phrases.add(
+        count(bounds.crashes(), "crash", "crashes")
+            + (restarts(subject.faults) ? "" : ", without a restart"));
+    if (subject.faults.contains(FaultKind.DISK_LOSS)) {
+      phrases.add("no lost disks");
+    }
     phrases.add(count(bounds.losses(), "loss", "losses"));
     phrases.add(count(bounds.duplicates(), "duplicate", "duplicates"));
     phrases.add(count(bounds.suspicions(), "member", "members") + " declared dead");

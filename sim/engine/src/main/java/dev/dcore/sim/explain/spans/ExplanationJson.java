@@ -17,7 +17,7 @@ public final class ExplanationJson {
 
   /// Returns an object with the arrays `clues`, `rows` and `spans`.
   ///
-  /// @param header further fields, whose values are strings, numbers or lists of these
+  /// @param header further fields, whose values are strings, numbers, or lists and maps of these
   public static String of(Explanation explanation, Map<String, ?> header) {
     ExplanationJson json = new ExplanationJson();
     header.forEach(json::with);
@@ -57,6 +57,11 @@ public final class ExplanationJson {
     return switch (value) {
       case String text -> quoted(text);
       case List<?> list -> list.stream().map(ExplanationJson::encoded).toList();
+      case Map<?, ?> map -> {
+        ExplanationJson object = new ExplanationJson();
+        map.forEach((name, inner) -> object.with(String.valueOf(name), inner));
+        yield object;
+      }
       case Span span -> span.id();
       case Span.Time time ->
           new ExplanationJson().with("order", time.order()).with("nanos", time.nanos());
