@@ -29,6 +29,23 @@ final class SimMeasureTest {
   }
 
   @Test
+  void onRequestStaleReadsAreMeasuredAndMarked() throws IOException {
+    Path hasty = directory.resolve("Hasty.java");
+    sim("new", "--from", "chain", hasty.toString()).succeeded();
+    String fromTail = "send(chain.getLast(), new Get(id));";
+    Files.writeString(
+        hasty, Files.readString(hasty).replace(fromTail, "waiting.remove(id).accept(value);"));
+
+    Ended ended = measure("--allow-stale --runs 1 Chain.java", hasty.toString()).succeeded();
+
+    List<String> rows = ended.out().lines().toList();
+    assertTrue(rows.get(0).matches(".* linearizable +stale % +mean age ms .*"), ended::toString);
+    assertTrue(rows.get(1).matches("Chain.java .* yes +0 +- .*"), ended::toString);
+    assertTrue(rows.get(2).matches(".*Hasty.java .* NO +[1-9][\\d.]* +[1-9].*"), ended::toString);
+    assertFalse(ended.out().contains("Every history"), ended::toString);
+  }
+
+  @Test
   void aFastWrongProtocolFailsBesideTheRightOnes() throws IOException {
     Path hasty = directory.resolve("Hasty.java");
     Path page = directory.resolve("curves.html");

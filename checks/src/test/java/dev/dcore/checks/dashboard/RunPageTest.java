@@ -3,17 +3,23 @@ package dev.dcore.checks.dashboard;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.monitoring.Remark;
+import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.testing.Needs;
+import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.picture.Recording;
 import dev.dcore.sim.picture.RunPage;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.service.Trial;
 import dev.dcore.testbed.browser.Browser;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,6 +75,45 @@ class RunPageTest {
         "12.500 s: n3 says ?" + MARKUP, tab.value("document.querySelector('#broken').innerText"));
     assertTrue(String.valueOf(tab.value("$('details').innerText")).contains("12.500000 s"));
     assertEquals(true, tab.value("lanes.from < 12.5e6 && 12.5e6 < lanes.to"));
+    assertEquals(List.of(), tab.value("failures"));
+  }
+
+  static final class Ticker implements Service {
+    private final Host host;
+    String text = MARKUP;
+    int ticks;
+
+    Ticker(Host host) {
+      this.host = host;
+    }
+
+    @Override
+    public void start(NodeIdentity self) {
+      host.every(Duration.ofSeconds(2), () -> ticks++);
+    }
+  }
+
+  @Test
+  void aReaderStepsThroughTheFieldsInBothDirections() throws Exception {
+    List<Recording> recorded = new ArrayList<>();
+    new Trial(1, 1, FaultChoice.DRAWN, it -> recorded.add(Recording.of(it)))
+        .start(Ticker::new)
+        .nodes()
+        .getFirst()
+        .kill();
+    Path page = directory.resolve("fields.html");
+    Files.writeString(page, new RunPage(recorded.getFirst()).html("Fields", "again"));
+    Browser.Tab tab = browser.open(page.toUri().toString(), 1400, 800);
+    tab.await("document.body.dataset.ready");
+    String cells =
+        "[...$('fields').querySelectorAll('td')].map(cell => cell.lastChild.textContent)";
+
+    assertEquals("n1 (down)", tab.value("$('fields').querySelectorAll('th')[1].textContent"));
+    tab.value("$('back').click(); $('back').click()");
+    assertEquals(List.of('"' + MARKUP + '"', "2"), tab.value(cells));
+    tab.value("$('rows').dispatchEvent(new KeyboardEvent('keydown', { key: '.', bubbles: true }))");
+    assertEquals(List.of('"' + MARKUP + '"', "3"), tab.value(cells));
+    assertEquals("2", tab.value("document.querySelector('#fields .changed del').textContent"));
     assertEquals(List.of(), tab.value("failures"));
   }
 

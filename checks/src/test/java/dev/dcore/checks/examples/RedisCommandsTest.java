@@ -107,7 +107,9 @@ class RedisCommandsTest {
     command.addAll(List.of("--bind", "127.0.0.1", "--save", "", "--dir", directory.toString()));
     real = Child.start("redis-server", command, directory.resolve("redis.log"));
     Application example =
-        ApplicationFiles.load(List.of(SOURCES), directory.resolve("data")).getFirst();
+        ApplicationFiles.load(List.of(SOURCES), directory.resolve("data"), 1)
+            .applications()
+            .getFirst();
     cluster =
         LocalCluster.start(
             1, node -> node.transport(TransportKind.IN_PROCESS).application(example));

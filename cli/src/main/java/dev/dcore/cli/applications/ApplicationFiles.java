@@ -4,12 +4,15 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.kernel.applications.Supervisor;
+import dev.dcore.kernel.service.Service;
 import dev.dcore.node.Application;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +26,7 @@ import java.util.Locale;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.stream.Stream;
+import java.util.zip.ZipException;
 
 /// Copies, compiles and loads what users pass to `--app`: a JAR, a Java source file, or a directory
 /// with sources and resources. In a Maven project, the sources and resources are taken from
@@ -171,24 +175,34 @@ public final class ApplicationFiles {
   }
 
   private static List<String> applicationsIn(Path classes) throws IOException {
-    List<String> found = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(classes);
-        URLClassLoader loader = loader(classes)) {
-      for (Path file :
-          (Iterable<Path>) files.filter(each -> hasExtension(each, ".class"))::iterator) {
-        String path = pathIn(classes, file);
-        String name = path.substring(0, path.length() - ".class".length()).replace('/', '.');
-        Class<?> type = Class.forName(name, false, loader);
-        if (Application.class.isAssignableFrom(type)
-            && Modifier.isPublic(type.getModifiers())
-            && !Modifier.isAbstract(type.getModifiers())) {
-          found.add(name);
+    try (URLClassLoader loader = loader(classes)) {
+      return types(classes, loader).stream()
+          .filter(Application.class::isAssignableFrom)
+          .filter(
+              type ->
+                  Modifier.isPublic(type.getModifiers())
+                      && !Modifier.isAbstract(type.getModifiers()))
+          .map(Class::getName)
+          .toList();
+    }
+  }
+
+  /// Loads the classes below a directory, without initializing them.
+  private static List<Class<?>> types(Path root, ClassLoader loader) throws IOException {
+    List<Class<?>> types = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(root)) {
+      for (Path file : files.filter(each -> each.toString().endsWith(".class")).sorted().toList()) {
+        String name = pathIn(root, file).replaceFirst("\\.class$", "").replace('/', '.');
+        try {
+          Class<?> type = Class.forName(name, false, loader);
+          var _ = type.getDeclaredMethods();
+          types.add(type);
+        } catch (ClassNotFoundException | LinkageError _) {
+          // A bundled library may have classes for other Java versions, or optional dependencies.
         }
       }
-    } catch (ClassNotFoundException | LinkageError e) {
-      throw new IOException(e);
     }
-    return found;
+    return types;
   }
 
   private static URLClassLoader loader(Path copy) throws IOException {
@@ -196,13 +210,20 @@ public final class ApplicationFiles {
         new URL[] {copy.toUri().toURL()}, ApplicationFiles.class.getClassLoader());
   }
 
-  /// Copies applications into a data directory and loads them from there. Their classes stay loaded
-  /// until the process exits.
-  public static List<Application> load(List<Path> applicationPaths, Path dataDirectory)
+  /// What users' files contain. A file with an application is not searched for a protocol.
+  public record Contents(List<Application> applications, List<Service.Factory> services) {}
+
+  /// Copies applications and protocols into a data directory and loads them from there. Their
+  /// classes stay loaded until the process exits.
+  ///
+  /// @param nodes the size of the cluster, which a protocol may ask for
+  public static Contents load(List<Path> applicationPaths, Path dataDirectory, int nodes)
       throws CommandFailed {
-    List<Application> found = new ArrayList<>();
+    Contents found = new Contents(new ArrayList<>(), new ArrayList<>());
     for (Path copy : keepOnly(applicationPaths, dataDirectory)) {
-      found.addAll(load(copy));
+      Contents contents = load(copy, nodes);
+      found.applications.addAll(contents.applications);
+      found.services.addAll(contents.services);
     }
     return found;
   }
@@ -210,13 +231,14 @@ public final class ApplicationFiles {
   /// Copies applications into a folder, and checks that a node can run them together.
   ///
   /// @return the names of the copies
-  public static List<String> check(List<Path> applicationPaths, Path folder) throws CommandFailed {
+  public static List<String> check(List<Path> applicationPaths, Path folder, int nodes)
+      throws CommandFailed {
     List<String> names = new ArrayList<>();
     for (Path each : applicationPaths) {
       names.add(keep(each, folder).getFileName().toString());
     }
     try {
-      var _ = new Supervisor(specs(folder, names));
+      var _ = new Supervisor(specs(folder, names, nodes));
     } catch (IllegalArgumentException e) {
       throw new CommandFailed(e.getMessage() + ": name all applications, each with --app", e);
     }
@@ -224,10 +246,11 @@ public final class ApplicationFiles {
   }
 
   /// Loads the named application copies from `folder`, and returns their specifications.
-  static List<ApplicationSpec> specs(Path folder, List<String> copies) throws CommandFailed {
+  static List<ApplicationSpec> specs(Path folder, List<String> copies, int nodes)
+      throws CommandFailed {
     List<ApplicationSpec> specs = new ArrayList<>();
     for (String copy : copies) {
-      for (Application application : load(folder.resolve(copy))) {
+      for (Application application : load(folder.resolve(copy), nodes).applications) {
         specs.add(spec(application));
       }
     }
@@ -242,7 +265,7 @@ public final class ApplicationFiles {
     }
   }
 
-  private static List<Application> load(Path copy) throws CommandFailed {
+  private static Contents load(Path copy, int nodes) throws CommandFailed {
     try {
       URLClassLoader loader = loader(copy);
       List<Application> found =
@@ -250,19 +273,34 @@ public final class ApplicationFiles {
               .filter(each -> loader.equals(each.type().getClassLoader()))
               .map(ServiceLoader.Provider::get)
               .toList();
-      if (found.isEmpty()) {
+      List<Service.Factory> services = found.isEmpty() ? protocol(copy, loader, nodes) : List.of();
+      if (found.isEmpty() && services.isEmpty()) {
         throw new CommandFailed(
             copy.getFileName()
                 + " has no application: name a public class that implements "
                 + Application.class.getName()
                 + " in "
-                + SERVICES);
+                + SERVICES
+                + ", or write a protocol that implements Service");
       }
-      return found;
+      return new Contents(found, services);
     } catch (IOException | ServiceConfigurationError e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new CommandFailed(
           "the application " + copy.getFileName() + " cannot be loaded: " + cause, e);
+    }
+  }
+
+  private static List<Service.Factory> protocol(Path copy, ClassLoader loader, int nodes)
+      throws IOException, CommandFailed {
+    String name = copy.getFileName().toString().replaceFirst("-[0-9a-f]+(?=(\\.jar)?$)", "");
+    if (Files.isDirectory(copy)) {
+      return Protocols.in(name, types(copy, loader), nodes);
+    }
+    try (FileSystem jar = FileSystems.newFileSystem(copy)) {
+      return Protocols.in(name, types(jar.getPath("/"), loader), nodes);
+    } catch (ZipException _) {
+      return List.of();
     }
   }
 

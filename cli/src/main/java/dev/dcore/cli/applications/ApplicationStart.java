@@ -48,7 +48,7 @@ public final class ApplicationStart {
   public static Missing await(
       Overviews overviews, Path folder, List<String> copies, int agents, BooleanSupplier cancelled)
       throws CommandFailed, InterruptedException {
-    List<ApplicationSpec> specs = ApplicationFiles.specs(folder, copies);
+    List<ApplicationSpec> specs = ApplicationFiles.specs(folder, copies, agents);
     long startedAt = System.nanoTime();
     long reportedAt = startedAt;
     boolean failed = false; // Never reset: a failed share briefly looks healthy after it moves.

@@ -13,7 +13,6 @@ import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.secrets.Protection;
-import dev.dcore.node.Application;
 import dev.dcore.node.Coordinators;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
@@ -77,9 +76,10 @@ public final class AgentCommand implements Callable<Integer> {
   @Option(
       names = "--expect-nodes",
       paramLabel = "N",
-      defaultValue = "100",
-      description = "Cluster size to assume for --detect-within (default: ${DEFAULT-VALUE}).")
-  private int expectedNodes;
+      description =
+          "Cluster size to assume for --detect-within (default: 100), and for a protocol in --app "
+              + "(default: the number of voters).")
+  private @Nullable Integer expectedNodes;
 
   @Option(
       names = "--name",
@@ -320,7 +320,8 @@ public final class AgentCommand implements Callable<Integer> {
       names = "--app",
       paramLabel = "FILE",
       description = {
-        "Runs an application from a JAR, a Java file or a source directory; repeatable.",
+        "Runs an application or a protocol from a JAR, a Java file or a source directory; "
+            + "repeatable.",
         "The agent runs a copy, so a rebuild takes effect only when the agent restarts."
       })
   private List<Path> applications = List.of();
@@ -478,7 +479,8 @@ public final class AgentCommand implements Callable<Integer> {
               .protection(protection);
       certificate.configure(builder, directory);
       if (detection.anyGiven()) {
-        builder.swim(detection.plan(expectedNodes).timing().config(expectedNodes));
+        int members = Objects.requireNonNullElse(expectedNodes, 100);
+        builder.swim(detection.plan(members).timing().config(members));
       }
       configureStore(builder);
       if (stopTimeout != null) {
@@ -491,15 +493,22 @@ public final class AgentCommand implements Callable<Integer> {
       if (advertised != null) {
         builder.advertise(advertised);
       }
-      for (Application each : ApplicationFiles.load(applications, directory)) {
-        builder.application(each);
-      }
+      addApplications(builder, directory);
       return publishLoadIfEnabled(Agent.start(builder, directory, adminSocket()));
     } catch (IllegalArgumentException e) {
       throw CommandFailed.usage(String.valueOf(e.getMessage()));
     } catch (NodeFailed e) {
       throw new CommandFailed(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  private void addApplications(NodeBuilder builder, Path directory) throws CommandFailed {
+    int voterCount = Objects.requireNonNullElse(expected, Math.max(1, voters.size()));
+    ApplicationFiles.Contents contents =
+        ApplicationFiles.load(
+            applications, directory, Objects.requireNonNullElse(expectedNodes, voterCount));
+    contents.applications().forEach(builder::application);
+    contents.services().forEach(builder::service);
   }
 
   private Agent publishLoadIfEnabled(Agent agent) {

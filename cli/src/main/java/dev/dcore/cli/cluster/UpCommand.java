@@ -127,8 +127,8 @@ public final class UpCommand extends AskingCommand {
       names = "--app",
       paramLabel = "FILE",
       description = {
-        "Runs an application on every agent, from a JAR, a Java file or a source directory; "
-            + "repeatable. `none` stops all applications (default: the previous setting, "
+        "Runs an application or a protocol on every agent, from a JAR, a Java file or a source "
+            + "directory; repeatable. `none` stops all applications (default: the previous setting, "
             + "initially none).",
         "Agents that run different applications are restarted one at a time."
       })
@@ -393,7 +393,8 @@ public final class UpCommand extends AskingCommand {
           cluster.withApplications(
               none
                   ? List.of()
-                  : ApplicationFiles.check(applications, applicationsDirectory(dataDirectory)));
+                  : ApplicationFiles.check(
+                      applications, applicationsDirectory(dataDirectory), cluster.nodes().size()));
     }
     Integer port = dns;
     if (port != null && port != cluster.dns()) {

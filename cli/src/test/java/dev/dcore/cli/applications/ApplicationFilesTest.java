@@ -38,7 +38,7 @@ class ApplicationFilesTest {
   @TempDir private Path directory;
 
   private List<Application> load(Path given) throws CommandFailed {
-    return ApplicationFiles.load(List.of(given), directory.resolve("data"));
+    return ApplicationFiles.load(List.of(given), directory.resolve("data"), 3).applications();
   }
 
   private String refusal(Path given) {
@@ -66,6 +66,31 @@ class ApplicationFilesTest {
     assertEquals("greeter", greeter.spec().name());
     assertTrue(greeter.getClass().getResource("page.html") != null);
     assertEquals("greeter", load(folder.resolve("Greeter.java")).getFirst().spec().name());
+  }
+
+  @Test
+  void aProtocolIsWhatItsSimulateStartsOrItsOnlyPublicService() throws Exception {
+    String imports = "import dev.dcore.kernel.service.*; import dev.dcore.sim.service.*; ";
+    String helper = "class Part implements Service {} ";
+    String simulate =
+        "class Main { static void simulate(Trial trial) {"
+            + " trial.start(java.util.Collections.nCopies(trial.nodes(), (Service.Factory) _ -> new Part())"
+            + ".toArray(Service.Factory[]::new)); throw new AssertionError(); } }";
+    String main = "public class Main implements Service { Main(Host host) {} }";
+    Path data = directory.resolve("data");
+
+    assertEquals(
+        4,
+        ApplicationFiles.load(List.of(source(imports + helper + simulate)), data, 4)
+            .services()
+            .size());
+    assertEquals(
+        1,
+        ApplicationFiles.load(List.of(source(imports + helper + main)), data, 4).services().size());
+    assertTrue(refusal(source(imports + helper)).startsWith("greeter does not say which services"));
+    assertEquals(
+        List.of(),
+        ApplicationFiles.load(List.of(source(imports + GREETER + main)), data, 4).services());
   }
 
   @Test

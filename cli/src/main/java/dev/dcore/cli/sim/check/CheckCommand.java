@@ -109,7 +109,8 @@ public final class CheckCommand implements Callable<Integer> {
     } finally {
       progress.clear();
     }
-    CheckReport checkReport = new CheckReport(protocol.source(), result, replayCommand(source));
+    CheckReport checkReport =
+        new CheckReport(protocol.source(), result, replayCommand(source), report != null);
     int _ = output.lines(checkReport.json(), _ -> ShownText.lines(checkReport.text()));
     if (report != null) {
       write(report, checkReport.page());

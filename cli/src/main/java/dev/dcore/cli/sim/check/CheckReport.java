@@ -9,16 +9,20 @@ import dev.dcore.sim.check.CheckResult;
 import dev.dcore.sim.check.CheckResult.Verdict;
 import dev.dcore.sim.check.SearchProgress;
 import dev.dcore.sim.check.Step;
+import dev.dcore.sim.explain.state.ExplainedRun;
 import dev.dcore.sim.picture.RunPage;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Renders the result of the model checker, `dcore sim check`, as text, JSON or HTML.
 ///
 /// @param command the command line that repeats the search
-record CheckReport(CompiledSource source, CheckResult result, String command) {
+/// @param hasPage whether an HTML report is written too
+record CheckReport(CompiledSource source, CheckResult result, String command, boolean hasPage) {
   /// The exit code of an incomplete search. 0 is a pass, 1 a failure, and 2 a usage error.
   private static final int CUT_SHORT = 3;
 
@@ -102,15 +106,15 @@ record CheckReport(CompiledSource source, CheckResult result, String command) {
   private String counterexample(Verdict.Violated violated) {
     StringBuilder text =
         new StringBuilder(violationMessage(violated)).append("\n  a shortest run:\n");
-    int number = 0;
-    for (Step step : violated.run()) {
-      text.append(String.format(Locale.ROOT, "%6d. %s\n", ++number, step.cause()));
-      step.effects().forEach(effect -> text.append("          ").append(effect).append('\n'));
+    ExplainedRun run = ExplainedRun.of(violated.run());
+    for (int i = 0; i < run.size(); i++) {
+      text.append(String.format(Locale.ROOT, "%6d. %s\n", i + 1, run.get(i).cause()));
+      Stream.concat(run.get(i).effects().stream(), run.changes(i).stream())
+          .forEach(effect -> text.append("          ").append(effect).append('\n'));
     }
-    return text.append("  for a diagram: ")
-        .append(command)
-        .append(" --report run.html\n")
-        .toString();
+    return text
+        + run.states().text()
+        + (hasPage ? "" : "  for a diagram: " + command + " --report run.html\n");
   }
 
   private String violationMessage(Verdict.Violated violated) {
@@ -146,9 +150,16 @@ record CheckReport(CompiledSource source, CheckResult result, String command) {
     return switch (result.verdict()) {
       case Verdict.Exhausted _ -> json;
       case Verdict.CutShort(String why) -> json.with("why", why);
-      case Verdict.Violated violated ->
-          json.with("why", violationMessage(violated))
-              .with("run", violated.run().stream().map(CheckReport::json).toList());
+      case Verdict.Violated violated -> {
+        ExplainedRun run = ExplainedRun.of(violated.run());
+        yield json.with("why", violationMessage(violated))
+            .with(
+                "run",
+                IntStream.range(0, run.size())
+                    .mapToObj(i -> json(run.get(i)).with("changes", run.changes(i)))
+                    .toList())
+            .with("state", run.states().state());
+      }
     };
   }
 

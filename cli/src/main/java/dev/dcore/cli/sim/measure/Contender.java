@@ -11,6 +11,7 @@ import dev.dcore.sim.campaign.runner.RunStopped;
 import dev.dcore.sim.campaign.runner.Target;
 import dev.dcore.sim.experiment.Experiment;
 import dev.dcore.sim.experiment.LoadResult;
+import dev.dcore.sim.experiment.Staleness;
 import dev.dcore.sim.runtime.Simulation;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -46,9 +47,15 @@ final class Contender {
   /// The result of one run.
   ///
   /// @param figures the measurements, or null if the run failed
+  /// @param staleness null unless the variant allows stale reads
   /// @param why the reason for the failure, or an empty string if the run passed
   /// @param timedOut whether [RunLimit] had to stop the run
-  record Run(long seed, @Nullable LoadResult figures, String why, boolean timedOut) {}
+  record Run(
+      long seed,
+      @Nullable LoadResult figures,
+      @Nullable Staleness staleness,
+      String why,
+      boolean timedOut) {}
 
   private Contender(String name, @Nullable CompiledSource source) throws CommandFailed {
     this.name = name;
@@ -151,7 +158,11 @@ final class Contender {
             ? attempt.run()
             : RunLimit.once(source::line, attempt, timeout, STALL_TIMEOUT);
     return new Run(
-        seed, outcome.passed() ? attempt.figures : null, outcome.violation(), outcome.timedOut());
+        seed,
+        outcome.passed() ? attempt.figures : null,
+        attempt.staleness,
+        outcome.violation(),
+        outcome.timedOut());
   }
 
   private final class Attempt implements Target.Running {
@@ -160,6 +171,7 @@ final class Contender {
     private volatile Thread worker = Thread.currentThread();
     private volatile @Nullable Simulation simulation;
     private @Nullable LoadResult figures;
+    private @Nullable Staleness staleness;
 
     Attempt(Variant variant, long seed) {
       this.variant = variant;
@@ -169,7 +181,12 @@ final class Contender {
     @Override
     public RunResult run() {
       try {
-        figures = LoadResult.take(declare(variant), variant.setup(), seed, this::begin);
+        Experiment experiment = declare(variant);
+        figures =
+            variant.allowsStale()
+                ? LoadResult.takeStale(
+                    experiment, variant.setup(), seed, this::begin, it -> staleness = it)
+                : LoadResult.take(experiment, variant.setup(), seed, this::begin);
         return RunResult.of(seed, null);
       } catch (RuntimeException | AssertionError | RunStopped | StackOverflowError e) {
         return RunResult.of(seed, describeFailure(e));

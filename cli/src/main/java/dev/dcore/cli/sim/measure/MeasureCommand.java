@@ -148,7 +148,9 @@ public final class MeasureCommand implements Callable<Integer> {
     List<String> arguments = new ArrayList<>(List.of(Launcher.name(), "sim", "measure"));
     arguments.addAll(protocolNames);
     for (OptionSpec option : spec.options()) {
-      if (!option.type().equals(boolean.class)
+      if (option.longestName().equals("--allow-stale") && Boolean.TRUE.equals(option.getValue())) {
+        arguments.add(option.longestName());
+      } else if (!option.type().equals(boolean.class)
           && includeOption.test(option.longestName().substring(2))) {
         option
             .originalStringValues()

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.dcore.sim.costs.Usage;
 import dev.dcore.sim.experiment.LoadResult;
 import dev.dcore.sim.experiment.Measurement;
+import dev.dcore.sim.experiment.Staleness;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -14,7 +15,17 @@ import org.jspecify.annotations.Nullable;
 
 /// One data point of `dcore sim measure`. It holds the results of one protocol for one combination
 /// of parameter values (a [Variant]). There is one result for each seed.
-record Point(String protocol, Variant variant, List<LoadResult> results) {
+///
+/// @param stale empty unless the variant allows stale reads
+record Point(String protocol, Variant variant, List<LoadResult> results, List<Staleness> stale) {
+  boolean isLinearizable() {
+    return stale.stream().allMatch(it -> it.violation().isEmpty());
+  }
+
+  Estimate staleness(ToDoubleFunction<Staleness> figure) {
+    return Estimate.of(stale.stream().mapToDouble(figure));
+  }
+
   private List<Measurement> runs() {
     return results.stream().map(LoadResult::figures).toList();
   }

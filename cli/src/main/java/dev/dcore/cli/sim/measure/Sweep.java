@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// The result of `dcore sim measure`, which runs every protocol in every [Variant] with every seed.
 /// A variant is one combination of parameter values.
@@ -75,7 +76,8 @@ record Sweep(List<Variant> variants, List<Long> seeds, List<Point> points, List<
           new Point(
               protocol,
               variant,
-              variantRuns.stream().map(run -> Objects.requireNonNull(run.figures())).toList()));
+              variantRuns.stream().map(run -> Objects.requireNonNull(run.figures())).toList(),
+              variantRuns.stream().flatMap(run -> Stream.ofNullable(run.staleness())).toList()));
     }
     points.addAll(protocolPoints);
   }
@@ -109,6 +111,10 @@ record Sweep(List<Variant> variants, List<Long> seeds, List<Point> points, List<
 
   boolean varies(String variable) {
     return variants.stream().map(each -> each.values().get(variable)).distinct().count() > 1;
+  }
+
+  boolean allowsStale() {
+    return variants.getFirst().allowsStale();
   }
 
   boolean hasFaults() {

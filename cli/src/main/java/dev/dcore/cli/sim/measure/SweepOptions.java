@@ -1,6 +1,8 @@
 package dev.dcore.cli.sim.measure;
 
 import dev.dcore.cli.command.Spelling;
+import dev.dcore.cli.sim.options.Values;
+import dev.dcore.cli.sim.options.Variables;
 import dev.dcore.kernel.base.TypedText;
 import dev.dcore.sim.campaign.runner.TargetPlan;
 import dev.dcore.sim.chaos.FaultKind;
@@ -12,7 +14,6 @@ import dev.dcore.sim.experiment.TimedFault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -47,7 +48,6 @@ final class SweepOptions {
           "jitter",
           "loss");
 
-  private static final int VARIANTS_MAX = 10_000;
   private static final int DEFAULT_NODES_MIN = 3;
   private static final int NODES_MAX = 10_000;
   private static final Pattern FAULT = Pattern.compile("([^:@]+):([^@]+)@(.+?)(?:\\.{2,}(.+))?");
@@ -133,47 +133,30 @@ final class SweepOptions {
       description = "Measures each run for this much virtual time, instead of using --operations.")
   private Duration window = Duration.ZERO;
 
+  @Option(
+      names = "--allow-stale",
+      description =
+          "Also measures a protocol that is not linearizable, and adds the share and the age of "
+              + "its stale reads.")
+  private boolean allowsStale;
+
   /// Returns every combination of the variables' values. The last variable is always `load` or
   /// `clients`, and it changes fastest in the list, like the innermost of nested loops.
   List<Variant> variants() {
     Regions topology = Regions.of(regions);
-    List<Map<String, String>> combinations = List.of(new LinkedHashMap<>());
-    for (var variable : variables(topology).entrySet()) {
-      if ((long) combinations.size() * variable.getValue().size() > VARIANTS_MAX) {
-        throw new IllegalArgumentException("a sweep can have 10,000 combinations at most");
-      }
-      List<Map<String, String>> extended = new ArrayList<>();
-      for (Map<String, String> combination : combinations) {
-        for (String value : variable.getValue()) {
-          extended.add(new LinkedHashMap<>(combination));
-          extended.getLast().put(variable.getKey(), value);
-        }
-      }
-      combinations = extended;
-    }
-    return combinations.stream()
-        .map(values -> new Variant(values, setup(topology, values)))
+    return Variables.combinations(variables(topology)).stream()
+        .map(values -> new Variant(values, setup(topology, values), allowsStale))
         .toList();
   }
 
   private Map<String, List<String>> variables(Regions topology) {
-    Map<String, List<String>> variables = new LinkedHashMap<>();
-    for (String input : varied) {
-      String[] parts = input.split("=", 2);
-      if (parts.length < 2 || TypedText.word(parts[0]).isEmpty()) {
-        throw new IllegalArgumentException(
-            "--vary takes a name and values, such as voters=3,5,7, not \"" + input + "\"");
-      }
-      String name = TypedText.word(parts[0]);
-      String lower = name.toLowerCase(Locale.ROOT);
-      add(variables, VARIABLES.contains(lower) ? lower : name, parts[1]);
-    }
-    add(variables, "nodes", nodes);
-    add(variables, "reads", reads);
-    add(variables, "keys", keys);
-    add(variables, "skew", skew);
-    add(variables, LOAD, load);
-    add(variables, CLIENTS, clients);
+    Map<String, List<String>> variables = Variables.parse(varied, VARIABLES);
+    Variables.add(variables, "nodes", nodes);
+    Variables.add(variables, "reads", reads);
+    Variables.add(variables, "keys", keys);
+    Variables.add(variables, "skew", skew);
+    Variables.add(variables, LOAD, load);
+    Variables.add(variables, CLIENTS, clients);
     variables.computeIfPresent(
         "leader",
         (_, input) -> input.getFirst().equalsIgnoreCase("each") ? topology.names() : input);
@@ -185,13 +168,6 @@ final class SweepOptions {
     List<String> amounts = variables.remove(last);
     variables.put(last, amounts == null ? List.of("100") : amounts);
     return variables;
-  }
-
-  private static void add(
-      Map<String, List<String>> variables, String name, @Nullable String input) {
-    if (input != null && variables.put(name, Values.list(name, input)) != null) {
-      throw new IllegalArgumentException(name + " is given twice: list all its values at once");
-    }
   }
 
   private Measurement.Setup setup(Regions topology, Map<String, String> values) {

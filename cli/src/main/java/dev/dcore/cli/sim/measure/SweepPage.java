@@ -40,11 +40,19 @@ final class SweepPage {
         sweep.variables().subList(0, sweep.variables().size() - 1).stream()
             .filter(sweep::varies)
             .toList();
+    Map<String, List<Point>> named = new LinkedHashMap<>();
     for (Point point : sweep.points()) {
       StringBuilder name = new StringBuilder(point.protocol());
       varied.forEach(it -> name.append(", " + it + "=" + point.variant().values().get(it)));
-      curves.computeIfAbsent(name.toString(), _ -> new ArrayList<>()).add(point);
+      named.computeIfAbsent(name.toString(), _ -> new ArrayList<>()).add(point);
     }
+    named.forEach(
+        (name, points) ->
+            curves.put(
+                points.stream().allMatch(Point::isLinearizable)
+                    ? name
+                    : name + " (not linearizable)",
+                points));
   }
 
   /// Returns the whole page.

@@ -4,6 +4,7 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.sim.experiment.Measurement;
 import dev.dcore.sim.experiment.Measurement.Latency;
+import dev.dcore.sim.experiment.Staleness;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,7 +62,10 @@ record SweepReport(Sweep sweep, Function<Sweep.Failure, String> replay) {
                 .formatted(seeds.getFirst(), seeds.getLast());
     boolean saturated = sweep.points().stream().anyMatch(Point::isSaturated);
     return statistics
-        + " Every history behind these figures is linearizable."
+        + (sweep.points().stream().allMatch(Point::isLinearizable)
+            ? " Every history behind these figures is linearizable."
+            : "\nSome histories are not linearizable. A read is stale if its value had been replaced"
+                + " before it began, and its age is the time since then.")
         + (saturated
             ? "\nA saturated system falls behind its load, so its latency keeps growing."
             : "")
@@ -99,6 +103,12 @@ record SweepReport(Sweep sweep, Function<Sweep.Failure, String> replay) {
           row.put("mean ms", point.estimate(run -> run.latency().mean()).full());
           row.put("p50 ms", point.estimate(run -> run.latency().p50()).full());
           row.put("p99 ms", point.estimate(run -> run.latency().p99()).full());
+          if (sweep.allowsStale()) {
+            row.put("linearizable", point.isLinearizable() ? "yes" : "NO");
+            row.put("stale %", point.staleness(it -> 100 * it.share()).full());
+            row.put("mean age ms", point.staleness(it -> it.ageMillis().mean()).brief());
+            row.put("p99 age ms", point.staleness(it -> it.ageMillis().p99()).brief());
+          }
           if (failures) {
             row.put("failed %", point.estimate(run -> 100 * run.failed()).brief());
           }
@@ -176,25 +186,33 @@ record SweepReport(Sweep sweep, Function<Sweep.Failure, String> replay) {
           name,
           latency(it -> point.estimate(name, it)).with("failed", point.failed(name, 1).json()));
     }
-    return new JsonObject()
-        .with("protocol", point.protocol())
-        .with("variables", point.variant().values())
-        .with("placement", point.placement())
-        .with("throughput", point.estimate(Measurement::throughput).json())
-        .with("saturated", point.isSaturated())
-        .with("latencyMillis", latency(point, Measurement::latency))
-        .with("readMillis", latency(point, Measurement::reads))
-        .with("writeMillis", latency(point, Measurement::writes))
-        .with("failed", point.estimate(Measurement::failed).json())
-        .with("messages", point.estimate(Measurement::messages).json())
-        .with("bytes", point.estimate(Measurement::bytes).json())
-        .with("busiest", point.busiestName())
-        .with("busiestShare", Estimate.exported(point.busiest().share()))
-        .with("outageMillis", point.estimate(Measurement::outageMillis).json())
-        .with("recovered", point.hasRecovered())
-        .with("seconds", point.estimate(Measurement::seconds).json())
-        .with("regions", regions)
-        .with("firstFailure", point.firstFailure());
+    JsonObject json =
+        new JsonObject()
+            .with("protocol", point.protocol())
+            .with("variables", point.variant().values())
+            .with("placement", point.placement())
+            .with("throughput", point.estimate(Measurement::throughput).json())
+            .with("saturated", point.isSaturated())
+            .with("latencyMillis", latency(point, Measurement::latency))
+            .with("readMillis", latency(point, Measurement::reads))
+            .with("writeMillis", latency(point, Measurement::writes))
+            .with("failed", point.estimate(Measurement::failed).json())
+            .with("messages", point.estimate(Measurement::messages).json())
+            .with("bytes", point.estimate(Measurement::bytes).json())
+            .with("busiest", point.busiestName())
+            .with("busiestShare", Estimate.exported(point.busiest().share()))
+            .with("outageMillis", point.estimate(Measurement::outageMillis).json())
+            .with("recovered", point.hasRecovered())
+            .with("seconds", point.estimate(Measurement::seconds).json())
+            .with("regions", regions)
+            .with("firstFailure", point.firstFailure());
+    return !point.variant().allowsStale()
+        ? json
+        : json.with("linearizable", point.isLinearizable())
+            .with("stale", point.staleness(Staleness::share).json())
+            .with(
+                "staleAgeMillis",
+                latency(figure -> point.staleness(it -> figure.applyAsDouble(it.ageMillis()))));
   }
 
   private static JsonObject latency(Point point, Function<Measurement, Latency> selector) {

@@ -7,4 +7,5 @@ import java.util.Map;
 /// creates a variant for each combination.
 ///
 /// @param values each variable's value, by name
-record Variant(Map<String, String> values, Measurement.Setup setup) {}
+/// @param allowsStale whether stale reads are measured, instead of failing the run
+record Variant(Map<String, String> values, Measurement.Setup setup, boolean allowsStale) {}

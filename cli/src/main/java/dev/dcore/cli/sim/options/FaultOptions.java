@@ -7,6 +7,7 @@ import dev.dcore.sim.campaign.runner.TargetPlan;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.chaos.FaultChoice.Strength;
 import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.chaos.FaultPlan;
 import dev.dcore.sim.runtime.Preemption;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -75,7 +76,7 @@ public final class FaultOptions {
           require(words.size() == 1, "--faults cannot combine none with other kinds");
           return new FaultChoice(List.of(), Strength.NONE);
         }
-        case "all" -> kinds.addAll(EnumSet.complementOf(EnumSet.of(FaultKind.STARVATION)));
+        case "all" -> kinds.addAll(EnumSet.complementOf(EnumSet.copyOf(FaultPlan.ON_REQUEST)));
         case "" -> {}
         default -> kinds.add(kind(word));
       }

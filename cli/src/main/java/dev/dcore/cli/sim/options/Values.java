@@ -1,4 +1,4 @@
-package dev.dcore.cli.sim.measure;
+package dev.dcore.cli.sim.options;
 
 import dev.dcore.kernel.base.TypedSpan;
 import dev.dcore.kernel.base.TypedText;
@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/// Parses the values of the variables of `dcore sim measure`. Invalid input throws an
+/// Parses the values of the variables that `--vary` sets. Invalid input throws an
 /// [IllegalArgumentException] with a message for the user.
-final class Values {
+public final class Values {
   /// A range of up to this many integers is expanded to all of them. A larger range is expanded to
   /// its two ends and to the values of the series 1, 2, 5, 10, 20, … that lie between them.
   private static final int DENSE_MAX = 12;
@@ -30,7 +30,7 @@ final class Values {
   private Values() {}
 
   /// Expands a list such as `3,5,7` or `100..50000`.
-  static List<String> list(String name, String input) {
+  public static List<String> list(String name, String input) {
     List<String> values =
         COMMA
             .splitAsStream(input)
@@ -71,7 +71,7 @@ final class Values {
   }
 
   /// Parses a number such as `0.5`, `50%`, `50_000` or `50k`.
-  static double number(String name, String input) {
+  public static double number(String name, String input) {
     Matcher number = NUMBER.matcher(normalize(input));
     if (!number.matches()) {
       throw new IllegalArgumentException(name + " takes numbers, not \"" + input + "\"");
@@ -81,7 +81,7 @@ final class Values {
   }
 
   /// Parses an integer, in the syntax of [#number].
-  static int integer(String name, String input) {
+  public static int integer(String name, String input) {
     double number = number(name, input);
     if (number != (int) number) {
       throw new IllegalArgumentException(
@@ -90,13 +90,13 @@ final class Values {
     return (int) number;
   }
 
-  static Duration time(String name, String input) {
+  public static Duration time(String name, String input) {
     return Duration.ofNanos(Math.round(TypedSpan.nanos(name, input)));
   }
 
   /// Parses a duration into fractional nanoseconds. Unlike [#time], requires a unit, because a
   /// value such as `sync=5` is unlikely to mean seconds.
-  static double costNanos(String name, String input) {
+  public static double costNanos(String name, String input) {
     if (NUMBER.matcher(normalize(input)).matches() && number(name, input) != 0) {
       throw new IllegalArgumentException(
           name + " needs a unit, such as ms, us or ns, after " + input);
@@ -104,11 +104,11 @@ final class Values {
     return TypedSpan.nanos(name, input);
   }
 
-  static Duration cost(String name, String input) {
+  public static Duration cost(String name, String input) {
     return Duration.ofNanos(Math.round(costNanos(name, input)));
   }
 
-  static double bitsPerSecond(String name, String input) {
+  public static double bitsPerSecond(String name, String input) {
     Matcher rate = BANDWIDTH.matcher(normalize(input));
     if (!rate.matches()) {
       throw new IllegalArgumentException(

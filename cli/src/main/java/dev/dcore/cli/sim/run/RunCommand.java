@@ -31,6 +31,7 @@ import dev.dcore.sim.campaign.seeds.Origin;
 import dev.dcore.sim.campaign.seeds.SeedList;
 import dev.dcore.sim.campaign.seeds.Shard;
 import dev.dcore.sim.chaos.FaultChoice;
+import dev.dcore.sim.chaos.FaultPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +39,9 @@ import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -63,7 +66,6 @@ import picocli.CommandLine.Parameters;
 public final class RunCommand implements Callable<Integer> {
   private static final int DEFAULT_RUNS = 100;
   private static final int RUNS_MAX = SeedList.SIZE_MAX;
-  private static final int NODES_MAX = 1_000;
   private static final int DEFAULT_MESSAGES = 40;
   private static final Duration WATCH_INTERVAL = Duration.ofMillis(100);
 
@@ -92,6 +94,14 @@ public final class RunCommand implements Callable<Integer> {
           "Runs only this seed, and prints its timeline with messages. With --runs, --for "
               + "or --shard, sets the first seed.")
   private @Nullable Long seed;
+
+  @Option(
+      names = "--vary",
+      paramLabel = "NAME=VALUES",
+      description =
+          "Runs a protocol with each of these values of `nodes`, or of a parameter that it reads "
+              + "with trial.parameter. Repeatable.")
+  private List<String> varied = new ArrayList<>();
 
   @Mixin private ClassPathOption classPath = new ClassPathOption();
   @Mixin private FaultOptions faults = new FaultOptions();
@@ -151,6 +161,11 @@ public final class RunCommand implements Callable<Integer> {
   /// Whether the file has libraries or starts a jar, and therefore gets a longer default timeout.
   private boolean isLarge;
 
+  private List<Variation> variations = List.of();
+
+  /// The results so far, if there are several variations.
+  private final List<SimReport> results = new ArrayList<>();
+
   /// The name after `#` in the file argument, if any.
   private @Nullable String test;
 
@@ -180,7 +195,11 @@ public final class RunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    require(nodes == null || (nodes >= 1 && nodes <= NODES_MAX), "--nodes takes 1 to " + NODES_MAX);
+    variations = Variation.all(varied, nodes);
+    require(varied.isEmpty() || shard == null, "use --vary or --shard, not both");
+    require(
+        variations.size() == 1 || !shrinking.isEnabled(),
+        "to shrink a run, give each variable of --vary one value");
     require(runs == null || (runs > 0 && runs <= RUNS_MAX), "--runs takes 1 to " + RUNS_MAX);
     require(messages == null || messages >= 0, "--messages takes 0 or more");
     ReportFile.requireDirectory(report);
@@ -221,23 +240,68 @@ public final class RunCommand implements Callable<Integer> {
     require(
         !(loaded instanceof ProtocolFile) || !faults.isPreemptionSet(),
         "--preempt does not apply to a protocol, which has no threads");
+    require(
+        loaded instanceof ProtocolFile || varied.isEmpty(), "--vary applies only to a protocol");
+    require(
+        loaded instanceof ProtocolFile || Collections.disjoint(choice.kinds(), FaultPlan.OF_CHURN),
+        "permanent-crash, disk-loss and late-join apply only to a protocol");
+    results.clear();
+    int exitCode = 0;
+    for (Variation variation : variations) {
+      SourceFile variant =
+          loaded instanceof ProtocolFile protocol ? protocol.with(variation.parameters()) : loaded;
+      TargetPlan plan = plan(source, variant, variation, choice);
+      if (variation.equals(variations.getFirst())) {
+        variation.requireKnown(plan, runTimeout());
+      }
+      Summary summary = runSeeds(variant, plan, variation, origin);
+      if (exitCode == 0 && (!summary.passed() || variation.equals(variations.getLast()))) {
+        writeReport(summary);
+        exitCode = summary.passed() ? 0 : 1;
+      }
+    }
+    if (variations.size() > 1) {
+      JsonObject json =
+          new JsonObject()
+              .with("verdict", SimReport.verdict(exitCode == 0))
+              .with("variants", results.stream().map(SimReport::json).toList());
+      long failed = results.stream().filter(each -> !each.passed()).count();
+      new SimReport(exitCode == 0, json, failed + " of " + results.size() + " variants fail\n")
+          .print(output);
+    }
+    return exitCode;
+  }
+
+  private TargetPlan plan(Path source, SourceFile loaded, Variation variation, FaultChoice choice)
+      throws CommandFailed {
+    int count = nodes(loaded, variation);
     String command =
         FileReplay.command(
             test == null ? source.toString() : source + "#" + test,
             classPath.argument(),
-            nodes(loaded),
+            count,
             choice,
             faults.preemption());
-    TargetPlan plan =
-        new TargetPlan(
-            target(loaded),
-            Dialect.COMMAND,
-            command,
-            nodes(loaded),
-            choice,
-            faults.preemption(),
-            drawOptions.draws());
-    return runSeeds(loaded, plan, origin);
+    return new TargetPlan(
+        target(loaded),
+        Dialect.COMMAND,
+        command + variation.options(),
+        count,
+        choice,
+        faults.preemption(),
+        drawOptions.draws());
+  }
+
+  /// Prints a result. The JSON of several variations is printed at the end, as one document.
+  private void print(SimReport result) {
+    if (variations.size() == 1) {
+      result.print(output);
+    } else {
+      results.add(result);
+      if (output.showsProgress()) {
+        result.append("\n").print(output);
+      }
+    }
   }
 
   private Target target(SourceFile loaded) {
@@ -258,8 +322,9 @@ public final class RunCommand implements Callable<Integer> {
     }
   }
 
-  /// Runs a range of seeds, and returns the exit code.
-  private int runSeeds(SourceFile loaded, TargetPlan plan, Supplier<Origin> currentOrigin)
+  /// Runs a range of seeds, and prints the result.
+  private Summary runSeeds(
+      SourceFile loaded, TargetPlan plan, Variation variation, Supplier<Origin> currentOrigin)
       throws CommandFailed {
     boolean singleSeed = seed != null && runs == null && limits.time() == null && shard == null;
     long defaultRuns = limits.time() == null ? DEFAULT_RUNS : (long) RUNS_MAX * shard().count();
@@ -282,7 +347,7 @@ public final class RunCommand implements Callable<Integer> {
         summary -> {
           summary.findings().printWarnings();
           return shard == null || origin == null
-              ? result(summary)
+              ? variation.label(result(summary))
               : result(summary)
                   .with(
                       "shard",
@@ -292,7 +357,7 @@ public final class RunCommand implements Callable<Integer> {
         new FinalReport(() -> conclude.apply(campaign.interrupted()).print(output))) {
       Summary found = campaign.run(runTimeout(), messagesToPrint, verify);
       if (!shrinking.isEnabled()) {
-        finalReport.onComplete(() -> conclude.apply(found).print(output));
+        finalReport.onComplete(() -> print(conclude.apply(found)));
       }
       Shrunk<TargetPlan> shrunk = shrink(found);
       Summary summary =
@@ -301,11 +366,14 @@ public final class RunCommand implements Callable<Integer> {
               : found.shrunkBriefly(runTimeout());
       finalReport.print(
           () -> {
-            shrinking.print(output, conclude.apply(summary), shrunk, whyNoRun(summary));
+            if (shrinking.isEnabled()) {
+              shrinking.print(output, conclude.apply(summary), shrunk, whyNoRun(summary));
+            } else {
+              print(conclude.apply(summary));
+            }
             shrinking.write(shrunk, each -> FileReplay.test(loaded, each));
           });
-      writeReport(summary);
-      return summary.passed() ? 0 : 1;
+      return summary;
     }
   }
 
@@ -315,6 +383,9 @@ public final class RunCommand implements Callable<Integer> {
             .with("events", summary.events());
     if (!summary.cause().isEmpty()) {
       json.put("cause", summary.cause());
+    }
+    if (!summary.passed() && !summary.state().isEmpty()) {
+      json.put("state", summary.state());
     }
     Totals totals = summary.findings().totals();
     return limits.withSearch(
@@ -362,7 +433,7 @@ public final class RunCommand implements Callable<Integer> {
     }
   }
 
-  private int nodes(SourceFile loaded) throws CommandFailed {
+  private int nodes(SourceFile loaded, Variation variation) throws CommandFailed {
     if (!(loaded instanceof ProtocolFile)) {
       require(
           nodes == null,
@@ -371,7 +442,7 @@ public final class RunCommand implements Callable<Integer> {
               + " starts its own nodes");
       return TargetPlan.NODES_SET_BY_PROGRAM;
     }
-    return nodes == null ? TargetPlan.DEFAULT_NODES : nodes;
+    return variation.nodes(nodes);
   }
 
   /// Returns the file's contents, or an empty array if it cannot be read, as happens while an

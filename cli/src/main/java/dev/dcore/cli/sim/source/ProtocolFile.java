@@ -1,6 +1,8 @@
 package dev.dcore.cli.sim.source;
 
+import dev.dcore.cli.applications.Protocols;
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.campaign.runner.RunResult;
 import dev.dcore.sim.campaign.runner.RunStopped;
 import dev.dcore.sim.campaign.runner.Target;
@@ -21,16 +23,19 @@ import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A user's Java source file that defines a protocol for the simulator. Its entry point is a method
 /// `static void simulate(Trial trial)`.
-public record ProtocolFile(CompiledSource source, Method simulate) implements SourceFile, Target {
+///
+/// @param parameters the values of `--vary`, by name
+public record ProtocolFile(CompiledSource source, Method simulate, Map<String, String> parameters)
+    implements SourceFile, Target {
   public static final String SIGNATURE = "static void simulate(Trial trial)";
 
   private static final String BOUNDS = "BOUNDS";
@@ -42,13 +47,7 @@ public record ProtocolFile(CompiledSource source, Method simulate) implements So
   static @Nullable ProtocolFile find(CompiledSource source)
       throws CommandFailed, ClassNotFoundException {
     List<Method> found =
-        source.types(source.loader(ProtocolFile::stopIfInterrupted)).stream()
-            .flatMap(type -> Stream.of(type.getDeclaredMethods()))
-            .filter(method -> method.getName().equals("simulate"))
-            .filter(
-                method -> Arrays.equals(method.getParameterTypes(), new Class<?>[] {Trial.class}))
-            .filter(method -> Modifier.isStatic(method.getModifiers()))
-            .toList();
+        Protocols.simulateMethods(source.types(source.loader(ProtocolFile::stopIfInterrupted)));
     if (found.isEmpty()) {
       return null;
     }
@@ -64,7 +63,11 @@ public record ProtocolFile(CompiledSource source, Method simulate) implements So
               + ": keep one");
     }
     found.getFirst().setAccessible(true);
-    return new ProtocolFile(source, found.getFirst());
+    return new ProtocolFile(source, found.getFirst(), Map.of());
+  }
+
+  public ProtocolFile with(Map<String, String> values) {
+    return new ProtocolFile(source, simulate, values);
   }
 
   private static void stopIfInterrupted() {
@@ -173,7 +176,23 @@ public record ProtocolFile(CompiledSource source, Method simulate) implements So
               + source.name()
               + ": put it into a class that is not private");
     }
-    return type.getCanonicalName() + ".simulate(\n        " + trial + ");";
+    String values =
+        parameters.entrySet().stream()
+            .map(
+                it ->
+                    "java.util.Map.entry("
+                        + literal(it.getKey())
+                        + ", "
+                        + literal(it.getValue())
+                        + ")")
+            .collect(Collectors.joining(", "));
+    String with =
+        values.isEmpty() ? "" : "\n            .with(java.util.Map.ofEntries(" + values + "))";
+    return type.getCanonicalName() + ".simulate(\n        " + trial + with + ");";
+  }
+
+  private static String literal(String text) {
+    return '"' + ShownText.of(text).replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 
   @Override
@@ -214,7 +233,7 @@ public record ProtocolFile(CompiledSource source, Method simulate) implements So
   private RunResult run(Trial trial) {
     String failure = null;
     try {
-      simulate.invoke(null, trial);
+      simulate.invoke(null, trial.with(parameters));
     } catch (InvocationTargetException e) {
       failure = describeFailure(Objects.requireNonNullElse(e.getCause(), e));
     } catch (IllegalAccessException e) {

@@ -46,32 +46,32 @@ final class MeasuringPageTest {
   }
 
   @Test
-  void aHigherThresholdDetectsLaterAndErrsLess() throws Exception {
-    List<String> rows = compareDetectors(1);
+  void theComparisonOfDetectorsIsCurrent() throws Exception {
+    ProtocolFile file =
+        (ProtocolFile) Lessons.load("PhiAccrual.java", Starter.named("phi-accrual").source());
+    Class<?> type = file.simulate().getDeclaringClass();
+    Method compare = type.getDeclaredMethod("compare", int.class);
+    Method plot = type.getDeclaredMethod("plot", List.class);
+    Method.setAccessible(new Method[] {compare, plot}, true);
 
-    String low = rows.get(0);
-    String high = rows.get(4);
-    assertTrue(low.startsWith("loss,phi 2,") && high.startsWith("loss,phi 32,"), rows::toString);
-    assertTrue(number(low, 2) < number(high, 2), rows::toString);
-    assertTrue(number(low, 3) > number(high, 3), rows::toString);
-  }
+    List<?> scores = (List<?>) compare.invoke(null, 20);
 
-  /// The short form is [#aHigherThresholdDetectsLaterAndErrsLess].
-  @Tag("soak-only")
-  @Test
-  void theTableOfDetectorsIsCurrent() throws Exception {
-    List<String> rows = compareDetectors(30);
-
-    int detectors = rows.size() / 2;
+    int detectors = scores.size() / 2;
     StringBuilder table = new StringBuilder();
     for (int i = 0; i < detectors; i++) {
-      List<String> loss = List.of(rows.get(i).split(","));
-      List<String> pause = List.of(rows.get(detectors + i).split(","));
+      List<String> loss = List.of(scores.get(i).toString().split(","));
+      List<String> pause = List.of(scores.get(detectors + i).toString().split(","));
       table.append(
           "| %s | %s | %s | %s | %s |\n"
               .formatted(loss.get(1), loss.get(2), loss.get(3), pause.get(2), pause.get(3)));
     }
-    assertTrue(Files.readString(PAGE).contains(table), "the page should have\n" + table);
+    Path golden = Path.of("../docs/images/detectors.svg");
+    if ("rewrite".equals(System.getProperty("dcore.golden"))) {
+      Files.writeString(golden, (String) plot.invoke(null, scores));
+    }
+    String page = Files.readString(Path.of("../docs/simulator/replace-a-part.md"));
+    assertTrue(page.contains(table), "the page should have\n" + table);
+    assertEquals(Files.readString(golden), plot.invoke(null, scores), "use -Ddcore.golden=rewrite");
   }
 
   /// The short form is [#flexiblePaxosHasThePublishedLatencies].
@@ -94,14 +94,6 @@ final class MeasuringPageTest {
           Files.readString(drawn),
           "to redraw, run this test with -Ddcore.golden=rewrite; then update the page's figures");
     }
-  }
-
-  private static List<String> compareDetectors(int crashes) throws Exception {
-    ProtocolFile file =
-        (ProtocolFile) Lessons.load("PhiAccrual.java", Starter.named("phi-accrual").source());
-    Method compare = file.simulate().getDeclaringClass().getDeclaredMethod("compare", int.class);
-    compare.setAccessible(true);
-    return ((List<?>) compare.invoke(null, crashes)).stream().map(String::valueOf).toList();
   }
 
   private static double number(String row, int column) {

@@ -1,11 +1,10 @@
-package dev.dcore.cli.sim.measure;
+package dev.dcore.cli.sim.options;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.sim.experiment.Experiment;
 import java.time.Duration;
 import java.util.Map;
-import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,13 +40,5 @@ class ValuesTest {
     Experiment experiment = new Experiment(3, Map.of("batch", "250us"));
 
     assertEquals(Duration.ofNanos(250_000), experiment.parameter("batch", Duration.ZERO));
-  }
-
-  @Test
-  void theIntervalIsThatOfStudentsT() {
-    assertEquals("20.0 ±24.8", Estimate.of(DoubleStream.of(10, 20, 30, Double.NaN)).full());
-    assertEquals("20.0", Estimate.of(DoubleStream.of(20)).full());
-    // The standard error is 0.8165, and t is 2.447 for six degrees of freedom.
-    assertEquals(1.998, Estimate.of(DoubleStream.of(1, 2, 3, 4, 5, 6, 7)).margin(), 0.003);
   }
 }

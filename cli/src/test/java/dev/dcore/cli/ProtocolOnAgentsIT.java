@@ -1,0 +1,59 @@
+package dev.dcore.cli;
+
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Runs the manual's election, which builds on a detector of its own, on real agents.
+@Tag("real-time")
+final class ProtocolOnAgentsIT {
+  private static final Pattern PROGRAM = Pattern.compile("(?s)```java\n(.*?)```");
+  private static final Pattern FOLLOWS = Pattern.compile("follows (n\\d)");
+
+  @TempDir private Path directory;
+
+  @Test
+  void theElectionFollowsAPartitionAndItsEnd() throws Exception {
+    String page = Files.readString(Path.of("../docs/simulator/protocols.md"));
+    String source = PROGRAM.matcher(page).results().findFirst().orElseThrow().group(1);
+    Path file = Files.writeString(directory.resolve("Election.java"), source);
+    Dcore dcore = new Dcore(directory);
+    try {
+      dcore.run("up", "--nodes", "3", "--detach", "--app", file.toString()).succeeded();
+      awaitLeaders(dcore, "n1", "n1", "n1");
+      dcore.run("chaos", "partition", "n1").succeeded();
+      awaitLeaders(dcore, "n1", "n2", "n2");
+      dcore.run("chaos", "heal").succeeded();
+      awaitLeaders(dcore, "n1", "n1", "n1");
+    } finally {
+      dcore.run("down").succeeded();
+    }
+  }
+
+  private static void awaitLeaders(Dcore dcore, String... expected) throws Exception {
+    Dcore.await(
+        "the agents follow " + List.of(expected),
+        PATIENCE,
+        () -> {
+          List<String> leaders = new ArrayList<>();
+          for (String agent : List.of("n1", "n2", "n3")) {
+            String log =
+                Files.readString(dcore.dataDirectory().resolve(agent).resolve("agent.log"));
+            leaders.add(
+                FOLLOWS
+                    .matcher(log)
+                    .results()
+                    .map(it -> it.group(1))
+                    .reduce("", (_, last) -> last));
+          }
+          return leaders.equals(List.of(expected));
+        });
+  }
+}
