@@ -102,6 +102,15 @@ class LauncherTest {
     assertEquals(runtime + "/bin/java", launch("JAVA_HOME=$PWD/jdk ./dcore version").getFirst());
   }
 
+  @Test
+  void aSimulationTakesTheUsersHeapEvenIfItIsSmall() throws Exception {
+    java("my dcore/runtime", "25", "java");
+
+    List<String> jvm = launch("DCORE_JVM_FLAGS=-Xmx64m ./dcore sim run Protocol.java");
+
+    assertEquals(List.of("-Xmx64m"), jvm.stream().filter(flag -> flag.startsWith("-Xm")).toList());
+  }
+
   /// Flags must have no spaces or quotes: the JVM splits an argument file at spaces and strips
   /// quotes.
   @Test
