@@ -10,9 +10,12 @@ import dev.dcore.checks.etcd.GrpcClient.Answer;
 import io.etcd.jetcd.api.AuthenticateResponse;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.DeleteRangeRequest;
+import io.etcd.jetcd.api.DeleteRangeResponse;
 import io.etcd.jetcd.api.Event;
+import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
 import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.PutResponse;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.WatchCreateRequest;
@@ -56,7 +59,12 @@ final class Comparison {
     this.ours = ours;
     Message read = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
     this.revisions = new RevisionMap(header(ours.call(null, read).response()).getRevision());
-    this.draw = new DrawnRequests(seed, revisions::current);
+    this.draw = new DrawnRequests(seed, revisions::current, this::holdsLargeValue);
+  }
+
+  private boolean holdsLargeValue(ByteString key) {
+    Message held = etcd.call(null, RangeRequest.newBuilder().setKey(key).build()).response();
+    return held == null || held.getSerializedSize() > WRITE_RESPONSE_BYTES_MAX / 2;
   }
 
   /// How often each status and each watch outcome has been compared.
@@ -120,10 +128,23 @@ final class Comparison {
     if (request instanceof CompactionRequest compaction) {
       compacted = compaction.getRevision();
     }
-    if (!beyondLimit) {
+    if (beyondLimit) {
+      Message withoutValues = Messages.rewritten(expected.response(), Comparison::omitValues);
+      assertSame(request, withoutValues, actual.response());
+      compareValuesAround(user, header(expected.response()).getRevision());
+    } else {
       assertSame(request, expected.response(), actual.response());
     }
     return true;
+  }
+
+  /// Reads, one key at a time, the values that the response to a write could not hold.
+  private void compareValuesAround(@Nullable String user, long revision) {
+    for (ByteString key : DrawnRequests.KEYS) {
+      RangeRequest.Builder read = RangeRequest.newBuilder().setKey(key);
+      var _ = compare(user, read.setRevision(revision - 1).build());
+      var _ = compare(user, read.setRevision(revision).build());
+    }
   }
 
   /// Whether we refused a write whose response exceeds the limit in `docs/reference/etcd-api.md`.
@@ -136,9 +157,12 @@ final class Comparison {
 
   private static void omitValues(Message.Builder part) {
     switch (part) {
-      case RangeRequest.Builder range -> range.setCountOnly(true);
+      case RangeRequest.Builder range -> range.setKeysOnly(true);
       case PutRequest.Builder put -> put.clearPrevKv();
       case DeleteRangeRequest.Builder delete -> delete.clearPrevKv();
+      case KeyValue.Builder entry -> entry.clearValue();
+      case PutResponse.Builder put -> put.clearPrevKv();
+      case DeleteRangeResponse.Builder delete -> delete.clearPrevKvs();
       default -> {}
     }
   }

@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Generates random valid and invalid etcd requests from a seed, using etcd's revision numbers. It
@@ -59,9 +60,11 @@ final class DrawnRequests {
 
   private final SplittableRandom random;
   private final LongSupplier current;
+  private final Predicate<ByteString> holdsLargeValue;
 
   /// @param current supplies etcd's current revision
-  DrawnRequests(long seed, LongSupplier current) {
+  DrawnRequests(long seed, LongSupplier current, Predicate<ByteString> holdsLargeValue) {
+    this.holdsLargeValue = holdsLargeValue;
     this.random = new SplittableRandom(seed);
     this.current = current;
   }
@@ -269,10 +272,11 @@ final class DrawnRequests {
   private Message large() {
     int beyond = random.nextInt(2);
     if (oneIn(2)) {
-      RequestOp read =
-          RequestOp.newBuilder()
-              .setRequestRange(RangeRequest.newBuilder().setKey(of(KEYS)).setKeysOnly(true))
-              .build();
+      ByteString key = of(KEYS);
+      // So many copies of the largest value exceed the limit of a read's response.
+      RangeRequest.Builder range =
+          RangeRequest.newBuilder().setKey(key).setKeysOnly(holdsLargeValue.test(key));
+      RequestOp read = RequestOp.newBuilder().setRequestRange(range).build();
       return TxnRequest.newBuilder()
           .addAllSuccess(Collections.nCopies(STEPS_MAX + beyond, read))
           .build();
