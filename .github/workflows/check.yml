@@ -9,21 +9,30 @@ on:
   schedule:
     - cron: '17 2 * * *'
 
+permissions:
+  contents: read
+
 jobs:
+  # The same tests as .ci/run, with a machine for each phase.
   check:
     if: github.event_name != 'schedule'
+    strategy:
+      fail-fast: false
+      matrix:
+        phase: [quick, static, computing, real-time]
     runs-on: ubuntu-latest
-    timeout-minutes: 75
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v4
         with:
+          persist-credentials: false
           # The upgrade test builds the releases from the history.
           fetch-depth: 0
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
           java-version: 25.0.3
-      - run: sudo --preserve-env=JAVA_HOME .ci/run
+      - run: sudo --preserve-env=JAVA_HOME ./dcore check --install ${{ matrix.phase }}
 
   maven:
     if: github.event_name != 'schedule'
@@ -38,6 +47,8 @@ jobs:
         shell: bash
     steps:
       - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
@@ -71,6 +82,8 @@ jobs:
       commands: ${{ steps.list.outputs.commands }}
     steps:
       - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
       - id: list
         run: |
           parts=$(awk '/^[a-z]/ { print $1 }' scripts/soak-parts.txt | xargs -n 5 | awk '{ printf ", \"soak %s\"", $0 }')
@@ -87,6 +100,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
+          persist-credentials: false
           # The upgrade test builds the releases from the history.
           fetch-depth: 0
       - uses: actions/setup-java@v4
@@ -111,6 +125,8 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
       - id: newest
         uses: actions/setup-java@v4
         with:

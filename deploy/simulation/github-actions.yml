@@ -1,5 +1,6 @@
-# Runs a simulation campaign in 8 shards every night. Copy it to .github/workflows, set FILE, and
-# set the repository variable DCORE_ARCHIVE to the URL of your archive: see docs/simulator/campaigns.md.
+# Runs a simulation campaign in 8 shards every night. Copy it to .github/workflows, and set FILE.
+# Set the repository variables DCORE_URL and DCORE_REF to the git URL and commit of distributed-core,
+# and DCORE_ARCHIVE to the URL of that commit's archive: see docs/simulator/campaigns.md.
 name: simulation
 on:
   workflow_dispatch:
@@ -14,6 +15,8 @@ env:
   # The dependencies of a JUnit test must include junit-platform-launcher.
   CLASS_PATH: target/classes:target/dependency/*
   ARCHIVE: ${{ vars.DCORE_ARCHIVE }}
+  DCORE_URL: ${{ vars.DCORE_URL }}
+  DCORE_REF: ${{ vars.DCORE_REF }}
 
 jobs:
   shard:
@@ -28,6 +31,8 @@ jobs:
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: 25.0.3, cache: maven}
       - run: mkdir dcore && curl -fsSL "$ARCHIVE" | tar -xz -C dcore --strip-components 1
+      - name: Install the libraries, which are not on Maven Central
+        run: cd "$(mktemp -d)" && git clone -q "$DCORE_URL" . && git checkout -q "$DCORE_REF" && mvn -B -q install -Dquick
       - run: mvn -B package dependency:copy-dependencies -DskipTests
       # Each night starts at a new seed. With exec, the command receives the cancellation signal.
       - run: >-
