@@ -275,6 +275,8 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <!-- The command brings its own copy. -->
+              <excludeArtifactIds>picocli</excludeArtifactIds>
               <outputDirectory>${project.basedir}/target/lib</outputDirectory>
             </configuration>
           </execution>

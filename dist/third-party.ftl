@@ -6,7 +6,7 @@ LICENSE, and the other licences and notices are in the directory licenses. A
 Java runtime, if the archive has one, has its own in runtime/legal.
 
 Only picocli is modified: its class files have stack maps and a later version
-number, so that the JVM can cache them.
+number, so that the JVM can cache them. Its file name ends in -stackmaps.jar.
 <#list dependencyMap as entry>
 <#assign library = entry.getKey()/>
 

@@ -19,7 +19,8 @@ import picocli.CommandLine;
 ///
 /// picocli is compiled for Java 5. Such class files have no stack maps, so the JVM leaves them and
 /// their subtypes out of its caches, and every command would load and verify 180 classes. The copy
-/// has the same instructions, with stack maps and a later version number.
+/// has the same instructions, with stack maps and a later version number. Its checksum differs from
+/// the original's, so its file name does too.
 final class CacheablePicocli {
   private static final String NOTICE =
       "Modified for distributed-core: the class files were converted to the format of Java 8.";
@@ -36,7 +37,11 @@ final class CacheablePicocli {
   static void main(String[] arguments) throws IOException, URISyntaxException {
     Path jar =
         Path.of(CommandLine.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    Path copy = Files.createDirectories(Path.of(arguments[0])).resolve(jar.getFileName());
+    Path directory = Files.createDirectories(Path.of(arguments[0]));
+    String original = jar.getFileName().toString();
+    // A checkout that an earlier release was built in has a copy under the original's name.
+    Files.deleteIfExists(directory.resolve(original));
+    Path copy = directory.resolve(original.replaceFirst("[.]jar$", "-stackmaps.jar"));
     try (ZipInputStream in = new ZipInputStream(Files.newInputStream(jar));
         ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(copy))) {
       out.setComment(NOTICE);
