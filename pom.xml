@@ -465,6 +465,7 @@
                 junit.jupiter.execution.timeout.default=${dcore.test.limit}
                 junit.jupiter.execution.timeout.mode=disabled_on_debug
                 junit.jupiter.execution.parallel.enabled=${dcore.test.parallel}
+                junit.jupiter.testclass.order.default=org.junit.jupiter.api.ClassOrderer$OrderAnnotation
               </configurationParameters>
             </properties>
           </configuration>

@@ -33,10 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Checks a store's guarantees on three real servers under faults. The leader is killed, frozen and
 /// partitioned, connections are dropped, the history is compacted, and finally all servers are
 /// killed. Meanwhile, clients read, write, increment a counter, watch, and contend for a lock.
-///
-/// `check` has only the faults of [LinearizableStoreContract] and `CoordinatorsIT`.
 @Tag("soak")
-@Tag("soak-only")
 public abstract class FaultsContract {
   private static final int ROUNDS = Soak.size("dcore.faults.rounds", 1, 6);
 

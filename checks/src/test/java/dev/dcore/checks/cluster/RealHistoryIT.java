@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,11 +23,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// This test runs alone and last in its JVM. Its clients are nodes inside network namespaces, and a
 /// carrier thread that a client happens to start inherits its namespace. Other tests' virtual
 /// threads would then find their loopback ports closed.
-///
-/// The random faults of `ClusterIT` are the short form.
 @Tag("real-time")
 @Tag("soak")
-@Tag("soak-only")
+@Order(Integer.MAX_VALUE)
 class RealHistoryIT {
   /// 0 means one round of faults, however long that takes.
   private static final int SECONDS = Soak.size("dcore.history.seconds", 0, 300);
