@@ -16,3 +16,11 @@
 package dev.dcore.adapters.zookeeper;
 
 import org.jspecify.annotations.NullMarked;
+
+// Design decisions: leases
+//
+// A lease is a persistent znode, which a keep-alive rewrites. Any connected program deletes it if
+// it has not changed for the TTL on that program's monotonic clock. Programs store the lease's age
+// eight times per TTL, at intervals between a minute and an hour, and a program that connects
+// continues from that age. TTL nodes and modification times follow the wall clock, whose jump would
+// release a lock early.

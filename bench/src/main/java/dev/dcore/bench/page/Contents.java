@@ -38,15 +38,15 @@ final class Contents {
   static final Measurement FAILOVER =
       new Measurement("Failover when only the leader's process dies", "s", "jetcd, failover", ETCD);
 
+  private static final Measurement OVERLOAD_SUCCESSES =
+      new Measurement(
+          "Successes at twice the capacity", "% of it", "jetcd, overload, successes", ETCD);
+
   static final List<Measurement> OVERLOAD =
       List.of(
           new Measurement(
               "Capacity of the throttled servers", "ops/s", "jetcd, overload, capacity", ETCD),
-          new Measurement(
-              "Successes at twice that load",
-              "% of the capacity",
-              "jetcd, overload, successes",
-              ETCD),
+          OVERLOAD_SUCCESSES,
           new Measurement("Time to recover", "s", "jetcd, overload, recovery", ETCD));
 
   private static final Measurement MEMORY = serf("Memory of an idle agent", "MiB", "memory");
@@ -69,6 +69,7 @@ final class Contents {
           WRITES.against(AERON),
           LOCKS.against(CURATOR),
           FAILOVER,
+          OVERLOAD_SUCCESSES,
           MEMORY);
 
   /// The measurements of the simulator's speed. The simulator has no peers, so its rows in the

@@ -63,7 +63,10 @@ class BugsPageTest {
   void theSystemsPageReplaysEachFindingAsItsHeaderDoes() throws IOException {
     for (Replay bug : Replay.all(Kind.FINDING)) {
       Path source = ROOT.relativize(bug.source());
-      String page = "bugs/" + source.getName(source.getNameCount() - 2) + ".md";
+      String page =
+          "../../checks/src/test/resources/bugs/"
+              + source.getName(source.getNameCount() - 2)
+              + "/README.md";
       String arguments =
           "`%s %s --seed %d`"
               .formatted(source.getFileName(), bug.text("options"), bug.number("seed"));

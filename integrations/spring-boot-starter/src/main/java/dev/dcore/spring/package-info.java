@@ -10,3 +10,18 @@
 package dev.dcore.spring;
 
 import org.jspecify.annotations.NullMarked;
+
+// Design decisions
+//
+// A scheduled Spring method has a standing leader. With a lock for each run, three instances would
+// run a fixed-rate method three times as often. Holding that lock for a minimum time helps only as
+// far as the clocks agree. The leader also holds a shared lock in the election that older releases
+// use for the method. That excludes old instances, whereas winning that election would exclude
+// other applications too.
+//
+// A team's rights extend to the frameworks' keys. Moving those keys below the team's prefix would
+// need no new right, but instances with different tokens or releases would no longer exclude each
+// other.
+//
+// Only the members of a `WorkerGroup` wait in `close()`, because other programs may close a worker
+// whose handler waits for them.

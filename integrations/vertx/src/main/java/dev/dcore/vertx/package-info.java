@@ -8,3 +8,14 @@
 package dev.dcore.vertx;
 
 import org.jspecify.annotations.NullMarked;
+
+// Design decisions
+//
+// Rejected alternatives:
+//
+// - Members from gossip, instead of keys with leases. Failover needs the same events in the same
+//   order everywhere, and clients are not gossip members.
+// - Keeping a returning instance out of HA. After enough partitions, no instance could run
+//   verticles.
+// - Consumers on the member's lease. The number of keys of a lease is limited.
+// - A lease for each map entry. Each expiry would cost a log entry.

@@ -28,3 +28,36 @@
 package dev.dcore.kernel.consensus;
 
 import org.jspecify.annotations.NullMarked;
+
+// Design decisions
+//
+// - Every follower gets a new commit index within half a millisecond of the commit, plus the
+//   network delay, even if nobody waits there. Otherwise a local read would be staler, and a new
+//   watcher would wait for a round trip. A follower that has acknowledged the entries does not
+//   reply.
+// - A leader that refuses a connection, and does not answer a ping, is replaced at once. The
+//   machine of a dead process refuses connections, so waiting for the timeout adds nothing. A
+//   firewall refuses them too, so each voter needs its own evidence before it grants a pre-vote.
+//   Reads, leases and sessions never relied on the timeout.
+// - A leader appends a client's command only behind its predecessor. The client learns of a lost
+//   command after it has sent the next, so it cannot keep the order alone.
+// - The calls and replies of one turn share a frame, once a busy peer has offered to read such
+//   batches. Older members would drop a batch. The offer travels on the stream and ends with its
+//   process, so it does not depend on gossip.
+// - Each command has its own log entry, and entries share messages and syncs. Revisions, lease and
+//   session ids, fencing tokens and the positions that state machines see are log indexes. Applying
+//   a command costs several times as much as its entry, so shared entries would save little.
+// - A replica without a leader listens to unknown nodes, but not to implausibly high terms. It may
+//   have missed a change of voters. One message with the maximum term would end all elections.
+// - Embedded members may be a majority of the voters. A cluster without agents needs their votes.
+// - Unmarked voters that stop beside running learners keep their votes. A replacement and a stop
+//   for the night have the same events. Keeping the votes loses no write in either.
+// - A takeover begins a new era, like a restore. Old voters that return would otherwise form their
+//   majority again. Every release since 0.4 stops at a later era.
+// - A replica's log files are allocated in advance, and never recycled. They read as zeros, so
+//   recovery can tell a torn write from damage. Otherwise most power losses would leave replicas
+//   unable to vote. See docs/reference/log.md#recovery.
+// - Under large batches, the log calls `fallocate` instead of writing zeros. Zeros would double the
+//   bytes written, and a sparse file would not reserve the space.
+// - A member without a replica sends everything through one replica. If a thousand followed the
+//   leader, their TLS handshakes after an election would outlast their leases.

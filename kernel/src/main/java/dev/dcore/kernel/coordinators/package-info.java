@@ -13,3 +13,22 @@
 package dev.dcore.kernel.coordinators;
 
 import org.jspecify.annotations.NullMarked;
+
+// Design decisions: handing a lock over
+//
+// Each contender (`Claim`) creates a key, and waits until no older key is left. A successor that
+// shares the holder's session need not wait for the deletion, because nothing else was ahead of it.
+//
+// Waking a thread costs more than a step of a contender. So the caller runs the step if no other is
+// running, and writes the request if the connection is idle.
+//
+// Rejected alternatives:
+//
+// - Threads pass one key between them. They would share a fencing token, and other programs could
+//   starve.
+// - A lock command in the state machine. It would not work on etcd and ZooKeeper, or queue with
+//   programs of older releases.
+// - The leader holds the waiter's call. It would save no round trip over the watch, and would need
+//   new agents.
+// - `unlock` returns before the deletion is committed. A `tryLock` elsewhere could fail after the
+//   release.

@@ -3,3 +3,13 @@
 ///
 /// Invariant: this package never refuses a call because of a queue's length alone.
 package dev.dcore.kernel.overload;
+
+// Design decisions
+//
+// Calls are shed where they are queued, by their predicted wait. CoDel or a fixed limit would
+// refuse a bulk import that finishes in time, and LIFO would reorder writes. A congestion window
+// keeps the queue in the caller's node, where renewals can pass it. Handshakes have no order, so
+// they use adaptive LIFO.
+//
+// A failover must need few handshakes. A quarter of a core completes about 15 a second. Busy voters
+// therefore stay connected to each other, and members to a second replica.

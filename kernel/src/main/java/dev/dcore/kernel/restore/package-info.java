@@ -9,3 +9,10 @@
 package dev.dcore.kernel.restore;
 
 import org.jspecify.annotations.NullMarked;
+
+// Design decisions
+//
+// - `dcore restore` only stages the backup, and the agents agree on the rest. One machine cannot
+//   know the others' clocks or ids.
+// - Replicated data, grants and revocations are merged, not replaced. Any surviving member would
+//   bring its later updates back.

@@ -6,3 +6,19 @@
 package dev.dcore.node.assembly;
 
 import org.jspecify.annotations.NullMarked;
+
+// Design decisions of the API
+//
+// - Handles are abstract classes. They were released as classes, and compiled callers would break
+//   on interfaces.
+// - Each exported package finds the assembly through its own provider interface. A single interface
+//   would close a cycle among these packages.
+// - Annotations, not packages, mark the API. Released types cannot move.
+// - `keyValues()` also serves a standalone store. A second accessor would make code depend on the
+//   deployment.
+// - `DcoreClient` sends its calls as one endless request, unless a proxy buffers it. Complete
+//   requests cost a round trip between batches.
+// - The HTTP port's loop submits and answers a client's small calls. Only calls that must wait use
+//   threads. Waking a thread costs more than such a call. On the node's loop, clients could delay
+//   heartbeats.
+// - Commands call endpoints, not handles. Their `--json` output is the endpoint's response.

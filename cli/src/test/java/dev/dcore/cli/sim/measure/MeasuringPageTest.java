@@ -24,7 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("soak")
 final class MeasuringPageTest {
-  private static final Path PAGE = Path.of("../docs/reference/simulated-results.md");
+  private static final Path PROTOCOLS = Path.of("../docs/simulator/measuring.md");
+  private static final Path SIZING = Path.of("../docs/operation/sizing.md");
   private static final Pattern PLOT =
       Pattern.compile("(?m)^\\./dcore (sim measure .* --report) (measuring-\\w+\\.svg)$");
 
@@ -78,7 +79,8 @@ final class MeasuringPageTest {
   @Tag("soak-only")
   @Test
   void thePlotsAreWhatTheirCommandsDraw() throws IOException {
-    List<MatchResult> plots = PLOT.matcher(Files.readString(PAGE)).results().toList();
+    List<MatchResult> plots =
+        PLOT.matcher(Files.readString(PROTOCOLS) + Files.readString(SIZING)).results().toList();
 
     assertFalse(plots.isEmpty());
     for (MatchResult plot : plots) {

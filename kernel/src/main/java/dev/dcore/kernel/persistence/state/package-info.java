@@ -12,3 +12,18 @@
 package dev.dcore.kernel.persistence.state;
 
 import org.jspecify.annotations.NullMarked;
+
+// Design decisions
+//
+// - One class implements versions and expiry, and a backend only keeps ordered bytes. All backends
+//   hold identical bytes, and share one contract suite.
+// - The default backend is a copy-on-write B+tree. A JDK sorted map would copy everything for a
+//   snapshot, or block writers.
+// - The history is an undo journal. Scans do not step over old versions.
+// - The history is replicated state, and its limits travel in the log. A command may read an
+//   earlier revision, so all replicas need the same horizon.
+// - A slow watcher reads the history. A buffer would cost memory for each slow client, and overflow
+//   in the end.
+// - In RocksDB, large values are stored apart from their keys. A deletion would otherwise read
+//   every value on the node's loop. Blob files do not help: the Java API cannot read only a value's
+//   start.
