@@ -10,7 +10,7 @@ class DurableRecordTest {
 
   private record NamedVote(long term, String candidate) {}
 
-  private record Share(double part) {}
+  private record Anything(Object value) {}
 
   private final DurableValue bytes =
       new DurableValue() {
@@ -47,6 +47,7 @@ class DurableRecordTest {
 
   @Test
   void anUnsupportedComponentIsRefusedAtOnce() {
-    assertThrows(IllegalArgumentException.class, () -> new DurableRecord<>(bytes, new Share(0.5)));
+    assertThrows(
+        IllegalArgumentException.class, () -> new DurableRecord<>(bytes, new Anything(0.5)));
   }
 }
