@@ -11,7 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.MethodOrderer;
@@ -60,6 +62,40 @@ public final class Unannotated {
     @Test
     void c() throws InterruptedException {
       together(() -> misses += hits++, () -> misses += hits++);
+    }
+  }
+
+  public static class RacyThenRefused {
+    int hits;
+
+    @Test
+    void races() throws Exception {
+      together(() -> hits++, () -> hits++);
+      if (!isPlain) {
+        new ProcessBuilder("true").start();
+      }
+    }
+  }
+
+  public static class RacyTeardown {
+    static int hits;
+
+    @Test
+    void hasOneThread() {
+      assertEquals(0, hits);
+    }
+
+    @AfterAll
+    static void races() throws InterruptedException {
+      together(() -> hits++, () -> hits++);
+    }
+  }
+
+  /// The caller often finishes these tasks before the pool's worker has woken up.
+  public static class WarmPool {
+    @RepeatedTest(30)
+    void sums() {
+      assertEquals(28, IntStream.range(0, 8).parallel().sum());
     }
   }
 

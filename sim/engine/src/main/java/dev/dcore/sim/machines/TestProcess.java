@@ -91,15 +91,18 @@ public final class TestProcess implements Jvm.Supervisor {
     if (Thread.getDefaultUncaughtExceptionHandler() != null) {
       return;
     }
-    if ((Objects.requireNonNull(carrier.running()).isOfPool
-            || allowsThreadsToThrow(World.current()).getPlain())
+    boolean isOfPool = Objects.requireNonNull(carrier.running()).isOfPool;
+    if ((isOfPool || allowsThreadsToThrow(World.current()).getPlain())
         && thrown instanceof Exception
         && !carrier.really(() -> Mistakes.isProgrammingError(thrown))) {
       String line = carrier.really(() -> Stacks.line(thrown.getStackTrace()));
       World.current()
           .warn(
-              "the task of a pool fails, and nobody sees its exception: %s throws %s"
-                  .formatted(line, thrown.getClass().getName()));
+              "%s fails, and nobody sees its exception: %s throws %s"
+                  .formatted(
+                      isOfPool ? "the task of a pool" : "a thread",
+                      line,
+                      thrown.getClass().getName()));
     } else {
       carrier.fail(thrown);
     }

@@ -34,7 +34,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 final class Jupiter {
   static final String ID = "junit-jupiter";
 
-  private static final String PARALLEL = "junit.jupiter.execution.parallel.enabled";
+  static final String PARALLEL = "junit.jupiter.execution.parallel.enabled";
 
   private static final ClassLoader LOADER = Jupiter.class.getClassLoader();
 

@@ -1,5 +1,6 @@
 package dev.dcore.sim.campaign.jupiter;
 
+import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.campaign.suite.Suite;
 import dev.dcore.sim.campaign.suite.SuiteTest;
 import dev.dcore.sim.junit.Seeds;
@@ -13,6 +14,7 @@ import org.junit.platform.engine.ExecutionRequest;
 import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.TestExecutionResult.Status;
+import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.engine.support.descriptor.EngineDescriptor;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.engine.support.hierarchical.OpenTest4JAwareThrowableCollector;
@@ -32,6 +34,7 @@ final class SuiteExecution {
   private final Map<String, String> settings;
   private final Suite suite;
   private @Nullable TestDescriptor lastEnded;
+  private @Nullable SuiteTest lastPassed;
 
   private SuiteExecution(ExecutionRequest request, Suite suite) {
     this.request = request;
@@ -54,6 +57,11 @@ final class SuiteExecution {
       listener.executionFinished(
           request.getRootTestDescriptor(), TestExecutionResult.failed(invalid));
       return;
+    }
+    if (request.getConfigurationParameters().getBoolean(Jupiter.PARALLEL).orElse(false)) {
+      Warnings.print(
+          "tests that need each other to run at once will fail: -Ddcore.simulate turns off "
+              + Jupiter.PARALLEL);
     }
     try (suite) {
       Jupiter.executePlainly(request, new SuiteExecution(request, suite).interceptor());
@@ -99,7 +107,7 @@ final class SuiteExecution {
       if (test.nearest(Seeds.class).isPresent()) {
         // It runs simulations itself.
       } else if (failure == null) {
-        simulated.execute(() -> suite.onPassed(describe(test)));
+        simulated.execute(() -> onPassed(describe(test)));
       } else if (lacksDocker) {
         simulated.execute(() -> simulateInstead(test, failure));
         result = TestExecutionResult.successful();
@@ -109,11 +117,25 @@ final class SuiteExecution {
     } else if (failure != null && lacksDocker && hasOnlyUnstartedChildren(node)) {
       simulateChildren(node, failure);
       result = TestExecutionResult.successful();
+    } else if (failure == null && lastPassed != null && isClassOf(node, lastPassed)) {
+      SuiteTest last = lastPassed;
+      simulated.execute(() -> suite.onTornDown(last));
     }
     lastEnded = node;
     listener.executionFinished(
         node, simulated.isEmpty() ? result : simulated.toTestExecutionResult());
     return node;
+  }
+
+  private void onPassed(SuiteTest test) {
+    lastPassed = test;
+    suite.onPassed(test);
+  }
+
+  /// Whether a node is the class of a test, or a class that encloses it.
+  private static boolean isClassOf(TestDescriptor node, SuiteTest test) {
+    return node.getSource().orElse(null) instanceof ClassSource type
+        && (test.type() + "$").startsWith(type.getClassName() + "$");
   }
 
   private static boolean missesDocker(Throwable thrown) {

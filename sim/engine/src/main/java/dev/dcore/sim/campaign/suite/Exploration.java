@@ -32,7 +32,11 @@ final class Exploration {
   private static final int WARNINGS_MAX = 3;
 
   /// The first seed that shows something, with its title.
-  record Suspicion(String title, long seed) {}
+  record Suspicion(String title, long seed) {
+    boolean isRace() {
+      return Finding.kindOf(title) == Finding.Kind.RACE;
+    }
+  }
 
   private final SuiteTest test;
   private final List<String> accepted;

@@ -99,6 +99,16 @@ public final class Suite implements AutoCloseable {
     Outcome _ = simulate(test, false);
   }
 
+  /// Simulates a class's last test if only the class's teardown has used threads.
+  ///
+  /// @throws AssertionError as [#onPassed] does
+  public void onTornDown(SuiteTest last) {
+    Outcome outcome = progress.outcomes.get(last.qualifiedName());
+    if (progress.watch.haveOthersRun() && Outcome.of(Treatment.ONE_THREAD).equals(outcome)) {
+      Outcome _ = simulate(last, false);
+    }
+  }
+
   /// Simulates a test that may have failed, or been skipped, only because Docker is missing.
   ///
   /// @return whether it passes with a simulated container
@@ -164,14 +174,20 @@ public final class Suite implements AutoCloseable {
         Warnings.print(
             test.name() + " needs Docker, because its simulation failed: " + whyOutside.get());
       }
-      return new Outcome(Treatment.OUTSIDE, 0, whyOutside.get(), List.of());
+      // A race that came before the obstacle is still a race.
+      List<Finding> races =
+          exploration.suspicions().stream()
+              .filter(each -> !needsContainer && each.isRace())
+              .flatMap(each -> confirm(test, exploration, each, true, reports).stream())
+              .toList();
+      return new Outcome(Treatment.OUTSIDE, 0, whyOutside.get(), races);
     }
     if (needsContainer && !exploration.hasMachines()) {
       return Outcome.of(Treatment.FAILED_PLAINLY);
     }
     List<Finding> findings = new ArrayList<>();
     for (Exploration.Suspicion each : exploration.suspicions()) {
-      confirm(test, exploration, each, reports).ifPresent(findings::add);
+      confirm(test, exploration, each, exploration.hasPassed(), reports).ifPresent(findings::add);
     }
     Treatment treatment = exploration.hasThreads() ? Treatment.SIMULATED : Treatment.ONE_THREAD;
     return new Outcome(treatment, exploration.seeds(), exploration.warnings(), findings);
@@ -191,18 +207,24 @@ public final class Suite implements AutoCloseable {
   }
 
   /// Reproduces and reports a suspicion, unless another test has done so.
+  ///
+  /// @param mayPass whether the test has passed in some way, so that it need not fail
   private Optional<Finding> confirm(
-      SuiteTest test, Exploration exploration, Exploration.Suspicion found, List<String> reports) {
+      SuiteTest test,
+      Exploration exploration,
+      Exploration.Suspicion found,
+      boolean mayPass,
+      List<String> reports) {
     String name = test.name() + (reports.isEmpty() ? "" : "." + (reports.size() + 1));
     TestCampaign campaign = exploration.reproduction(found, name);
     String replay = campaign.replay(found.seed());
     String key = Finding.keyOf(found.title());
-    if (progress.reported.contains(key) && exploration.hasPassed()) {
+    if (progress.reported.contains(key) && mayPass) {
       return Optional.of(new Finding(found.title(), replay, ""));
     }
-    boolean isRace = Finding.kindOf(found.title()) == Finding.Kind.RACE;
+    boolean isRace = found.isRace();
     Optional<String> report = campaign.explain(found.seed(), !isRace);
-    if (report.isEmpty() && !exploration.hasPassed()) {
+    if (report.isEmpty() && !mayPass) {
       throw new AssertionError(found.title() + "\n  again: " + replay);
     } else if (report.isEmpty()) {
       Warnings.print(

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ForkJoinPool;
 import org.jspecify.annotations.Nullable;
 
 /// Notices whether a plain run has used other threads than its own: it has started one, or one has
@@ -35,7 +36,8 @@ final class ThreadWatch {
   private boolean look(boolean ignoresNew) {
     long unexplained = threads.getTotalStartedThreadCount() - started;
     started += unexplained;
-    boolean haveRun = false;
+    // A worker that has been woken may not have run yet, if the caller was faster at the tasks.
+    boolean haveRun = ForkJoinPool.commonPool().getActiveThreadCount() > 0;
     Map<Long, Long> before = new TreeMap<>(processorNanos);
     processorNanos.clear();
     for (long id : threads.getAllThreadIds()) {

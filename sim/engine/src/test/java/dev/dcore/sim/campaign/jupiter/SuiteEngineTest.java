@@ -107,6 +107,27 @@ final class SuiteEngineTest {
   }
 
   @Test
+  void aRaceCountsEvenIfTheRestOfItsTestIsRefused() throws IOException {
+    expect(run(selectClass(Unannotated.RacyThenRefused.class)), "races.. FAILED .*data race");
+
+    assertHas(index(), "<h1>1 data race.*ran only outside the simulator");
+  }
+
+  @Test
+  void aRaceInTheTeardownIsFound() throws IOException {
+    List<String> _ = run(selectClass(Unannotated.RacyTeardown.class));
+
+    assertHas(index(), "<h1>1 data race.*RacyTeardown.hasOneThread");
+  }
+
+  @Test
+  void workForTheCommonPoolCountsEvenIfItsWorkerIsLate() throws IOException {
+    List<String> _ = run(selectClass(Unannotated.WarmPool.class));
+
+    assertHas(index(), "30 tests: 30 ran");
+  }
+
+  @Test
   void aRetryFailsAgainAlthoughTheBudgetIsUsedUp() throws IOException {
     System.setProperty("dcore.simulate", "1ms");
 
