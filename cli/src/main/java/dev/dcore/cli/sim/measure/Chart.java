@@ -19,6 +19,10 @@ final class Chart {
   private static final int WIDTH = 750;
   private static final int LEGEND_TOP = BOTTOM + 64;
   private static final int LEGEND_ROW = 20;
+
+  /// The characters that fit in one of the legend's two columns.
+  private static final int LEGEND_NAME_MAX = 36;
+
   private static final int CAPTION_ROW = 16;
   private static final int CAPTION_CHARS_MAX = 110;
 
@@ -100,7 +104,7 @@ final class Chart {
   /// @param captions the paragraphs to print below the legend
   String svg(List<String> captions) {
     List<String> lines = captions.stream().flatMap(it -> wrap(it).stream()).toList();
-    int captionTop = LEGEND_TOP + Math.ceilDiv(series.size(), 2) * LEGEND_ROW;
+    int captionTop = LEGEND_TOP + Math.ceilDiv(series.size(), legendColumns()) * LEGEND_ROW;
     int height = captionTop + lines.size() * CAPTION_ROW;
     svg.setLength(0);
     line(
@@ -167,10 +171,14 @@ final class Chart {
       }
       dot(x, y(millis.mean()), cycle, mark.hollow, plotted.name + ": " + millis.full() + " ms");
     }
-    int left = LEFT + index % 2 * (RIGHT - LEFT) / 2;
-    int top = LEGEND_TOP + index / 2 * LEGEND_ROW;
+    int left = LEFT + index % legendColumns() * (RIGHT - LEFT) / 2;
+    int top = LEGEND_TOP + index / legendColumns() * LEGEND_ROW;
     dot(left, top - 4, cycle, false, plotted.name);
     line("</g><text x='%d' y='%d'>%s</text>", left + 12, top, escape(plotted.name));
+  }
+
+  private int legendColumns() {
+    return series.stream().allMatch(it -> it.name.length() <= LEGEND_NAME_MAX) ? 2 : 1;
   }
 
   /// Draws a marker. Colours are reused if there are many series, so the shape alternates between a

@@ -104,6 +104,7 @@ record SweepReport(Sweep sweep, Function<Sweep.Failure, String> replay) {
           row.put("p50 ms", point.estimate(run -> run.latency().p50()).full());
           row.put("p99 ms", point.estimate(run -> run.latency().p99()).full());
           if (sweep.allowsStale()) {
+            row.put("read p50 ms", point.estimate(run -> run.reads().p50()).brief());
             row.put("linearizable", point.isLinearizable() ? "yes" : "NO");
             row.put("stale %", point.staleness(it -> 100 * it.share()).full());
             row.put("mean age ms", point.staleness(it -> it.ageMillis().mean()).brief());

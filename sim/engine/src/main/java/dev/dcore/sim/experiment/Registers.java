@@ -8,9 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -73,24 +70,11 @@ final class Registers {
       if (!reason.isEmpty()) {
         throw new AssertionError(notLinearizable(operations, reason));
       }
-      // For each time, when the first of the writes invoked since then was known to be done.
-      NavigableMap<Long, Long> replacedNanos = new TreeMap<>();
-      groups
-          .values()
-          .forEach(
-              it ->
-                  replacedNanos.merge(
-                      it.write.invokedNanos(), it.firstReturned.returnedNanos(), Math::min));
-      long earliest = Operation.NEVER;
-      for (Map.Entry<Long, Long> entry : replacedNanos.reversed().entrySet()) {
-        earliest = Math.min(earliest, entry.getValue());
-        entry.setValue(earliest);
-      }
+      Map<Long, Long> replacedNanos = replacedNanos(groups.values());
       for (Operation<Request, Long> read : operations) {
         if (read.input().isRead() && read.returned() && read.invokedNanos() >= fromNanos) {
-          Group group = Objects.requireNonNull(groups.get(read.output()));
-          var later = replacedNanos.higherEntry(group.firstReturned.returnedNanos());
-          ages.add(later == null ? 0 : Math.max(0, read.invokedNanos() - later.getValue()));
+          long replaced = replacedNanos.getOrDefault(read.output(), read.invokedNanos());
+          ages.add(Math.max(0, read.invokedNanos() - replaced));
         }
       }
     }
@@ -98,6 +82,28 @@ final class Registers {
     long[] stale = LongStream.of(all).filter(age -> age > 0).toArray();
     return new Staleness(
         violation(history), stale.length / (double) all.length, Window.latency(Stream.of(stale)));
+  }
+
+  /// Returns when each value was known to be replaced. Values are ordered by when they were first
+  /// seen. That order counts only where real time confirms it, so that a linearizable history has
+  /// no stale read.
+  private static Map<Long, Long> replacedNanos(Collection<Group> groups) {
+    List<Group> seen =
+        groups.stream()
+            .filter(group -> group.firstReturned.returned())
+            .sorted(Comparator.comparingLong(group -> group.firstReturned.returnedNanos()))
+            .toList();
+    Map<Long, Long> replaced = new LinkedHashMap<>();
+    for (int i = 0; i < seen.size(); i++) {
+      Group old = seen.get(i);
+      seen.subList(i + 1, seen.size()).stream()
+          .filter(later -> later.firstReturned.returnedNanos() > old.firstReturned.returnedNanos())
+          .filter(old::mustPrecede)
+          .findFirst()
+          .ifPresent(
+              it -> replaced.put(old.write.input().value(), it.firstReturned.returnedNanos()));
+    }
+    return replaced;
   }
 
   private static Collection<List<Operation<Request, Long>>> byKey(

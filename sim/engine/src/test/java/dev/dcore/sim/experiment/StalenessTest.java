@@ -40,6 +40,23 @@ final class StalenessTest {
   }
 
   @Test
+  void readsShowTheOrderOfOverlappingWrites() {
+    Request read = new Request(0, 0);
+    List<Operation<Request, Long>> history =
+        List.of(
+            new Operation<>(1, new Request(0, 1), 0L, 0, 100 * MILLI),
+            new Operation<>(1, new Request(0, 2), 0L, 0, 100 * MILLI),
+            new Operation<>(1, read, 1L, 10 * MILLI, 11 * MILLI),
+            new Operation<>(1, read, 2L, 20 * MILLI, 21 * MILLI),
+            new Operation<>(2, read, 1L, 51 * MILLI, 52 * MILLI));
+
+    Staleness found = Registers.staleness(history, 0);
+
+    assertEquals(1 / 3.0, found.share());
+    assertEquals(30, found.ageMillis().mean());
+  }
+
+  @Test
   void aValueThatNobodyWroteStillFails() {
     var read = new Operation<>(1, new Request(0, 0), 9L, 1, 2);
 
@@ -62,15 +79,21 @@ final class StalenessTest {
   private static long age(Operation<Request, Long> read, List<Operation<Request, Long>> history) {
     long visible = read.output() == 0 ? Long.MIN_VALUE : visibleNanos(read.output(), history);
     return history.stream()
-        .filter(write -> !write.input().isRead() && write.invokedNanos() > visible)
-        .mapToLong(write -> read.invokedNanos() - visibleNanos(write.input().value(), history))
+        .filter(other -> other.invokedNanos() > visible && value(other) != 0)
+        .mapToLong(other -> visibleNanos(value(other), history))
+        .filter(nanos -> nanos > visible)
+        .map(nanos -> read.invokedNanos() - nanos)
         .max()
         .orElse(0);
   }
 
+  private static long value(Operation<Request, Long> operation) {
+    return operation.input().isRead() ? operation.output() : operation.input().value();
+  }
+
   private static long visibleNanos(long value, List<Operation<Request, Long>> history) {
     return history.stream()
-        .filter(it -> value == (it.input().isRead() ? it.output() : it.input().value()))
+        .filter(it -> value == value(it))
         .mapToLong(Operation::returnedNanos)
         .min()
         .orElseThrow();
