@@ -44,7 +44,7 @@ public final class DurableRecord<R extends Record> {
           : codec().decode(Arrays.copyOf(bytes, bytes.length - PADDING_BYTES));
     } catch (MalformedFrame e) {
       throw new IllegalStateException(
-          "the saved value is not a " + initial.getClass().getSimpleName(), e);
+          "the saved value is not a " + initial.getClass().getSimpleName() + ": " + e.reason(), e);
     }
   }
 

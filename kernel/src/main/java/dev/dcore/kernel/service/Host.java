@@ -89,9 +89,9 @@ public interface Host {
   /// Opens a channel like [#channel(MessageTable, Carrier, Receiver)], deriving the encoding from a
   /// record or a sealed interface of records.
   ///
-  /// Components must be primitive or boxed values, strings, enums or [NodeId]s, or records, arrays,
-  /// lists, sets, maps or `Optional`s of these. None may be null. Codes and fields are numbered in
-  /// declaration order, so all nodes need the same declarations.
+  /// Components must be primitive or boxed values, strings, enums or [NodeId]s, or records, sealed
+  /// interfaces of records, arrays, lists, sets, maps or `Optional`s of these. None may be null.
+  /// Codes and fields are numbered in declaration order, so all nodes need the same declarations.
   ///
   /// @throws IllegalArgumentException if the messages have any other type
   default <M> Channel<M> channel(Class<M> messages, Carrier carrier, Receiver<M> receiver) {

@@ -24,6 +24,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Maps the Java type of one record component to fields of a [RecordCodec].
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// integer, char, boolean        a varint
 /// float, double                 the 64 bits of the double
 /// enum                          the constant's name, so constants can be added and reordered
+/// sealed interface of records   the record's position among the permitted ones, and its fields
 /// collection, array, Optional   a repeated field; an element that is no record is field 1 of one
 /// map                           a repeated field of records: 1 key, 2 value
 /// ```
@@ -104,12 +106,35 @@ final class PlainFields {
       return values -> constant(constants, values.text(number));
     } else if (type.isRecord()) {
       return nested(schema, number, records.apply(type), get);
+    } else if (type.isSealed()) {
+      MessageTable<Object> variants = variants(type);
+      schema.oneOf(number, variants, get);
+      return values -> values.oneOf(number, variants);
     } else if (type.isArray()) {
       return array(schema, number, type.getComponentType(), get);
     } else if (generic instanceof ParameterizedType parameterized) {
       return container(schema, number, type, parameterized.getActualTypeArguments(), get);
     }
     throw unsupported();
+  }
+
+  @SuppressWarnings("unchecked") // Each codec is that of its class.
+  private MessageTable<Object> variants(Class<?> sealed) {
+    MessageTable.Builder<Object> table = new MessageTable.Builder<>();
+    int code = 1;
+    for (Class<?> variant : leaves(sealed).distinct().toList()) {
+      if (!variant.isRecord() || code == MessageTable.CODES) {
+        throw unsupported();
+      }
+      table.add(code++, (Class<Object>) variant, (RecordCodec<Object>) records.apply(variant));
+    }
+    return table.build();
+  }
+
+  private static Stream<Class<?>> leaves(Class<?> type) {
+    return type.isSealed()
+        ? Stream.of(type.getPermittedSubclasses()).flatMap(PlainFields::leaves)
+        : Stream.of(type);
   }
 
   private <T> Function<Values, Object> container(
@@ -287,7 +312,7 @@ final class PlainFields {
             + kind
             + " "
             + component.getName()
-            + ": use primitive or boxed values, strings, enums, NodeId, and records, arrays,"
+            + ": use primitive or boxed values, strings, enums, NodeId, and records, sealed interfaces, arrays,"
             + " lists, sets, maps and Optionals of these");
   }
 }

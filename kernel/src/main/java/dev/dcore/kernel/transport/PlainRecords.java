@@ -48,6 +48,7 @@ final class PlainRecords {
     List<Class<?>> path = new ArrayList<>(enclosingTypes);
     path.add(type);
     Schema<T> schema = RecordCodec.of(name);
+    schema.isDerived = true;
     RecordComponent[] components = type.getRecordComponents();
     // Fail now, rather than when a message arrives, if the record's module forbids reflective
     // access. For a record with components, field() performs this check.

@@ -39,11 +39,17 @@ public final class RecordCodec<T> {
   private final @Nullable Field<T>[] byNumber;
   private final Function<Values, T> constructor;
 
+  /// Whether the field numbers are positions in a declaration. A field of the wrong type then shows
+  /// that the declaration has changed, and the other fields cannot be trusted either.
+  private final boolean isDerived;
+
   private RecordCodec(
       String name,
       Field<T>[] fields,
       @Nullable Field<T>[] byNumber,
-      Function<Values, T> constructor) {
+      Function<Values, T> constructor,
+      boolean isDerived) {
+    this.isDerived = isDerived;
     this.name = name;
     this.fields = fields;
     this.byNumber = byNumber;
@@ -140,6 +146,8 @@ public final class RecordCodec<T> {
       Field<T> field = number < byNumber.length ? byNumber[number] : null;
       if (field != null && field.tag == tag) {
         field.read(in, values);
+      } else if (field != null && isDerived) {
+        throw new IllegalArgumentException("component " + number + " has another type");
       } else {
         in.skip(tag);
       }
@@ -224,8 +232,7 @@ public final class RecordCodec<T> {
     /// Returns an enum field.
     ///
     /// @throws IllegalArgumentException if the sender used a constant that this version does not
-    ///   know Adds an enum field, encoded as a varint.
-    ///
+    ///   know
     /// @hidden
     @Internal
     public <E extends Enum<E>> E constant(int field, EnumCodes<E> codes) {
@@ -287,6 +294,7 @@ public final class RecordCodec<T> {
   public static final class Schema<T> {
     private final String name;
     private final List<Field<T>> fields = new ArrayList<>();
+    boolean isDerived;
 
     private Schema(String name) {
       this.name = name;
@@ -362,7 +370,7 @@ public final class RecordCodec<T> {
       }
       @SuppressWarnings({"unchecked", "rawtypes"}) // arrays have no type parameters
       Field<T>[] inOrder = fields.toArray(new Field[0]);
-      return new RecordCodec<>(name, inOrder, byNumber, constructor);
+      return new RecordCodec<>(name, inOrder, byNumber, constructor, isDerived);
     }
 
     private Schema<T> add(Field<T> field) {

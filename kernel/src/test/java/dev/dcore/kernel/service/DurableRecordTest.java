@@ -10,6 +10,8 @@ class DurableRecordTest {
 
   private record NamedVote(long term, String candidate) {}
 
+  private record Share(double part) {}
+
   private record Anything(Object value) {}
 
   private final DurableValue bytes =
@@ -43,6 +45,16 @@ class DurableRecordTest {
     new DurableRecord<>(bytes, new Vote(0)).save(new Vote(3), () -> {});
 
     assertEquals(new NamedVote(3, ""), new DurableRecord<>(bytes, new NamedVote(0, "x")).get());
+  }
+
+  @Test
+  void aComponentThatHasChangedItsTypeIsNotReadAsZero() {
+    new DurableRecord<>(bytes, new Vote(0)).save(new Vote(3), () -> {});
+
+    assertEquals(
+        "the saved value is not a Share: Share: component 1 has another type",
+        assertThrows(IllegalStateException.class, new DurableRecord<>(bytes, new Share(0))::get)
+            .getMessage());
   }
 
   @Test

@@ -61,6 +61,14 @@ class PlainMessagesTest {
 
   private record Clock(int[] counters, Map<String, Long> named) {}
 
+  private sealed interface Command {}
+
+  private record Put(String key) implements Command {}
+
+  private record Skip() implements Command {}
+
+  private record Accept(Command command, List<Command> log) {}
+
   private record Endless(Endless next) {}
 
   private static <M> M sent(Class<M> family, M message) throws MalformedFrame {
@@ -163,6 +171,14 @@ class PlainMessagesTest {
   }
 
   /// The expected bytes are those of release 0.6.
+  @Test
+  void aComponentMayBeASealedInterface() throws MalformedFrame {
+    MessageTable<Accept> table = PlainMessages.table(Accept.class);
+    Accept sent = new Accept(new Skip(), List.of(new Put("a"), new Skip(), new Put("")));
+
+    assertEquals(sent, table.decode(table.typeOf(sent), table.encode(sent)));
+  }
+
   @Test
   void theBytesOfReleasedTypesAreUnchanged() {
     Part part = new Part("a", true);
