@@ -37,6 +37,37 @@ final class ProtocolOnAgentsIT {
     }
   }
 
+  @Test
+  void aProtocolThatFailsAtOnceIsNamed() throws Exception {
+    Path file =
+        Files.writeString(
+            directory.resolve("Boom.java"),
+            """
+            import dev.dcore.kernel.identity.NodeIdentity;
+            import dev.dcore.kernel.service.*;
+
+            public class Boom implements Service {
+              final Timers<String> timers;
+
+              public Boom(Host host) {
+                timers = host.timers(_ -> { throw new IllegalStateException("boom"); });
+              }
+
+              public void start(NodeIdentity self) {
+                timers.set("soon", 1_000_000);
+              }
+            }
+            """);
+    Dcore dcore = new Dcore(directory);
+    try {
+      dcore
+          .run("up", "--nodes", "1", "--detach", "--app", file.toString())
+          .says(1, "a bug in Boom.");
+    } finally {
+      var _ = dcore.run("down");
+    }
+  }
+
   private static void awaitLeaders(Dcore dcore, String... expected) throws Exception {
     Dcore.await(
         "the agents follow " + List.of(expected),

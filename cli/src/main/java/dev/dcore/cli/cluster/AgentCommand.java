@@ -406,17 +406,18 @@ public final class AgentCommand implements Callable<Integer> {
         AgentEtcd etcdServer = etcd.listen(coordinator)) {
       Agent agent = start();
       FatalErrors.guard(agent.node());
-      if (auditDropsClientWrites) {
-        AuditFeature.logOf(MemberNode.of(agent.node()).features()).dropClientWrites();
+      try {
+        serve(agent, etcdServer, dnsServer);
+        started.complete(agent);
+        announce(agent.facts());
+        systemd.start(agent.node());
+      } catch (RuntimeException e) {
+        // If a protocol has stopped the node meanwhile, its failure is the cause.
+        if (agent.node().phase() == Phase.DOWN) {
+          agent.awaitDown();
+        }
+        throw e;
       }
-      etcdServer.serve(agent);
-      if (dnsServer != null) {
-        agent.answer(dnsServer);
-      }
-      exporter = telemetry.start(agent, directory);
-      started.complete(agent);
-      announce(agent.facts());
-      systemd.start(agent.node());
       HeapReturn.start();
       reportUntilJoined(agent.node());
       agent.awaitDown();
@@ -443,6 +444,21 @@ public final class AgentCommand implements Callable<Integer> {
     if (quiet) {
       System.err.println("dcore: " + message);
     }
+  }
+
+  private void serve(Agent agent, AgentEtcd etcdServer, @Nullable DnsPort dnsServer)
+      throws CommandFailed {
+    if (publishLoad) {
+      var _ = agent.node().aggregates().publish("load", AgentCommand::load);
+    }
+    if (auditDropsClientWrites) {
+      AuditFeature.logOf(MemberNode.of(agent.node()).features()).dropClientWrites();
+    }
+    etcdServer.serve(agent);
+    if (dnsServer != null) {
+      agent.answer(dnsServer);
+    }
+    exporter = telemetry.start(agent, directory);
   }
 
   /// Binds the DNS port early, so that a port conflict is reported before the node starts.
@@ -494,7 +510,7 @@ public final class AgentCommand implements Callable<Integer> {
         builder.advertise(advertised);
       }
       addApplications(builder, directory);
-      return publishLoadIfEnabled(Agent.start(builder, directory, adminSocket()));
+      return Agent.start(builder, directory, adminSocket());
     } catch (IllegalArgumentException e) {
       throw CommandFailed.usage(String.valueOf(e.getMessage()));
     } catch (NodeFailed e) {
@@ -509,13 +525,6 @@ public final class AgentCommand implements Callable<Integer> {
             applications, directory, Objects.requireNonNullElse(expectedNodes, voterCount));
     contents.applications().forEach(builder::application);
     contents.services().forEach(builder::service);
-  }
-
-  private Agent publishLoadIfEnabled(Agent agent) {
-    if (publishLoad) {
-      var _ = agent.node().aggregates().publish("load", AgentCommand::load);
-    }
-    return agent;
   }
 
   /// Returns the load average, or NaN if the system has none. NaN is not published.

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 /// implements this interface, for example the built-in Raft store, etcd and ZooKeeper. Thread-safe;
 /// no call blocks.
 ///
-/// Every implementation gives the same answers as [dev.dcore.kernel.store.KvMachine]. A revision is
-/// a number that increases with every write.
+/// Every implementation gives the same answers as `Coordinators.memory()`, so compare yours with
+/// that one. A revision is a number that increases with every write.
 ///
 /// If the store rejects a request for one of the reasons that [KvAnswer.Failed] defines, the future
 /// completes normally with that answer. On any other error the future fails with [KvStoreFailed],

@@ -57,6 +57,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -578,8 +579,18 @@ public final class NodeLoop implements AutoCloseable {
     return switch (bug) {
       case StateFailed lost -> describe(options, lost);
       case OutOfMemoryError _ -> "ran out of memory: give it more, or use --state rocksdb";
-      default -> "stopped by a bug: " + bug;
+      default -> "stopped by a bug" + culprit(bug) + ": " + bug;
     };
+  }
+
+  /// Names the user's method, such as a storage engine's, that the node called when it failed.
+  static String culprit(Throwable bug) {
+    return Stream.of(bug.getStackTrace())
+        .takeWhile(frame -> !frame.getClassName().startsWith("dev.dcore."))
+        .filter(frame -> !frame.getClassName().matches("(java|jdk|sun)\\..*"))
+        .reduce((_, caller) -> caller)
+        .map(frame -> " in " + frame.getClassName() + "." + frame.getMethodName())
+        .orElse("");
   }
 
   private void report() {

@@ -24,7 +24,6 @@ import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -118,15 +117,7 @@ public final class ResourceHost {
   /// Sets a custom placement strategy. If a call to it throws, the default strategy is used
   /// instead.
   public void strategy(String type, Strategy strategy) {
-    Strategy guarded =
-        request -> {
-          try {
-            return Objects.requireNonNull(strategy.choose(request), "the strategy returned null");
-          } catch (RuntimeException e) {
-            LOG.warn("the strategy of type {} failed to place {}", type, request.name(), e);
-            return Strategy.LEAST.choose(request);
-          }
-        };
+    Strategy guarded = new GuardedStrategy(type, strategy);
     boolean _ = directory.run(duty -> duty.strategy(type, guarded));
   }
 

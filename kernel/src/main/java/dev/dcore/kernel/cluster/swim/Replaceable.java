@@ -42,6 +42,8 @@ final class Replaceable<P> {
     Class<?> type = part.getClass();
     return "the "
         + role
-        + (type.isHidden() ? " of " + type.getNestHost().getName() : " " + type.getName());
+        + (type.isHidden() || type.isAnonymousClass()
+            ? " of " + type.getNestHost().getName()
+            : " " + type.getName());
   }
 }
