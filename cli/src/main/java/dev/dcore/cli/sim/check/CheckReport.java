@@ -113,7 +113,7 @@ record CheckReport(CompiledSource source, CheckResult result, String command, bo
           .forEach(effect -> text.append("          ").append(effect).append('\n'));
     }
     return text
-        + run.states().text()
+        + run.states().text(text.toString())
         + (hasPage ? "" : "  for a diagram: " + command + " --report run.html\n");
   }
 

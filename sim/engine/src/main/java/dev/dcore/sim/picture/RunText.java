@@ -79,7 +79,7 @@ public final class RunText {
       text.append(String.format(Locale.ROOT, "%10.3f %s\n", step.nanos() / 1e9, step.cause()));
       phrases(step).forEach(it -> text.append(it.indent(13)));
     }
-    return text + states.text();
+    return text + states.text(text.toString());
   }
 
   private static List<String> phrases(StateLog.Step step) {

@@ -603,6 +603,7 @@ public final class SimulatedCluster {
     StateLog states = new StateLog(simulation::named);
     nodes().forEach(node -> states.read(node.name(), runningServices(node)));
     String report = Story.report(simulation.seed(), nowNanos(), reason, story.excerpt(reason));
-    return new RunFailed((report + "\n" + states.text()).stripTrailing(), reason, cause);
+    return new RunFailed(
+        (report + "\n" + states.text(report + " " + reason)).stripTrailing(), reason, cause);
   }
 }

@@ -47,6 +47,11 @@ class States {
     $('reached').textContent = `${wanted + 1} of ${this.steps.length}`;
     $('cause').textContent = `${run.when(step.time)}: ${step.cause}`;
     $('fields').replaceChildren(this.table(step));
+    const changed = $('fields').querySelector('.changed');
+    if (changed) {
+      const box = changed.getBoundingClientRect(), view = $('fields').getBoundingClientRect();
+      $('fields').scrollLeft += Math.max(0, box.right - view.right) + Math.min(0, box.left - view.left);
+    }
   }
 
   table(step) {

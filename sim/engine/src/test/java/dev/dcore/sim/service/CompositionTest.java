@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 @Tag("soak")
 final class CompositionTest {
   /// Sends a value of its own to every member, once a second.
-  private abstract static class Talker<M> implements Service {
+  abstract static class Talker<M> implements Service {
     final Host host;
     final Set<String> heard = new TreeSet<>();
     private final Channel<M> channel;

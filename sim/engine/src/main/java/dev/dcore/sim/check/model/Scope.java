@@ -61,6 +61,9 @@ final class Scope {
     if (subject.faults.contains(FaultKind.DISK_LOSS)) {
       phrases.add("no lost disks");
     }
+    if (subject.faults.contains(FaultKind.LATE_JOIN)) {
+      phrases.add("no late joins");
+    }
     phrases.add(count(bounds.losses(), "loss", "losses"));
     phrases.add(count(bounds.duplicates(), "duplicate", "duplicates"));
     phrases.add(count(bounds.suspicions(), "member", "members") + " declared dead");

@@ -66,7 +66,12 @@ public final class Fields {
       try {
         Object value = field.get(object);
         if (value == null || !value.getClass().isHidden()) {
-          values.put(field.getName(), value);
+          // A superclass's field comes first.
+          String name = field.getName();
+          if (values.containsKey(name)) {
+            values.put("super." + name, values.remove(name));
+          }
+          values.put(name, value);
         }
       } catch (IllegalAccessException e) {
         throw new IllegalStateException(e);

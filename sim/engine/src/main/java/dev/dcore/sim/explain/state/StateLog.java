@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -140,11 +141,20 @@ public final class StateLog {
   }
 
   /// Returns [#state] as an indented paragraph, or an empty string.
-  public String text() {
+  ///
+  /// @param story the text above it. Of many nodes, those that it names last are listed
+  public String text(String story) {
     Map<String, Map<String, String>> state = state();
+    List<String> words = Pattern.compile("[^\\w-]+").splitAsStream(story).toList();
+    List<String> listed =
+        Stream.concat(words.reversed().stream(), state.keySet().stream())
+            .filter(state::containsKey)
+            .distinct()
+            .limit(NODES_LISTED)
+            .toList();
     List<String> lines = new ArrayList<>();
     state.entrySet().stream()
-        .limit(NODES_LISTED)
+        .filter(it -> listed.contains(it.getKey()))
         .forEach(it -> lines.add(text(it.getKey(), it.getValue())));
     if (state.size() > NODES_LISTED) {
       lines.add("… " + (state.size() - NODES_LISTED) + " more, which a report lists");

@@ -13,14 +13,16 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedCollection;
 import org.jspecify.annotations.Nullable;
 
-/// Formats the value of one field. It uses a class's own `toString` if it has one, and otherwise
-/// the fields. The cost is bounded, because a replay formats a node after each of its steps.
+/// Formats the value of one field. It uses the `toString` of the JDK's classes and of records.
+/// Other objects show their fields, since their `toString` could change or hang the run. The cost
+/// is bounded, because a replay formats a node after each of its steps.
 final class ValueText {
   /// Formatting stops at this length, which is more than anyone reads.
   private static final int LENGTH_MAX = 2_000;
@@ -32,6 +34,9 @@ final class ValueText {
 
   private static final int FIRST_ELEMENTS = 10;
 
+  /// Up to this many omitted elements show as a digest, so that a change among them is noticed.
+  private static final int DIGESTED_MAX = 1_000;
+
   private static final ClassValue<Boolean> DESCRIBES_ITSELF =
       new ClassValue<>() {
         @Override
@@ -40,7 +45,8 @@ final class ValueText {
             Method method = type.getMethod("toString");
             // The method that the compiler generates for a record would print identity hashes.
             boolean isGenerated = type.isRecord() && Modifier.isFinal(method.getModifiers());
-            return method.getDeclaringClass() != Object.class && (!isGenerated || isOpaque(type));
+            Class<?> owner = method.getDeclaringClass();
+            return owner != Object.class && (isOpaque(owner) || (type.isRecord() && !isGenerated));
           } catch (NoSuchMethodException e) {
             throw new IllegalStateException(e);
           }
@@ -102,6 +108,7 @@ final class ValueText {
       case byte[] bytes ->
           text.append("0x")
               .append(HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, LENGTH_MAX)));
+      case Enum<?> constant -> text.append(constant.name());
       case Member member -> text.append(member.name());
       case DurableRecord<?> saved -> append(saved.get(), depth);
       case DurableValue saved -> append(saved.get(), depth);
@@ -146,12 +153,26 @@ final class ValueText {
       append(elements.next(), depth);
       separator = ", ";
     }
-    text.append(omitted == 0 ? "" : ", … " + omitted + " more");
+    if (omitted > 0) {
+      text.append(", … ").append(omitted).append(" more");
+      appendDigest(elements, omitted <= DIGESTED_MAX ? omitted : 0, depth);
+    }
     for (Object each : last) {
       text.append(", ");
       append(each, depth);
     }
     text.append(close);
+  }
+
+  private void appendDigest(Iterator<?> elements, int count, int depth) {
+    int length = text.length();
+    int digest = 0;
+    for (int i = 0; i < count && elements.hasNext(); i++) {
+      append(elements.next(), depth);
+      digest = 31 * digest + text.substring(length).hashCode();
+      text.setLength(length);
+    }
+    text.append(count == 0 ? "" : " #" + Integer.toHexString(digest));
   }
 
   /// An array of any type, as a list.

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class FieldsTest {
@@ -18,7 +19,23 @@ final class FieldsTest {
 
   record Entry(byte[] body, Link link) {}
 
-  static final class Rude {
+  static final class Counting {
+    int calls;
+
+    @Override
+    public String toString() {
+      return "call " + ++calls;
+    }
+  }
+
+  static final class Derived extends Base {
+    @SuppressWarnings("HidingField") // That is what the test is about.
+    final Counting name = new Counting();
+
+    final int[] slots = new int[200];
+  }
+
+  record Rude() {
     @Override
     public String toString() {
       throw new IllegalStateException();
@@ -59,6 +76,37 @@ final class FieldsTest {
     assertEquals(
         "[log: …9996, 99997, 99998, 99999] → …9996, 99997, 99998, -7]]",
         states.read("n1", List.of(service)).toString());
+  }
+
+  @Test
+  void showingAnObjectDoesNotChangeIt() {
+    Map<String, String> fields = Fields.of(List.of(new Derived()));
+
+    assertEquals(List.of("super.name", "name", "slots"), List.copyOf(fields.keySet()));
+    assertEquals("Counting[calls=0]", fields.get("name"));
+  }
+
+  @Test
+  void aChangeAmongTheOmittedElementsIsNoticed() {
+    Derived service = new Derived();
+    StateLog states = new StateLog(text -> text);
+    var _ = states.read("n1", List.of(service));
+
+    service.slots[100] = 7;
+
+    assertEquals("slots", states.read("n1", List.of(service)).getFirst().field());
+  }
+
+  @Test
+  void aLargeClusterListsTheNodesOfTheStory() {
+    StateLog states = new StateLog(text -> text);
+    IntStream.rangeClosed(1, 50).forEach(i -> states.read("n" + i, List.of(new Base())));
+
+    String text = states.text("n41 receives a vote from n17");
+
+    assertEquals(
+        List.of("n1", "n17", "n41"),
+        Stream.of("n1", "n12", "n17", "n41").filter(it -> text.contains(it + " ")).toList());
   }
 
   @Test
