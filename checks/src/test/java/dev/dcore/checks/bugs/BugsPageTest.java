@@ -77,7 +77,7 @@ class BugsPageTest {
       assertTrue(read(page).contains(arguments), page + " lacks " + arguments);
       for (String word : bug.words("real")) {
         if (word.endsWith(".java")) {
-          String link = "(../../../" + source.resolveSibling(word) + ")";
+          String link = "](" + word + ")";
           assertTrue(read(page).contains(link), page + " lacks the link " + link);
         }
       }

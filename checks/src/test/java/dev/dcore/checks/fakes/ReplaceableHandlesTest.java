@@ -9,6 +9,7 @@ import dev.dcore.io.coordinators.NotGranted;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.cluster.stable.StableView;
 import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.resources.Strategy;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.Backlog;
 import dev.dcore.node.ChangeRefused;
@@ -49,7 +50,8 @@ class ReplaceableHandlesTest {
 
   /// Final classes that only hold data, as a record does.
   private static final Set<Class<?>> VALUES =
-      Set.of(Address.class, Backlog.class, Consistency.class, StableView.class);
+      Set.of(
+          Address.class, Backlog.class, Consistency.class, StableView.class, Strategy.Load.class);
 
   @Test
   void everyReachableTypeCanBeExtendedOrCreated() {

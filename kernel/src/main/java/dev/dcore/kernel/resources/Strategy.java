@@ -49,6 +49,13 @@ public interface Strategy {
     /// move is cancelled.
     long reserved;
 
+    /// Creates a candidate for a test of your own strategy.
+    public static Load of(Host host, long weight) {
+      Load load = new Load(host, 1);
+      load.weight = weight;
+      return load;
+    }
+
     /// @param relativeCapacity the member's capacity relative to that of the others
     Load(Host host, double relativeCapacity) {
       this.host = host;

@@ -14,7 +14,7 @@ public final class DurableRecord<R extends Record> {
       new ClassValue<>() {
         @Override
         protected RecordCodec<?> computeValue(Class<?> type) {
-          return RecordCodec.plain(type.getSimpleName(), type);
+          return RecordCodec.strict(type);
         }
       };
 

@@ -1,6 +1,7 @@
 package dev.dcore.kernel.service;
 
 import dev.dcore.kernel.transport.MessageTable;
+import dev.dcore.kernel.transport.RecordCodec;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,9 +29,13 @@ final class PlainMessages {
     int code = Channel.CODE_MIN;
     for (Class<? extends M> message : records(baseType)) {
       require(code < MessageTable.CODES, baseType, "has too many messages");
-      table.plain(code++, message.getSimpleName(), message);
+      add(table, code++, message);
     }
     return table.build();
+  }
+
+  private static <M, T extends M> void add(MessageTable.Builder<M> table, int code, Class<T> type) {
+    table.add(code, type, RecordCodec.strict(type));
   }
 
   private static <M> List<Class<? extends M>> records(Class<M> baseType) {

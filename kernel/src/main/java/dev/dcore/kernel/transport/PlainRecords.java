@@ -41,14 +41,18 @@ final class PlainRecords {
   ///   order. When they run out, codecs are derived by reflection.
   /// @param enclosingTypes the enclosing record types, which are used to detect recursion
   static <T> RecordCodec<T> codec(
-      String name, Class<T> type, Iterator<RecordCodec<?>> parts, List<Class<?>> enclosingTypes) {
+      String name,
+      Class<T> type,
+      Iterator<RecordCodec<?>> parts,
+      List<Class<?>> enclosingTypes,
+      boolean isStrict) {
     if (enclosingTypes.contains(type)) {
       throw new IllegalArgumentException("as a message, " + name + " must not contain itself");
     }
     List<Class<?>> path = new ArrayList<>(enclosingTypes);
     path.add(type);
     Schema<T> schema = RecordCodec.of(name);
-    schema.isDerived = true;
+    schema.isStrict = isStrict;
     RecordComponent[] components = type.getRecordComponents();
     // Fail now, rather than when a message arrives, if the record's module forbids reflective
     // access. For a record with components, field() performs this check.
@@ -101,7 +105,9 @@ final class PlainRecords {
           : PlainFields.nested(schema, number, parts.next(), get);
     }
     PlainFields fields =
-        new PlainFields(component, record -> codec(record.getSimpleName(), record, parts, path));
+        new PlainFields(
+            component,
+            record -> codec(record.getSimpleName(), record, parts, path, schema.isStrict));
     return fields.add(schema, number, component.getGenericType(), get);
   }
 

@@ -10,6 +10,7 @@ import dev.dcore.kernel.identity.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -39,17 +40,16 @@ public final class RecordCodec<T> {
   private final @Nullable Field<T>[] byNumber;
   private final Function<Values, T> constructor;
 
-  /// Whether the field numbers are positions in a declaration. A field of the wrong type then shows
-  /// that the declaration has changed, and the other fields cannot be trusted either.
-  private final boolean isDerived;
+  /// Whether a known field of another type is an error, instead of being skipped.
+  private final boolean isStrict;
 
   private RecordCodec(
       String name,
       Field<T>[] fields,
       @Nullable Field<T>[] byNumber,
       Function<Values, T> constructor,
-      boolean isDerived) {
-    this.isDerived = isDerived;
+      boolean isStrict) {
+    this.isStrict = isStrict;
     this.name = name;
     this.fields = fields;
     this.byNumber = byNumber;
@@ -71,7 +71,17 @@ public final class RecordCodec<T> {
   ///   derived in the same way
   /// @throws IllegalArgumentException if a component has an unsupported type
   public static <T> RecordCodec<T> plain(String name, Class<T> record, RecordCodec<?>... parts) {
-    return PlainRecords.codec(name, record, Arrays.asList(parts).iterator(), List.of());
+    return PlainRecords.codec(name, record, Arrays.asList(parts).iterator(), List.of(), false);
+  }
+
+  /// Like [#plain], for a user's record, which may have been edited since the bytes were written. A
+  /// component of another type is refused, instead of being read as zero.
+  ///
+  /// @hidden
+  @Internal
+  public static <T> RecordCodec<T> strict(Class<T> record) {
+    return PlainRecords.codec(
+        record.getSimpleName(), record, Collections.emptyIterator(), List.of(), true);
   }
 
   /// Returns the record in the wire format, in a new array.
@@ -146,7 +156,7 @@ public final class RecordCodec<T> {
       Field<T> field = number < byNumber.length ? byNumber[number] : null;
       if (field != null && field.tag == tag) {
         field.read(in, values);
-      } else if (field != null && isDerived) {
+      } else if (field != null && isStrict) {
         throw new IllegalArgumentException("component " + number + " has another type");
       } else {
         in.skip(tag);
@@ -294,7 +304,7 @@ public final class RecordCodec<T> {
   public static final class Schema<T> {
     private final String name;
     private final List<Field<T>> fields = new ArrayList<>();
-    boolean isDerived;
+    boolean isStrict;
 
     private Schema(String name) {
       this.name = name;
@@ -370,7 +380,7 @@ public final class RecordCodec<T> {
       }
       @SuppressWarnings({"unchecked", "rawtypes"}) // arrays have no type parameters
       Field<T>[] inOrder = fields.toArray(new Field[0]);
-      return new RecordCodec<>(name, inOrder, byNumber, constructor, isDerived);
+      return new RecordCodec<>(name, inOrder, byNumber, constructor, isStrict);
     }
 
     private Schema<T> add(Field<T> field) {

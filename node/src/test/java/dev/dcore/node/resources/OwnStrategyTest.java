@@ -2,6 +2,8 @@ package dev.dcore.node.resources;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.resources.Host;
 import dev.dcore.kernel.resources.ResourceSpec;
 import dev.dcore.kernel.resources.Strategy;
 import dev.dcore.node.LocalCluster;
@@ -31,6 +33,19 @@ final class OwnStrategyTest {
 
       assertEquals(List.of("a", "b"), asked.stream().distinct().toList());
     }
+  }
+
+  @Test
+  void aChoiceOutsideTheCandidatesIsReplacedByTheLeastLoaded() {
+    Strategy.Load idle = load("n2", 0);
+    var question =
+        new Strategy.Question("a", ResourceSpec.of("room"), List.of(load("n1", 5), idle), 3);
+
+    assertEquals(idle, new GuardedStrategy("room", _ -> load("n3", 0)).choose(question));
+  }
+
+  private static Strategy.Load load(String name, long weight) {
+    return Strategy.Load.of(new Host(name, name, Metadata.EMPTY, 1, false, 0), weight);
   }
 
   @Test

@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Disabled;
@@ -91,11 +91,11 @@ public final class Unannotated {
     }
   }
 
-  /// The caller often finishes these tasks before the pool's worker has woken up.
+  /// These tests often end before the pool's worker has woken up.
   public static class WarmPool {
     @RepeatedTest(30)
-    void sums() {
-      assertEquals(28, IntStream.range(0, 8).parallel().sum());
+    void handsOver() {
+      ForkJoinPool.commonPool().execute(() -> {});
     }
   }
 

@@ -45,7 +45,9 @@ record GossipRound(MemberTable table, long nowNanos, int fanout, Choice choice)
 
   @Override
   public List<Member> random(int count) {
-    return new Peers(this, table.pick(Math.min(count, table.slots()), choice, this::isPeer));
+    // All counts beyond the table's size draw alike, and a huge one would overflow.
+    int bounded = Math.min(count, table.slots() + 1);
+    return new Peers(this, table.pick(bounded, choice, this::isPeer));
   }
 
   /// Returns the slots of the policy's targets.
