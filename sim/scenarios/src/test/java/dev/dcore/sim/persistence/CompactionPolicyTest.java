@@ -36,7 +36,8 @@ final class CompactionPolicyTest {
     var planners = KeyedLogRandomTest.PLANNERS;
     CompactionPolicy planner = planners.get(Math.floorMod(seed, planners.size()));
 
-    KeyedMachine machine = play(seed, new Random(seed), planner::plan);
+    // A lambda is checked like a user's policy, which the planner itself is not.
+    KeyedMachine machine = play(seed, new Random(seed), (all, nanos) -> planner.plan(all, nanos));
 
     assertEquals(List.of(), machine.effects(KeyedLogEffect.CompactionFailed.class));
   }
