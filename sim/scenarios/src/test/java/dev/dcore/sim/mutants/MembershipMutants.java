@@ -73,11 +73,15 @@ final class MembershipMutants {
           new Mutant(
               "suspicion-is-too-short",
               SUSPICIONS,
-              "if (suspicion.waitedNanos(step.nowNanos(), stalled) >= patienceNanos(step, slot, min)",
+              "if (mayBeDue",
               "if (suspicion.waitedNanos(step.nowNanos(), stalled) >= min / 2 || members < 0",
               1),
           new Mutant(
-              "silence-is-no-reason-to-suspect", PROBER, "view.suspect(step, probe);", ";", 2),
+              "silence-is-no-reason-to-suspect",
+              PROBER,
+              "view.onProbeFailed(step, probe);",
+              ";",
+              2),
           new Mutant(
               "digest-says-nothing",
               VIEW,
