@@ -49,13 +49,14 @@ class OutsideIT {
 
   @Test
   void theNoticesListExactlyTheArchivesLibraries() throws Exception {
-    String withoutClassifier = "sed -E 's/(-linux.*)?[.]jar$//'";
+    String withoutClassifier = "sed -E 's/(-linux.*|-stackmaps)?[.]jar$//'";
 
     assertEquals(
         run(
             "ls lib | grep 'jar$' | grep -v ^dcore- | " + withoutClassifier + " | sort -u",
             archive),
         run("sed -nE 's/^[a-z0-9.-]+:(.+):/\\1-/p' THIRD-PARTY.txt | sort -u", archive));
+    assertEquals("1", run("ls lib | grep -c '^picocli-.*-stackmaps.jar$'", archive).strip());
   }
 
   /// If this fails for a new library, add its licence to `dist/licenses`.
