@@ -46,8 +46,10 @@ final class ChurnTest {
   private static SimulatedCluster run(long seed, FaultKind... kinds) {
     SimulatedCluster cluster = SimulatedCluster.start(seed, 5, Counter::new);
     cluster.onlyFaults(kinds);
-    cluster.runWithFaults(FAULTS);
-    cluster.runWithFaults(FAULTS);
+    // Long enough for each kind to reach its limit, also in a seed with few faults.
+    for (int round = 0; round < 6; round++) {
+      cluster.runWithFaults(FAULTS);
+    }
     cluster.eventually(
         "the running nodes see each other", Duration.ofMinutes(2), () -> agree(cluster));
     return cluster;
