@@ -300,11 +300,13 @@ final class ClusterIdGuard {
   }
 
   /// Returns whether this node has nothing to lose by a merge, and its own seeds, if it has any,
-  /// point to the joiner's cluster.
+  /// point to the joiner's cluster. Of two young clusters, neither is evidently the original, so a
+  /// young one takes back only a node that is alone.
   private boolean isRecreatedSeedOf(Introduction joiner) {
     List<Address> seeds = swim.seeds();
     return !ids.isEstablished()
         && !bringsStore
+        && (joiner.ids().isEstablished() || swim.size() == 1)
         && !joiner.seeds().isEmpty()
         && (seeds.isEmpty()
             ? !swim.awaitsSeeds()

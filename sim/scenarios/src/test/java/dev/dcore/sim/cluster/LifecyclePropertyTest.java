@@ -243,7 +243,7 @@ final class LifecyclePropertyTest {
   /// Both clusters have the default label and the same node names. One node of each restarts at the
   /// other's address, where the wrong cluster tries to reach it. Each also has a seed that belongs
   /// to the wrong cluster.
-  @Seeds(8)
+  @Seeds(32)
   void twoClustersThatGetEachOthersAddressesStayTwo(long seed) {
     World world = new World(seed);
     List<SimProcess> blue = cluster(world, "b");
