@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
     name = "bench",
     description = {
       "Measures the product and compares it with other systems.",
-      "all: the main figures of docs/reference/benchmarks.md, in about 120 minutes.",
+      "all: the main figures of docs/reference/benchmarks.md, in about 100 minutes.",
       "ground: start-up time, idle agents, the command line, the simulator's speed.",
       "membership: bootstrap time, failure detection, false positives and traffic.",
       "wal: the write-ahead log, against the raw disk and RocksDB.",
@@ -98,7 +98,8 @@ public final class BenchCommand implements Callable<Integer> {
               + "simulator, "
               + "and these optional parts, which do not run by default: "
               + "messaging, crdt-puts, crdt-simulated, aggregates, log, races, "
-              + "seeds, rates, junit, detection, release-writes, release-starts, "
+              + "seeds, rates, junit, detection, release-writes, release-locks, "
+              + "release-jobs, release-starts, "
               + "redis, killed-holders, crdt. "
               + "ground: starts, idle, simulator. "
               + "membership: life, idle, slow, "

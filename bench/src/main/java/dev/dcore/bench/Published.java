@@ -78,13 +78,13 @@ final class Published {
   /// sample anyway.
   private static final List<Part> PARTS =
       List.of(
-          new Part("store", STARTS, 750, Kv::store),
+          new Part("store", STARTS, 600, Kv::store),
           new Part("etcd", STARTS, 270, Kv::etcdApi),
           new Part("etcd-tls", STARTS, 220, Kv::etcdApiWithTls),
           new Part("failover", STARTS, 130, Kv::failover),
           new Part("overload", STARTS, 145, Kv::overload),
           new Part("membership", 1, 480, RealMembership::published),
-          new Part("locks", STARTS, 600, Coordination::locks),
+          new Part("locks", STARTS, 400, Coordination::locks),
           new Part("queues", STARTS, 140, Kv::queues),
           new Part("simulator", 1, 150, Ground::published));
 
@@ -106,7 +106,9 @@ final class Published {
           new Part("rates", 1, 480, FailureRates::published),
           new Part("races", 1, 150, Races::published),
           new Part("detection", 1, 70, (_, extent, _) -> Membership.detection(extent)),
-          new Part("release-writes", 1, 300, Kv::besideRelease),
+          new Part("release-writes", 1, 400, Kv::releaseWrites),
+          new Part("release-locks", 1, 550, Coordination::releaseLocks),
+          new Part("release-jobs", 1, 220, Kv::releaseJobs),
           new Part("release-starts", 1, 300, RealMembership::besideRelease),
           new Part("redis", STARTS, 90, Redis::published),
           new Part("killed-holders", STARTS, 80, Coordination::killedHolders),

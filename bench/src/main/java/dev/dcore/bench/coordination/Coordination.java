@@ -169,8 +169,14 @@ public final class Coordination {
   /// Compares our locks with Curator's and with those of our last release, for the published
   /// results.
   public static List<Row> locks(Dcore dcore, Extent extent, Consumer<String> progress)
-      throws InterruptedException {
-    return PublishedLocks.rows(dcore, extent, progress);
+      throws TestbedFailed, InterruptedException {
+    return PublishedLocks.besideCurator(dcore, extent, progress);
+  }
+
+  /// Measures the loads of [#locks] on this build and on earlier releases.
+  public static List<Row> releaseLocks(Dcore dcore, Extent extent, Consumer<String> progress)
+      throws TestbedFailed, InterruptedException {
+    return PublishedLocks.besideReleases(dcore, extent, progress);
   }
 
   /// Measures how soon a waiter acquires a lock after its holder is killed, for the published

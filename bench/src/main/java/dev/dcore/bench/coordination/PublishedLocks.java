@@ -3,13 +3,12 @@ package dev.dcore.bench.coordination;
 import dev.dcore.bench.figures.Contender;
 import dev.dcore.bench.figures.Contest;
 import dev.dcore.bench.figures.Extent;
-import dev.dcore.bench.figures.Figure;
 import dev.dcore.bench.figures.Row;
-import dev.dcore.bench.figures.Samples;
 import dev.dcore.bench.kv.KvMeasured;
 import dev.dcore.bench.kv.KvPlace;
 import dev.dcore.bench.kv.KvSystem;
 import dev.dcore.bench.process.Dcore;
+import dev.dcore.bench.process.Release;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,19 +35,28 @@ final class PublishedLocks {
 
   private PublishedLocks() {}
 
-  static List<Row> rows(Dcore dcore, Extent extent, Consumer<String> progress)
+  static List<Row> besideCurator(Dcore dcore, Extent extent, Consumer<String> progress)
+      throws TestbedFailed, InterruptedException {
+    return rows(
+        List.of(
+            new Cluster("ours", Access.CLIENT, dcore),
+            new Cluster("Curator", Access.CURATOR, dcore)),
+        extent,
+        progress);
+  }
+
+  static List<Row> besideReleases(Dcore dcore, Extent extent, Consumer<String> progress)
+      throws TestbedFailed, InterruptedException {
+    List<Cluster> clusters = new ArrayList<>(List.of(new Cluster("ours", Access.CLIENT, dcore)));
+    for (Release release : Release.values()) {
+      clusters.add(new Cluster(release.title(), Access.CLIENT, dcore.released(release)));
+    }
+    return rows(clusters, extent, progress);
+  }
+
+  private static List<Row> rows(List<Cluster> clusters, Extent extent, Consumer<String> progress)
       throws InterruptedException {
     List<Row> rows = new ArrayList<>();
-    List<Cluster> clusters = new ArrayList<>();
-    try {
-      clusters.add(new Cluster("ours", Access.CLIENT, dcore));
-      clusters.add(new Cluster("Curator", Access.CURATOR, dcore));
-      // Also compare with our own last release.
-      Dcore released = dcore.released().in(dcore.scratch().resolve("released"));
-      clusters.add(new Cluster(Dcore.RELEASE, Access.CLIENT, released));
-    } catch (TestbedFailed e) {
-      rows.add(Row.of(Figure.atLeast("locks", "-", Figure.NONE), Samples.failed(e)));
-    }
     try {
       Contest contest = new Contest(extent, progress);
       for (Workload workload : WORKLOADS) {

@@ -7,6 +7,7 @@ import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.figures.Samples;
 import dev.dcore.bench.figures.Table;
 import dev.dcore.bench.process.Dcore;
+import dev.dcore.bench.process.Release;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.time.Duration;
@@ -178,26 +179,18 @@ public final class Kv {
   }
 
   /// Measures writes and reads through a cluster member, for the published benchmark page. It
-  /// compares this build with three peers, with the last release, and with a second cluster of this
-  /// build.
+  /// compares this build with three peers and with a second cluster of this build.
   public static List<Row> store(Dcore dcore, Extent extent, Consumer<String> progress)
       throws InterruptedException {
     Kv kv = new Kv(dcore, progress);
     List<Entry> entries = new ArrayList<>(kv.entries(PUBLISHED));
-    List<Row> rows = new ArrayList<>();
-    try {
-      entries.add(kv.release());
-    } catch (TestbedFailed e) {
-      rows.add(Row.of(Figure.atLeast(Dcore.RELEASE, "-", Figure.NONE), Samples.failed(e)));
-    }
     // A second cluster of this build serves as a control: any difference from the first cluster is
     // measurement noise. The control runs last, furthest from the first cluster, so that it shows
     // the worst case of drift in the machine's speed.
     Dcore control = dcore.in(dcore.scratch().resolve("control"));
     entries.add(new Entry(PublishedRaces.CONTROL, KvKind.DCORE, control));
     Comparison comparison = stores -> new PublishedRaces(stores, extent, progress).store();
-    rows.addAll(kv.run(entries, KvContender.FEW_KEYS, comparison));
-    return rows;
+    return kv.run(entries, KvContender.FEW_KEYS, comparison);
   }
 
   /// Measures our etcd API and etcd itself with the same jetcd client, for the published benchmark
@@ -221,19 +214,29 @@ public final class Kv {
             stores -> new PublishedRaces(stores, extent, progress).etcdApiWithTls());
   }
 
-  /// Measures the writes of this build and of the last release, without any other system.
-  public static List<Row> besideRelease(Dcore dcore, Extent extent, Consumer<String> progress)
+  /// Measures the writes of this build and of each [Release].
+  public static List<Row> releaseWrites(Dcore dcore, Extent extent, Consumer<String> progress)
       throws TestbedFailed, InterruptedException {
-    Kv kv = new Kv(dcore, progress);
-    List<Entry> entries = new ArrayList<>(kv.entries(List.of(KvKind.DCORE)));
-    entries.add(kv.release());
-    Comparison comparison = stores -> new PublishedRaces(stores, extent, progress).besideRelease();
-    return kv.run(entries, KvContender.FEW_KEYS, comparison);
+    return new Kv(dcore, progress)
+        .compareWithReleases(
+            KvKind.DCORE, stores -> new PublishedRaces(stores, extent, progress).writesOnly());
   }
 
-  private Entry release() throws TestbedFailed {
-    Dcore released = dcore.released().in(dcore.scratch().resolve("released"));
-    return new Entry(Dcore.RELEASE, KvKind.DCORE, released);
+  /// Measures the jobs of this build and of each [Release].
+  public static List<Row> releaseJobs(Dcore dcore, Extent extent, Consumer<String> progress)
+      throws TestbedFailed, InterruptedException {
+    return new Kv(dcore, progress)
+        .compareWithReleases(
+            KvKind.QUEUE, stores -> new PublishedRaces(stores, extent, progress).queues());
+  }
+
+  private List<Row> compareWithReleases(KvKind kind, Comparison comparison)
+      throws TestbedFailed, InterruptedException {
+    List<Entry> entries = new ArrayList<>(entries(List.of(kind)));
+    for (Release release : Release.values()) {
+      entries.add(new Entry(release.title(), kind, dcore.released(release)));
+    }
+    return run(entries, KvContender.FEW_KEYS, comparison);
   }
 
   /// Measures how soon a write succeeds after the leader is killed, in our store and in etcd, for

@@ -7,7 +7,6 @@ import dev.dcore.bench.figures.Figure;
 import dev.dcore.bench.figures.Ratio;
 import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.kv.KvContender.Work;
-import dev.dcore.bench.process.Dcore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,8 +33,6 @@ final class PublishedRaces {
   // In each load, the number is the minimum count of warm-up operations.
   private static final Load WRITES =
       new Load("writes, 256 in flight", RATE, 300_000, LONG_WARM_UP, true);
-  private static final Load RELEASE_WRITES =
-      new Load("release, " + WRITES.name(), RATE, 300_000, LONG_WARM_UP, true);
   private static final Load READS = new Load("reads, 256 in flight", RATE, 300_000, SHORT_WARM_UP);
   private static final Load ONE_WRITE = new Load("writes, 1 in flight", RATE, 20_000, LONG_WARM_UP);
   private static final Load JETCD_WRITES = new Load(jetcd(WRITES), RATE, 50_000, LONG_WARM_UP);
@@ -79,11 +76,10 @@ final class PublishedRaces {
     String jraft = KvKind.JRAFT.title();
     String aeron = KvKind.AERON.title();
     String zooKeeper = KvKind.ZOOKEEPER.title();
-    compare(
-        WRITES, writes(MANY_IN_FLIGHT), findByTitle(ours, jraft, aeron, Dcore.RELEASE, CONTROL));
+    compare(WRITES, writes(MANY_IN_FLIGHT), findByTitle(ours, jraft, aeron, CONTROL));
     findByTitle(aeron, CONTROL).forEach(KvContender::close);
 
-    fill(findByTitle(ours, jraft, zooKeeper, Dcore.RELEASE));
+    fill(findByTitle(ours, jraft, zooKeeper));
     compare(READS, reads(MANY_IN_FLIGHT), findByTitle(ours, jraft));
     findByTitle(jraft).forEach(KvContender::close);
 
@@ -91,7 +87,7 @@ final class PublishedRaces {
       contender.warmUp(
           loader -> loader.write(MANY_IN_FLIGHT, extent.time(CATCH_UP)), Long.MAX_VALUE, 1);
     }
-    compare(ONE_WRITE, writes(1), findByTitle(ours, zooKeeper, Dcore.RELEASE));
+    compare(ONE_WRITE, writes(1), findByTitle(ours, zooKeeper));
     return rows;
   }
 
@@ -107,8 +103,9 @@ final class PublishedRaces {
     return rows;
   }
 
-  List<Row> besideRelease() throws InterruptedException {
-    compare(RELEASE_WRITES, writes(MANY_IN_FLIGHT), contenders);
+  List<Row> writesOnly() throws InterruptedException {
+    compare(WRITES, writes(MANY_IN_FLIGHT), contenders);
+    compare(ONE_WRITE, writes(1), contenders);
     return rows;
   }
 

@@ -8,6 +8,7 @@ import dev.dcore.bench.figures.Samples;
 import dev.dcore.bench.figures.Statistic;
 import dev.dcore.bench.figures.Table;
 import dev.dcore.bench.process.Dcore;
+import dev.dcore.bench.process.Release;
 import dev.dcore.testbed.cluster.Agent;
 import dev.dcore.testbed.cluster.Board;
 import dev.dcore.testbed.cluster.DcoreCluster;
@@ -138,7 +139,7 @@ public final class RealMembership {
       throws TestbedFailed, InterruptedException {
     Plan plan = new Plan(extent.nodes(16), extent.rounds(3), 0, Duration.ZERO);
     RealMembership build = new RealMembership(dcore, progress);
-    RealMembership release = new RealMembership(dcore.released(), progress);
+    RealMembership release = new RealMembership(dcore.released(Release.V0_5), progress);
     Formation ours = new Formation();
     Formation released = new Formation();
     for (int i = 0; i < plan.joins; i++) {
@@ -146,7 +147,7 @@ public final class RealMembership {
       release.timeFormation("release", plan, released);
     }
     List<Row> rows = new ArrayList<>(ours.rows("this build"));
-    rows.addAll(released.rows(Dcore.RELEASE));
+    rows.addAll(released.rows(Release.V0_5.title()));
     return rows;
   }
 

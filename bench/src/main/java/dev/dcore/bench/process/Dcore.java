@@ -24,10 +24,6 @@ import java.util.stream.Stream;
 /// @param classPath the product's class path
 /// @param scratch the benchmark's temporary directory, for all files
 public record Dcore(Path root, String java, String classPath, Path scratch) {
-  /// The release that this build is compared with.
-  public static final String RELEASE = "release 0.5";
-
-  private static final String RELEASE_COMMIT = "85863692";
   private static final Duration CACHE_BUILD_TIMEOUT = Duration.ofMinutes(5);
   private static final String AERON = "aeron-all";
 
@@ -41,22 +37,23 @@ public record Dcore(Path root, String java, String classPath, Path scratch) {
     return new Dcore(Path.of(home), java, System.getProperty("dcore.classpath", ""), scratch);
   }
 
-  /// Returns the build of [#RELEASE]. The first call compiles it from the git history. Its class
-  /// path combines the old release with the current benchmark classes, so a load generator that
-  /// runs on it must use only the old API.
-  public Dcore released() throws TestbedFailed {
+  /// Returns the build of an earlier release, with a scratch directory of its own. The first call
+  /// compiles it from the git history. Its class path combines the old release with the current
+  /// benchmark classes, so a load generator that runs on it must use only the old API.
+  public Dcore released(Release release) throws TestbedFailed {
     try {
-      Path release = ReleasedCheckout.of(root, RELEASE_COMMIT).root();
-      List<String> path = new ArrayList<>(jarsIn(release.resolve("cli/target/lib")));
+      Path checkout = ReleasedCheckout.of(root, release.commit()).root();
+      List<String> path = new ArrayList<>(jarsIn(checkout.resolve("cli/target/lib")));
       path.addAll(List.of(benchClasses(), locationOf(Child.class)));
-      Dcore released = new Dcore(release, java, String.join(":", path), scratch);
+      Path own = Files.createDirectories(scratch.resolve(release.commit()));
+      Dcore released = new Dcore(checkout, java, String.join(":", path), own);
       // A startup cache affects the results, so the release gets one if this build has one.
       if (Files.exists(root.resolve("cli/target/caches/agent.aot"))) {
         released.makeStartUpCaches();
       }
       return released;
     } catch (IOException e) {
-      throw new TestbedFailed(RELEASE + " cannot be built: " + e.getMessage(), e);
+      throw new TestbedFailed(release.title() + " cannot be built: " + e.getMessage(), e);
     }
   }
 

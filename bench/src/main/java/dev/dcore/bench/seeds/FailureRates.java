@@ -7,6 +7,7 @@ import dev.dcore.bench.figures.Rounds;
 import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.figures.Samples;
 import dev.dcore.bench.process.Dcore;
+import dev.dcore.bench.process.Release;
 import dev.dcore.testbed.maven.OutsideProject;
 import dev.dcore.testbed.maven.ReleasedCheckout;
 import dev.dcore.testbed.process.Child;
@@ -26,8 +27,6 @@ import java.util.regex.Pattern;
 /// Counts the seeds that find the cheap bugs of `docs/reference/bugs.md`, in this build and in
 /// release 0.6. A rate shows a change of the search, whereas a first failing seed is mostly luck.
 public final class FailureRates {
-  private static final String RELEASE = "release 0.6";
-  private static final String RELEASE_COMMIT = "6228418b";
   private static final String DIRECTORY = "checks/src/test/resources/bugs";
   private static final List<String> WORKLOADS =
       List.of(
@@ -74,9 +73,9 @@ public final class FailureRates {
   public static List<Row> published(Dcore dcore, Extent extent, Consumer<String> progress)
       throws InterruptedException {
     try {
-      Path release = ReleasedCheckout.of(dcore.root(), RELEASE_COMMIT).root();
+      Path release = ReleasedCheckout.of(dcore.root(), Release.V0_6.commit()).root();
       Side ours = new Side("ours", dcore.root(), new LinkedHashMap<>());
-      Side released = new Side(RELEASE, release, new LinkedHashMap<>());
+      Side released = new Side(Release.V0_6.title(), release, new LinkedHashMap<>());
       OutsideProject project = OutsideProject.in(dcore.scratch().resolve("maven"));
       int seeds = extent.size(SEEDS_PER_ROUND);
       for (String workload : WORKLOADS) {

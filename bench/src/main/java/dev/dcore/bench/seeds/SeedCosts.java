@@ -5,6 +5,7 @@ import dev.dcore.bench.figures.Figure;
 import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.figures.Samples;
 import dev.dcore.bench.process.Dcore;
+import dev.dcore.bench.process.Release;
 import dev.dcore.bench.seeds.Simulator.Costs;
 import dev.dcore.testbed.maven.ReleasedCheckout;
 import dev.dcore.testbed.process.TestbedFailed;
@@ -46,7 +47,7 @@ public final class SeedCosts {
       throws InterruptedException {
     List<Row> rows = new ArrayList<>();
     try {
-      ReleasedCheckout release = new ReleasedCheckout(dcore.released().root());
+      ReleasedCheckout release = new ReleasedCheckout(dcore.released(Release.V0_5).root());
       SeedCosts costs = new SeedCosts(dcore, release, extent, progress);
       rows.addAll(costs.compare(Program.zooKeeper(dcore, release), ZOOKEEPER));
       rows.addAll(costs.compare(Program.shop(dcore, release), SHOP));
@@ -65,7 +66,7 @@ public final class SeedCosts {
     String name = program.name();
     progress.accept("running seeds of " + name);
     Costs currentCosts = ours.run(program, 1, last);
-    progress.accept("running seeds of " + name + " in " + Dcore.RELEASE);
+    progress.accept("running seeds of " + name + " in " + Release.V0_5.title());
     Costs releaseCosts = released.run(program, warmUp, last);
     Costs releaseColdCosts = warmUp == 1 ? releaseCosts : released.run(program, 1, 1);
     List<Integer> warmSeeds =
@@ -76,11 +77,17 @@ public final class SeedCosts {
             .toList();
     return List.of(
         row(name + ", warm seed: ours", "s", mean(currentCosts, warmSeeds)),
-        row(name + ", warm seed: " + Dcore.RELEASE, "s", mean(releaseCosts, warmSeeds)),
+        row(name + ", warm seed: " + Release.V0_5.title(), "s", mean(releaseCosts, warmSeeds)),
         row(name + ", first seed: ours", "s", mean(currentCosts, List.of(1))),
-        row(name + ", first seed: " + Dcore.RELEASE, "s", mean(releaseColdCosts, List.of(1))),
+        row(
+            name + ", first seed: " + Release.V0_5.title(),
+            "s",
+            mean(releaseColdCosts, List.of(1))),
         row(name + ", memory: ours", "MiB", Samples.of(currentCosts.residentMib())),
-        row(name + ", memory: " + Dcore.RELEASE, "MiB", Samples.of(releaseCosts.residentMib())));
+        row(
+            name + ", memory: " + Release.V0_5.title(),
+            "MiB",
+            Samples.of(releaseCosts.residentMib())));
   }
 
   private static Samples mean(Costs costs, List<Integer> seeds) {
