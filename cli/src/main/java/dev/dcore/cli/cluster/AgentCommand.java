@@ -495,7 +495,7 @@ public final class AgentCommand implements Callable<Integer> {
               .protection(protection);
       certificate.configure(builder, directory);
       if (detection.anyGiven()) {
-        int members = Objects.requireNonNullElse(expectedNodes, 100);
+        int members = DetectionOptions.plannedSize(Objects.requireNonNullElse(expectedNodes, 100));
         builder.swim(detection.plan(members).timing().config(members));
       }
       configureStore(builder);

@@ -12,9 +12,6 @@ import picocli.CommandLine.Option;
 /// The options that set targets for failure detection. Probe periods and timeouts are derived from
 /// them.
 final class DetectionOptions {
-  /// Minimum cluster size to plan for: one observer and one observed member.
-  static final int MEMBERS_MIN = 2;
-
   private static final double MISTAKES_PER_DAY_DEFAULT = 0.01;
 
   /// Default packet loss in percent, suitable for a data centre.
@@ -90,10 +87,16 @@ final class DetectionOptions {
     return expected == null ? LOSS_DEFAULT : expected;
   }
 
+  /// Returns the cluster size to plan for. A single node has nobody to watch, so it plans for the
+  /// second that may join.
+  static int plannedSize(int nodes) {
+    return nodes == 1 ? 2 : nodes;
+  }
+
   /// Returns a copy of `arguments` with the expected cluster size appended.
   static List<String> forNodes(List<String> arguments, int nodes) {
     List<String> extended = new ArrayList<>(arguments);
-    extended.addAll(List.of("--expect-nodes", Integer.toString(Math.max(MEMBERS_MIN, nodes))));
+    extended.addAll(List.of("--expect-nodes", Integer.toString(nodes)));
     return extended;
   }
 

@@ -229,8 +229,7 @@ public final class UpCommand extends AskingCommand {
     if (detection.anyGiven()) {
       // Reject unachievable failure detection targets before creating anything.
       Requirements.Plan _ =
-          detection.plan(
-              Math.max(DetectionOptions.MEMBERS_MIN, ClusterPlan.size(dataDirectory, nodes)));
+          detection.plan(DetectionOptions.plannedSize(ClusterPlan.size(dataDirectory, nodes)));
     }
     try (ClusterLock _ = ClusterLock.take(dataDirectory)) {
       ClusterPlan plan =
