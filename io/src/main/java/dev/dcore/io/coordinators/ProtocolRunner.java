@@ -171,7 +171,10 @@ final class ProtocolRunner {
 
   void end(String reason) {
     ended.complete(reason.isEmpty() ? Optional.empty() : Optional.of(reason));
-    held.completeExceptionally(new KvStoreFailed(ErrorCode.UNAVAILABLE, reason));
+    // Every release comes here, and an exception's stack trace is too costly to create in vain.
+    if (!held.isDone()) {
+      held.completeExceptionally(new KvStoreFailed(ErrorCode.UNAVAILABLE, reason));
+    }
     grantedAtOnce.complete(false);
     while (!endActions.isEmpty()) {
       endActions.removeLast().run();

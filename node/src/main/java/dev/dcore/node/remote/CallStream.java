@@ -67,8 +67,9 @@ final class CallStream {
   private static final int INITIAL_REPLY_BYTES = 256 << 10;
 
   /// The maximum number of bytes that the event loop writes at once. It is small because the socket
-  /// copies the bytes, and no memory budget covers that copy.
-  private static final int LOOP_WRITE_BYTES_MAX = 4 << 10;
+  /// copies the bytes, and no memory budget covers that copy. It still holds the replies to a few
+  /// dozen small calls, which would otherwise take two more thread switches.
+  private static final int LOOP_WRITE_BYTES_MAX = 8 << 10;
 
   private final NodeContext context;
   private final StoreCalls calls;

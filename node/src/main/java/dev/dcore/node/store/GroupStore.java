@@ -243,7 +243,9 @@ public final class GroupStore implements KvStore {
     @Override
     public void end() {
       if (openWatches.remove(this)) {
-        pendingNext.completeExceptionally(watchEnded());
+        if (!pendingNext.isDone()) {
+          pendingNext.completeExceptionally(watchEnded());
+        }
         updates.end();
       }
     }
