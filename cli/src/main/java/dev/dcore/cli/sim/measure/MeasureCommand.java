@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -147,11 +148,14 @@ public final class MeasureCommand implements Callable<Integer> {
   private List<String> arguments(List<String> protocolNames, Predicate<String> includeOption) {
     List<String> arguments = new ArrayList<>(List.of(Launcher.name(), "sim", "measure"));
     arguments.addAll(protocolNames);
+    List<OptionSpec> sweepOptions = Objects.requireNonNull(spec.mixins().get("options")).options();
     for (OptionSpec option : spec.options()) {
-      if (option.longestName().equals("--allow-stale") && Boolean.TRUE.equals(option.getValue())) {
-        arguments.add(option.longestName());
-      } else if (!option.type().equals(boolean.class)
-          && includeOption.test(option.longestName().substring(2))) {
+      if (option.type().equals(boolean.class)) {
+        // The other flags only choose the format of the output.
+        if (sweepOptions.contains(option) && Boolean.TRUE.equals(option.getValue())) {
+          arguments.add(option.longestName());
+        }
+      } else if (includeOption.test(option.longestName().substring(2))) {
         option
             .originalStringValues()
             .forEach(it -> arguments.addAll(List.of(option.longestName(), it)));

@@ -161,11 +161,6 @@ public final class RunCommand implements Callable<Integer> {
   /// Whether the file has libraries or starts a jar, and therefore gets a longer default timeout.
   private boolean isLarge;
 
-  private List<Variation> variations = List.of();
-
-  /// The results so far, if there are several variations.
-  private final List<SimReport> results = new ArrayList<>();
-
   /// The name after `#` in the file argument, if any.
   private @Nullable String test;
 
@@ -195,7 +190,7 @@ public final class RunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailed, InterruptedException {
-    variations = Variation.all(varied, nodes);
+    List<Variation> variations = Variation.all(varied, nodes);
     require(varied.isEmpty() || shard == null, "use --vary or --shard, not both");
     require(
         variations.size() == 1 || !shrinking.isEnabled(),
@@ -212,12 +207,12 @@ public final class RunCommand implements Callable<Integer> {
     Path source = SourceFile.find(Path.of(fileAndTest[0]));
     FaultChoice choice = faults.choice();
     if (!watch) {
-      return run(source, choice);
+      return run(source, variations, choice);
     }
     while (true) {
       byte[] previousContents = bytes(source);
       try {
-        int _ = run(source, choice);
+        int _ = run(source, variations, choice);
       } catch (CommandFailed e) {
         System.err.println("dcore: " + ShownText.lines(String.valueOf(e.getMessage())));
       }
@@ -230,7 +225,8 @@ public final class RunCommand implements Callable<Integer> {
     }
   }
 
-  private int run(Path source, FaultChoice choice) throws CommandFailed {
+  private int run(Path source, List<Variation> variations, FaultChoice choice)
+      throws CommandFailed {
     List<Path> libraries = classPath.entries();
     SourceFile loaded = SourceFile.load(source, libraries, test);
     StartedJars jars = StartedJars.of(loaded.source());
@@ -245,7 +241,7 @@ public final class RunCommand implements Callable<Integer> {
     require(
         loaded instanceof ProtocolFile || Collections.disjoint(choice.kinds(), FaultPlan.OF_CHURN),
         "permanent-crash, disk-loss and late-join apply only to a protocol");
-    results.clear();
+    VariantReports reports = new VariantReports(output, variations.size());
     int exitCode = 0;
     for (Variation variation : variations) {
       SourceFile variant =
@@ -254,21 +250,13 @@ public final class RunCommand implements Callable<Integer> {
       if (variation.equals(variations.getFirst())) {
         variation.requireKnown(plan, runTimeout());
       }
-      Summary summary = runSeeds(variant, plan, variation, origin);
+      Summary summary = runSeeds(variant, plan, variation, origin, reports);
       if (exitCode == 0 && (!summary.passed() || variation.equals(variations.getLast()))) {
         writeReport(summary);
         exitCode = summary.passed() ? 0 : 1;
       }
     }
-    if (variations.size() > 1) {
-      JsonObject json =
-          new JsonObject()
-              .with("verdict", SimReport.verdict(exitCode == 0))
-              .with("variants", results.stream().map(SimReport::json).toList());
-      long failed = results.stream().filter(each -> !each.passed()).count();
-      new SimReport(exitCode == 0, json, failed + " of " + results.size() + " variants fail\n")
-          .print(output);
-    }
+    reports.finish();
     return exitCode;
   }
 
@@ -292,18 +280,6 @@ public final class RunCommand implements Callable<Integer> {
         drawOptions.draws());
   }
 
-  /// Prints a result. The JSON of several variations is printed at the end, as one document.
-  private void print(SimReport result) {
-    if (variations.size() == 1) {
-      result.print(output);
-    } else {
-      results.add(result);
-      if (output.showsProgress()) {
-        result.append("\n").print(output);
-      }
-    }
-  }
-
   private Target target(SourceFile loaded) {
     return noReuse ? loaded.target().withoutReuse() : loaded.target();
   }
@@ -324,7 +300,11 @@ public final class RunCommand implements Callable<Integer> {
 
   /// Runs a range of seeds, and prints the result.
   private Summary runSeeds(
-      SourceFile loaded, TargetPlan plan, Variation variation, Supplier<Origin> currentOrigin)
+      SourceFile loaded,
+      TargetPlan plan,
+      Variation variation,
+      Supplier<Origin> currentOrigin,
+      VariantReports reports)
       throws CommandFailed {
     boolean singleSeed = seed != null && runs == null && limits.time() == null && shard == null;
     long defaultRuns = limits.time() == null ? DEFAULT_RUNS : (long) RUNS_MAX * shard().count();
@@ -357,7 +337,7 @@ public final class RunCommand implements Callable<Integer> {
         new FinalReport(() -> conclude.apply(campaign.interrupted()).print(output))) {
       Summary found = campaign.run(runTimeout(), messagesToPrint, verify);
       if (!shrinking.isEnabled()) {
-        finalReport.onComplete(() -> print(conclude.apply(found)));
+        finalReport.onComplete(() -> reports.add(conclude.apply(found)));
       }
       Shrunk<TargetPlan> shrunk = shrink(found);
       Summary summary =
@@ -369,7 +349,7 @@ public final class RunCommand implements Callable<Integer> {
             if (shrinking.isEnabled()) {
               shrinking.print(output, conclude.apply(summary), shrunk, whyNoRun(summary));
             } else {
-              print(conclude.apply(summary));
+              reports.add(conclude.apply(summary));
             }
             shrinking.write(shrunk, each -> FileReplay.test(loaded, each));
           });

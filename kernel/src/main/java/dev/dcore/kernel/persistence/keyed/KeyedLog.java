@@ -210,7 +210,8 @@ public final class KeyedLog implements Protocol<KeyedLogInput, KeyedLogEffect> {
       plan = policy instanceof CompactionPlanner ? plan : PlanCheck.checked(plan, segments());
     } catch (RuntimeException | AssertionError e) {
       Class<?> type = policy.getClass();
-      String name = type.isHidden() ? "of " + type.getNestHost().getName() : type.getName();
+      boolean isNameless = type.isHidden() || type.isAnonymousClass();
+      String name = isNameless ? "of " + type.getNestHost().getName() : type.getName();
       effects.add(
           new KeyedLogEffect.CompactionFailed("the compaction policy " + name + " failed: " + e));
       return;

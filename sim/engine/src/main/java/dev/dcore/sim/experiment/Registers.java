@@ -64,11 +64,16 @@ final class Registers {
   /// @throws AssertionError if a read returns a value that nobody had written
   static Staleness staleness(List<Operation<Request, Long>> history, long fromNanos) {
     LongStream.Builder ages = LongStream.builder();
+    String violation = "";
     for (List<Operation<Request, Long>> operations : byKey(history)) {
       Map<Long, Group> groups = writes(operations);
       String reason = addReads(operations, groups);
       if (!reason.isEmpty()) {
         throw new AssertionError(notLinearizable(operations, reason));
+      }
+      if (violation.isEmpty()) {
+        String cycle = findCycle(new ArrayList<>(groups.values()));
+        violation = cycle.isEmpty() ? "" : notLinearizable(operations, cycle);
       }
       Map<Long, Long> replacedNanos = replacedNanos(groups.values());
       for (Operation<Request, Long> read : operations) {
@@ -81,7 +86,7 @@ final class Registers {
     long[] all = ages.build().toArray();
     long[] stale = LongStream.of(all).filter(age -> age > 0).toArray();
     return new Staleness(
-        violation(history), stale.length / (double) all.length, Window.latency(Stream.of(stale)));
+        violation, stale.length / (double) all.length, Window.latency(Stream.of(stale)));
   }
 
   /// Returns when each value was known to be replaced. Values are ordered by when they were first

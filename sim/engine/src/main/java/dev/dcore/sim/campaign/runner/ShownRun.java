@@ -201,8 +201,9 @@ record ShownRun(RunResult run, @Nullable Observers observers) {
         header.put("failure", run.violation());
         header.put("details", (run.details() + "\n" + explanation.threadDump()).strip());
         header.put("events", lines(Integer.MAX_VALUE));
-        if (!state().isEmpty()) {
-          header.put("state", state());
+        Map<String, Map<String, String>> state = state();
+        if (!state.isEmpty()) {
+          header.put("state", state);
         }
         yield ExplanationJson.of(explanation, header) + "\n";
       }
