@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
     name = "bench",
     description = {
       "Measures the product and compares it with other systems.",
-      "all: the main figures of docs/reference/benchmarks.md, in about 100 minutes.",
+      "all: the main figures of docs/reference/benchmarks.md, in about 90 minutes.",
       "ground: start-up time, idle agents, the command line, the simulator's speed.",
       "membership: bootstrap time, failure detection, false positives and traffic.",
       "wal: the write-ahead log, against the raw disk and RocksDB.",
