@@ -106,15 +106,24 @@ final class Published {
           new Part("rates", 1, 480, FailureRates::published),
           new Part("races", 1, 150, Races::published),
           new Part("detection", 1, 70, (_, extent, _) -> Membership.detection(extent)),
-          new Part("release-writes", 1, 400, Kv::releaseWrites),
-          new Part("release-locks", 1, 550, Coordination::releaseLocks),
-          new Part("release-jobs", 1, 220, Kv::releaseJobs),
+          new Part("release-writes", 1, 400, withReleasePrefix(Kv::releaseWrites)),
+          new Part("release-locks", 1, 550, withReleasePrefix(Coordination::releaseLocks)),
+          new Part("release-jobs", 1, 220, withReleasePrefix(Kv::releaseJobs)),
           new Part("release-starts", 1, 300, RealMembership::besideRelease),
           new Part("redis", STARTS, 90, Redis::published),
           new Part("killed-holders", STARTS, 80, Coordination::killedHolders),
           new Part("crdt", 1, 680, Crdt::published));
 
   private Published() {}
+
+  /// The comparisons with releases repeat published loads. The page finds a row by its name alone,
+  /// so their rows need different names.
+  private static Measurement withReleasePrefix(Measurement measurement) {
+    return (dcore, extent, progress) ->
+        measurement.measure(dcore, extent, progress).stream()
+            .map(row -> row.with("figure", "release, " + row.figure()))
+            .toList();
+  }
 
   /// Returns the whole suite.
   ///
