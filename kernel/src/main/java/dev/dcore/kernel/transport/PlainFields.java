@@ -60,11 +60,15 @@ final class PlainFields {
       List.of(LinkedHashMap::new, TreeMap::new);
 
   private final RecordComponent component;
+  private final boolean isStrict;
   private final Function<Class<?>, RecordCodec<?>> records;
 
+  /// @param isStrict whether an element of another type is an error; see [RecordCodec#strict]
   /// @param records derives the codec of a nested record
-  PlainFields(RecordComponent component, Function<Class<?>, RecordCodec<?>> records) {
+  PlainFields(
+      RecordComponent component, boolean isStrict, Function<Class<?>, RecordCodec<?>> records) {
     this.component = component;
+    this.isStrict = isStrict;
     this.records = records;
   }
 
@@ -192,7 +196,7 @@ final class PlainFields {
       Supplier<Map<Object, Object>> factory,
       Type[] arguments,
       Function<T, Object> get) {
-    Schema<Object> pair = RecordCodec.of(component.getName());
+    Schema<Object> pair = elementSchema();
     var key = add(pair, 1, arguments[0], entry -> ((Map.Entry<?, ?>) entry).getKey());
     var value = add(pair, 2, arguments[1], entry -> ((Map.Entry<?, ?>) entry).getValue());
     RecordCodec<Object> entry = pair.build(it -> Map.entry(key.apply(it), value.apply(it)));
@@ -218,8 +222,14 @@ final class PlainFields {
     if (erased(type).isRecord()) {
       return (RecordCodec<Object>) records.apply(erased(type));
     }
-    Schema<Object> wrapper = RecordCodec.of(component.getName());
+    Schema<Object> wrapper = elementSchema();
     return wrapper.build(add(wrapper, 1, type, value -> value));
+  }
+
+  private Schema<Object> elementSchema() {
+    Schema<Object> schema = RecordCodec.of(component.getName());
+    schema.isStrict = isStrict;
+    return schema;
   }
 
   private List<Object> elements(Collection<?> all, boolean ordered, RecordCodec<Object> codec) {

@@ -107,6 +107,7 @@ final class PlainRecords {
     PlainFields fields =
         new PlainFields(
             component,
+            schema.isStrict,
             record -> codec(record.getSimpleName(), record, parts, path, schema.isStrict));
     return fields.add(schema, number, component.getGenericType(), get);
   }

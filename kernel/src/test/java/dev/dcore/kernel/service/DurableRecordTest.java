@@ -3,6 +3,8 @@ package dev.dcore.kernel.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class DurableRecordTest {
@@ -11,6 +13,14 @@ class DurableRecordTest {
   private record NamedVote(long term, String candidate) {}
 
   private record Share(double part) {}
+
+  private record Balances(Map<String, Long> byName) {}
+
+  private record Fractions(Map<String, Double> byName) {}
+
+  private record Numbers(List<Long> all) {}
+
+  private record Names(List<String> all) {}
 
   private record Anything(Object value) {}
 
@@ -55,6 +65,18 @@ class DurableRecordTest {
         "the saved value is not a Share: Share: component 1 has another type",
         assertThrows(IllegalStateException.class, new DurableRecord<>(bytes, new Share(0))::get)
             .getMessage());
+  }
+
+  @Test
+  void anElementThatHasChangedItsTypeIsNotReadAsZero() {
+    new DurableRecord<>(bytes, new Balances(Map.of()))
+        .save(new Balances(Map.of("a", 3L)), () -> {});
+    assertThrows(
+        IllegalStateException.class, new DurableRecord<>(bytes, new Fractions(Map.of()))::get);
+
+    new DurableRecord<>(bytes, new Numbers(List.of())).save(new Numbers(List.of(3L)), () -> {});
+    assertThrows(
+        IllegalStateException.class, new DurableRecord<>(bytes, new Names(List.of()))::get);
   }
 
   @Test

@@ -170,7 +170,6 @@ class PlainMessagesTest {
         assertThrows(IllegalArgumentException.class, () -> sent(Clock.class, huge)).getMessage());
   }
 
-  /// The expected bytes are those of release 0.6.
   @Test
   void aComponentMayBeASealedInterface() throws MalformedFrame {
     MessageTable<Accept> table = PlainMessages.table(Accept.class);
@@ -179,6 +178,7 @@ class PlainMessagesTest {
     assertEquals(sent, table.decode(table.typeOf(sent), table.encode(sent)));
   }
 
+  /// The expected bytes are those of release 0.6.
   @Test
   void theBytesOfReleasedTypesAreUnchanged() {
     Part part = new Part("a", true);
