@@ -301,12 +301,13 @@ final class ClusterIdGuard {
 
   /// Returns whether this node has nothing to lose by a merge, and its own seeds, if it has any,
   /// point to the joiner's cluster. Of two young clusters, neither is evidently the original, so a
-  /// young one takes back only a node that is alone.
+  /// young one takes back only a node that is alone, or that lacks nodes for its bootstrap. Two
+  /// halves that both lack nodes would otherwise stay young, and apart, for ever.
   private boolean isRecreatedSeedOf(Introduction joiner) {
     List<Address> seeds = swim.seeds();
     return !ids.isEstablished()
         && !bringsStore
-        && (joiner.ids().isEstablished() || swim.size() == 1)
+        && (joiner.ids().isEstablished() || swim.size() == 1 || awaitsBootstrap)
         && !joiner.seeds().isEmpty()
         && (seeds.isEmpty()
             ? !swim.awaitsSeeds()

@@ -112,6 +112,30 @@ class RecreatedSeedTest {
         });
   }
 
+  /// Neither half has enough nodes to bootstrap, so neither ever becomes established.
+  @Test
+  void aSeedThatIsRecreatedBeforeTheBootstrapAndJoinedAtOnceIsTakenBack() {
+    simulate(
+        () -> {
+          Node old = start("a", 1);
+          Node member = start("b", 2);
+          Thread.sleep(ofSeconds(30));
+          old.halt();
+          Thread.sleep(ofSeconds(30));
+
+          List<Node> others = List.of(start("new", 1), start("c", 3));
+
+          Simulated.await(
+              "b is still apart",
+              ofMinutes(1),
+              () -> member.members().stream().anyMatch(each -> each.name().equals("c")));
+          // The bootstrap waits for a lost member, because that may hold a store.
+          var _ = member.forceLeave("a").join();
+          ready(member).keyValues().put("key", "old");
+          assertOldStore(others.getFirst(), others.getLast());
+        });
+  }
+
   @Test
   void allSeedsAreRecreatedAtOnce() {
     simulate(
