@@ -68,6 +68,47 @@ final class ProtocolOnAgentsIT {
     }
   }
 
+  /// The failure detector keeps the size that it was planned for. A protocol counts its majorities
+  /// from `trial.nodes()`, so it needs the present one.
+  @Test
+  void aProtocolLearnsTheSizeOfAClusterThatHasGrown() throws Exception {
+    Path file =
+        Files.writeString(
+            directory.resolve("Size.java"),
+            """
+            import dev.dcore.kernel.identity.NodeIdentity;
+            import dev.dcore.kernel.service.*;
+            import dev.dcore.sim.service.*;
+
+            record Size(Host host, int nodes) implements Service {
+              public void start(NodeIdentity self) {
+                host.trace("one of " + nodes + " nodes");
+              }
+
+              static void simulate(Trial trial) {
+                int nodes = trial.nodes();
+                trial.start(host -> new Size(host, nodes));
+              }
+            }
+            """);
+    Dcore dcore = new Dcore(directory);
+    Path log = dcore.dataDirectory().resolve("n1/agent.log");
+    try {
+      dcore
+          .run("up", "--nodes", "1", "--detach", "--detect-within", "3s", "--app", file.toString())
+          .succeeded();
+      Dcore.await("n1 is alone", PATIENCE, () -> Files.readString(log).contains("one of 1 nodes"));
+      dcore.run("down").succeeded();
+
+      dcore.run("up", "--nodes", "2", "--detach", "--app", file.toString()).succeeded();
+
+      Dcore.await(
+          "n1 has a peer", PATIENCE, () -> Files.readString(log).contains("one of 2 nodes"));
+    } finally {
+      dcore.run("down").succeeded();
+    }
+  }
+
   private static void awaitLeaders(Dcore dcore, String... expected) throws Exception {
     Dcore.await(
         "the agents follow " + List.of(expected),

@@ -81,6 +81,11 @@ public final class AgentCommand implements Callable<Integer> {
               + "(default: the number of voters).")
   private @Nullable Integer expectedNodes;
 
+  /// The size of the cluster that `up` starts. Once it has grown, this differs from
+  /// `--expect-nodes`, which must stay the same on all members.
+  @Option(names = "--app-nodes", hidden = true)
+  private @Nullable Integer applicationNodes;
+
   @Option(
       names = "--name",
       paramLabel = "NAME",
@@ -520,9 +525,10 @@ public final class AgentCommand implements Callable<Integer> {
 
   private void addApplications(NodeBuilder builder, Path directory) throws CommandFailed {
     int voterCount = Objects.requireNonNullElse(expected, Math.max(1, voters.size()));
+    int nodes = Objects.requireNonNullElse(expectedNodes, voterCount);
     ApplicationFiles.Contents contents =
         ApplicationFiles.load(
-            applications, directory, Objects.requireNonNullElse(expectedNodes, voterCount));
+            applications, directory, Objects.requireNonNullElse(applicationNodes, nodes));
     contents.applications().forEach(builder::application);
     contents.services().forEach(builder::service);
   }

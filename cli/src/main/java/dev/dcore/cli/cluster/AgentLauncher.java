@@ -119,8 +119,8 @@ final class AgentLauncher {
     for (String each : cluster.applications()) {
       command.addAll(List.of("--app", copies.resolve(each).toString()));
     }
-    if (!cluster.applications().isEmpty() && !command.contains("--expect-nodes")) {
-      command.addAll(List.of("--expect-nodes", String.valueOf(cluster.nodes().size())));
+    if (!cluster.applications().isEmpty()) {
+      command.addAll(List.of("--app-nodes", String.valueOf(cluster.nodes().size())));
     }
     command.addAll(securityArguments);
     command.add("--chaos"); // Safe, because these agents listen only on loopback.

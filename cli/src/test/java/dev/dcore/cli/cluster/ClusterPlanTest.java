@@ -103,14 +103,6 @@ class ClusterPlanTest {
     assertTrue(String.valueOf(failed.getMessage()).contains("--insecure"), failed::toString);
   }
 
-  /// A protocol reads this size as `trial.nodes()`.
-  @Test
-  void aSingleAgentWithADetectionTimeIsToldItsTrueClusterSize() throws Exception {
-    assertEquals(
-        List.of("--detect-within", "3s", "--expect-nodes", "1"),
-        wished(1, "3s").cluster().detection());
-  }
-
   @Test
   void agentsThatStartLaterInheritTheDetectionOptions() throws Exception {
     ClusterFile cluster = wished(3, "3s").cluster();
