@@ -8,7 +8,7 @@ import dev.dcore.kernel.transport.RecordCodec;
 import java.util.List;
 
 /// The wire format of each [RaftMessage]. The messages are sent over stream connections, and use
-/// the type codes 96 to 127.
+/// the type codes 96 to 125.
 @Internal
 public final class RaftMessages {
   private static final EnumCodes<Entry.Kind> KINDS =

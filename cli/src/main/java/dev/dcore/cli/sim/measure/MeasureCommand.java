@@ -50,6 +50,8 @@ public final class MeasureCommand implements Callable<Integer> {
   private static final List<String> NOT_REPLAYED =
       List.of("vary", "runs", "seed", "report", "csv", "json");
 
+  private static final String SWEEP_MIXIN = "sweep";
+
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private Output output = new Output();
 
@@ -59,7 +61,9 @@ public final class MeasureCommand implements Callable<Integer> {
       description = "Either `raft` (the built-in store) or a source file with a `measure` method.")
   private List<String> protocols = new ArrayList<>();
 
-  @Mixin private SweepOptions options = new SweepOptions();
+  @Mixin(name = SWEEP_MIXIN)
+  private SweepOptions options = new SweepOptions();
+
   @Mixin private ClassPathOption classPath = new ClassPathOption();
 
   @Option(
@@ -148,7 +152,8 @@ public final class MeasureCommand implements Callable<Integer> {
   private List<String> arguments(List<String> protocolNames, Predicate<String> includeOption) {
     List<String> arguments = new ArrayList<>(List.of(Launcher.name(), "sim", "measure"));
     arguments.addAll(protocolNames);
-    List<OptionSpec> sweepOptions = Objects.requireNonNull(spec.mixins().get("options")).options();
+    List<OptionSpec> sweepOptions =
+        Objects.requireNonNull(spec.mixins().get(SWEEP_MIXIN)).options();
     for (OptionSpec option : spec.options()) {
       if (option.type().equals(boolean.class)) {
         // The other flags only choose the format of the output.
