@@ -2,7 +2,7 @@
 version: 2
 updates:
   - package-ecosystem: maven
-    directories: [/, /bench, /dist, /examples/ledger, /examples/shop]
+    directories: [/, /examples/ledger, /examples/shop]
     schedule: {interval: weekly}
     groups:
       patches:

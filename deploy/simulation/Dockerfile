@@ -8,5 +8,8 @@ ENV PATH=/opt/dcore/bin:$PATH
 WORKDIR /project
 COPY target/dependency target/dependency
 COPY target/classes target/classes
+COPY target/test-classes target/test-classes
+# For tests that call startJar.
+COPY target/*.jar target/
 COPY src/test/java src/test/java
 USER 10001:10001

@@ -11,9 +11,10 @@ permissions:
   contents: read
 
 env:
+  # A campaign runs one test. If the file has several, add its name: ShopTest.java#NAME.
   FILE: src/test/java/shop/ShopTest.java
   # The dependencies of a JUnit test must include junit-platform-launcher.
-  CLASS_PATH: target/classes:target/dependency/*
+  CLASS_PATH: target/test-classes:target/classes:target/dependency/*
   ARCHIVE: ${{ vars.DCORE_ARCHIVE }}
   DCORE_URL: ${{ vars.DCORE_URL }}
   DCORE_REF: ${{ vars.DCORE_REF }}

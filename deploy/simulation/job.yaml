@@ -38,8 +38,9 @@ spec:
               --shard "$JOB_COMPLETION_INDEX/$SHARDS" --json
               > "results/shard-$JOB_COMPLETION_INDEX.json"
           env:
+            # If the file has several tests, choose one: ShopTest.java#NAME.
             - {name: FILE, value: src/test/java/shop/ShopTest.java}
-            - {name: CLASS_PATH, value: "target/classes:target/dependency/*"}
+            - {name: CLASS_PATH, value: "target/test-classes:target/classes:target/dependency/*"}
             - {name: OPTIONS, value: --for 30m}
             # Must equal `completions`.
             - {name: SHARDS, value: "20"}

@@ -46,6 +46,7 @@ final class SimCampaignTest {
     Files.writeString(directory.resolve("cut"), two.substring(0, two.length() / 2));
     Files.writeString(directory.resolve("empty"), "");
     Files.writeString(directory.resolve("plain"), "{}");
+    Files.writeString(directory.resolve("refused"), run("--jobs=0 --shard=0/2").out());
     Files.writeString(directory.resolve("other"), run("--runs=10 --shard=0/2").out());
   }
 
@@ -102,6 +103,7 @@ final class SimCampaignTest {
     "both, the text is not complete JSON",
     "empty, it is empty",
     "plain, it is not a result of",
+    "refused, its shard ended with an error: --jobs takes 1 to",
     "other, is from another campaign"
   })
   void aBadShardFailsTheCampaignAndHidesNoOther(String file, String problem) {

@@ -47,7 +47,11 @@ class SimulationJobIT {
       }
       """;
 
+  @TempDir private Path checkout;
+
+  /// The image's working directory.
   @TempDir private Path project;
+
   private final List<Dcore.Running> pods = new ArrayList<>();
 
   @AfterEach
@@ -57,13 +61,35 @@ class SimulationJobIT {
     }
   }
 
-  /// @param options added to those of the Job
-  private void startPods(int shards, String options) throws Exception {
+  /// Lays out what Maven leaves in a project, and copies it as the Dockerfile does.
+  private void buildImage(String source) throws Exception {
     for (String each :
-        List.of("src/test/java/shop", "target/classes", "target/dependency", "results")) {
-      Files.createDirectories(project.resolve(each));
+        List.of(
+            "src/test/java/shop", "target/classes", "target/test-classes", "target/dependency")) {
+      Files.createDirectories(checkout.resolve(each));
     }
-    Files.writeString(project.resolve(FILE), SOURCE);
+    Files.writeString(checkout.resolve(FILE), source);
+    Files.writeString(checkout.resolve("target/test-classes/limit.txt"), "3");
+    Files.createFile(checkout.resolve("target/shop-1.jar"));
+    String script =
+        """
+        cd "$1" && sed -n '/^WORKDIR/,$s/^COPY //p' "$3" | while read -r from to; do
+          mkdir -p "$(dirname "$2/$to.")" && cp -r $from "$2/$to" || exit
+        done
+        """;
+    Path dockerfile = Manifest.DEPLOY.resolve("simulation/Dockerfile");
+    var _ =
+        Child.run(
+            PATIENCE,
+            List.of("sh", "-c", script, "copy", "" + checkout, "" + project, "" + dockerfile),
+            0,
+            "");
+    Files.createDirectories(project.resolve("results"));
+  }
+
+  /// @param options added to those of the Job
+  private void startPods(String source, int shards, String options) throws Exception {
+    buildImage(source);
     Spec job = Spec.of(Manifest.simulation());
     Spec container = job.named("spec.template.spec.containers", "shard");
     assertEquals(job.text("spec.completions"), container.named("env", "SHARDS").text("value"));
@@ -92,7 +118,7 @@ class SimulationJobIT {
   @Test
   @Tag("soak-only") // `SimCampaignTest` is the short form.
   void threeMergedShardsReportWhatOneCampaignDoes() throws Exception {
-    startPods(3, "--runs 20");
+    startPods(SOURCE, 3, "--runs 20");
     for (Dcore.Running pod : pods) {
       pod.await().says(1, "sold twice");
     }
@@ -110,7 +136,7 @@ class SimulationJobIT {
 
   @Test
   void aTerminatedPodHasReportedItsFailures() throws Exception {
-    startPods(1, "--jobs 1");
+    startPods(SOURCE, 1, "--jobs 1");
     Dcore.Running pod = pods.getFirst();
     pod.awaitOutput("seed 4 fails");
 
@@ -121,6 +147,36 @@ class SimulationJobIT {
     assertFalse(merged.list("failed").isEmpty());
     assertTrue(merged.flag("incomplete"));
     assertEquals(List.of("a signal stopped shard 0/1"), merged.texts("problems"));
+  }
+
+  @Test
+  void aTestFindsItsResourcesAndTheProjectsJar() throws Exception {
+    String source =
+        """
+        package shop;
+
+        class ShopTest {
+          static void simulate(dev.dcore.sim.service.Trial trial) {
+            boolean hasResource = ShopTest.class.getResource("/limit.txt") != null;
+            boolean hasJar = new java.io.File("target/shop-1.jar").exists();
+            throw new IllegalStateException("resource " + hasResource + ", jar " + hasJar);
+          }
+        }
+        """;
+    startPods(source, 1, "--runs 1");
+
+    assertEquals(1, pods.getFirst().await().exitCode());
+    String result = Files.readString(project.resolve("results/shard-0.json"));
+    assertTrue(result.contains("resource true, jar true"), result);
+    String classPath =
+        Spec.of(Manifest.simulation())
+            .named("spec.template.spec.containers", "shard")
+            .named("env", "CLASS_PATH")
+            .text("value");
+    assertTrue(
+        Files.readAllLines(Manifest.DEPLOY.resolve("simulation/github-actions.yml"))
+            .contains("  CLASS_PATH: " + classPath),
+        "the workflow has the Job's class path");
   }
 
   @ParameterizedTest

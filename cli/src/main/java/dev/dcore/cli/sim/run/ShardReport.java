@@ -118,10 +118,13 @@ record ShardReport(
     // Wrap the text in an array to detect trailing content, which the parser would otherwise
     // ignore.
     List<JsonObject> objects = JsonObject.parseList("[" + text + "]");
-    if (objects.size() != 1 || !objects.getFirst().containsKey("shard")) {
-      throw new IOException("it is not a result of `sim run --shard I/N --json`");
+    JsonObject json = objects.size() == 1 ? objects.getFirst() : new JsonObject();
+    if (!json.containsKey("shard")) {
+      throw new IOException(
+          json.containsKey("error")
+              ? "its shard ended with an error: " + json.text("error")
+              : "it is not a result of `sim run --shard I/N --json`");
     }
-    JsonObject json = objects.getFirst();
     JsonObject shard = json.object("shard");
     if (shard.number("format") != FORMAT) {
       throw new IOException("another release of dcore wrote it");
