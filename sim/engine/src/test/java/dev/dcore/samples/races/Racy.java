@@ -5,6 +5,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.text.DateFormat;
 import java.text.SimpleDateFormat;
 import java.util.ArrayList;
@@ -16,9 +17,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.Timer;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.StampedLock;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -184,6 +193,35 @@ public final class Racy extends Sample {
           count++;
         };
     together(first, later(second));
+  }
+
+  /// Both threads advance the counters that the JDK shares between all its users.
+  @On("Racy.count")
+  public void amidTheJdksCounters() throws Exception {
+    Step numbering =
+        () -> {
+          ThreadLocalRandom.current().nextInt();
+          new ConcurrentSkipListSet<Integer>().add(1);
+          new SplittableRandom();
+          RandomGenerator.getDefault();
+          new ThreadLocal<>();
+          new LogRecord(Level.INFO, "");
+          ByteBuffer.allocateDirect(1);
+          new Timer().cancel();
+          try (var pool = Executors.newScheduledThreadPool(1)) {
+            pool.submit(() -> {});
+          }
+        };
+    together(
+        () -> {
+          count++;
+          numbering.run();
+        },
+        later(
+            () -> {
+              numbering.run();
+              count++;
+            }));
   }
 
   @On("Racy.count")

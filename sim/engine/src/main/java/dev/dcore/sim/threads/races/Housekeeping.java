@@ -10,17 +10,20 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Recognizes the tables in which the JVM keeps its classes, call sites, locales and threads. They
-/// promise a program no order. Most are also filled only in a JVM's first run, so their order would
-/// hide a race exactly when a user replays it.
+/// Recognizes the tables in which the JVM keeps its classes, call sites, locales and threads, and
+/// the counters that it shares between unrelated objects. They promise a program no order. Most
+/// tables are also filled only in a JVM's first run, so their order would hide a race exactly when
+/// a user replays it.
 public final class Housekeeping implements Function<Stream<StackFrame>, Boolean> {
+  private static final String ATOMICS = "java.util.concurrent.atomic.";
+
   /// The classes from which such tables are built. Other objects need no stack walk.
   private static final List<String> PARTS =
       List.of(
           "java.util.concurrent.Concurrent",
           "[Ljava.util.concurrent.Concurrent",
           "java.util.concurrent.CopyOnWrite",
-          "java.util.concurrent.atomic.",
+          ATOMICS,
           "java.util.concurrent.locks.Reentrant",
           "java.util.Collections$",
           "java.util.Hashtable");
@@ -63,6 +66,21 @@ public final class Housekeeping implements Function<Stream<StackFrame>, Boolean>
           "sun.util.locale.",
           "sun.util.resources.");
 
+  /// The classes that use atomics only for seeds, serial numbers and totals. Unlike a keeper, they
+  /// may synchronize by other means.
+  private static final List<String> COUNTERS =
+      List.of(
+          "java.lang.ThreadLocal",
+          "java.net.InetAddress",
+          "java.nio.Bits",
+          "java.util.SplittableRandom",
+          "java.util.Timer",
+          "java.util.concurrent.Executors$DefaultThreadFactory",
+          "java.util.concurrent.ScheduledThreadPoolExecutor",
+          "java.util.concurrent.ThreadLocalRandom",
+          "java.util.logging.LogRecord",
+          "jdk.internal.random.");
+
   private static final StackWalker STACK =
       StackWalker.getInstance(
           EnumSet.of(
@@ -80,19 +98,22 @@ public final class Housekeeping implements Function<Stream<StackFrame>, Boolean>
     return Prefixes.match(PARTS, object.getClass().getName()) && STACK.walk(new Housekeeping());
   }
 
-  /// Looks for a keeper between the hook and the nearest caller outside the JDK.
+  /// Looks for a keeper or a counter between the hook and the nearest caller outside the JDK.
   @Override
   public Boolean apply(Stream<StackFrame> frames) {
     boolean inHook = true;
+    boolean callsAtomic = false;
     for (Iterator<StackFrame> each = frames.iterator(); each.hasNext(); ) {
       Class<?> type = each.next().getDeclaringClass();
       if (inHook) {
         inHook = !type.getName().equals(Bridge.TYPE_NAME);
-      } else if (Prefixes.match(KEEPERS, type.getName())) {
+      } else if (Prefixes.match(KEEPERS, type.getName())
+          || (callsAtomic && Prefixes.match(COUNTERS, type.getName()))) {
         return true;
       } else if (type.getClassLoader() != null) {
         break;
       }
+      callsAtomic = type.getName().startsWith(ATOMICS);
     }
     return false;
   }
