@@ -135,6 +135,8 @@ public final class AggregateScenario {
     if (awaitExact("exactAfterFaultsMillis", RECOVERY_NANOS)) {
       List<SimProcess> running = participants.stream().filter(SimProcess::running).toList();
       if (running.size() > 1) {
+        // Otherwise the end of the faults would restart it, perhaps before its death is noticed.
+        running.getLast().retire();
         running.getLast().kill();
         // While it searches for a peer, a node may waste one round on each member that does not run
         // the protocol. Extend the limit by that much.

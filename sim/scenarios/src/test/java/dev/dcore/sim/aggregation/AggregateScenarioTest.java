@@ -49,6 +49,12 @@ class AggregateScenarioTest {
     assertEquals(List.of(), run(26, 2, true).violations());
   }
 
+  /// Restarted, it would match the old table that the others hold, which predates a stopped clock.
+  @Test
+  void theMemberThatIsKilledAfterTheFaultsStaysDown() {
+    assertEquals(List.of(), run(728252069, 5, true).violations());
+  }
+
   @Test
   void onePublisherWakesAllAndTheClusterIsSilentWithoutOne() {
     Simulation cluster = start(12);
