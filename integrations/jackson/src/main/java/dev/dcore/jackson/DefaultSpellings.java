@@ -47,7 +47,8 @@ final class DefaultSpellings extends ValueDeserializerModifier {
         .rebuild()
         .addModule(
             new SimpleModule("dcore-spellings")
-                .setDeserializerModifier(new DefaultSpellings(mapper)))
+                .setDeserializerModifier(new DefaultSpellings(mapper))
+                .setKeyDeserializers(new UnreadableKeys(mapper)))
         .addHandler(new StringFallback())
         .build();
   }

@@ -191,6 +191,19 @@ class JacksonCodecTest {
     assertTrue(why.startsWith("n: ") && why.lines().count() == 1, why);
   }
 
+  private record Plan(String name, Map<Day, String> notes) {}
+
+  @Test
+  void aMapWithUnsupportedKeysIsReadWhileItIsEmpty() throws IOException {
+    Plan empty = new Plan("a", Map.of());
+    Plan filled = new Plan("a", Map.of(new Day(LocalDate.EPOCH, 2), "b"));
+
+    assertEquals(empty, CODEC.decode(Codec.JSON_RECORDS.encode(empty), Plan.class));
+    String why =
+        assertThrows(IOException.class, () -> write(CODEC, filled, Plan.class)).getMessage();
+    assertTrue(why.contains("Key deserializer"), why);
+  }
+
   @Test
   void anApplicationsMapperKeepsItsNamesButNotItsStrictnessOrDefaultTyping() throws IOException {
     var any = BasicPolymorphicTypeValidator.builder().allowIfBaseType(Object.class).build();
