@@ -21,8 +21,9 @@ import java.util.stream.IntStream;
 final class Bursts {
   private static final int CALLS = 100;
 
-  /// A burst of new jobs is one or two syncs, whose random latencies only a sum evens out.
-  private static final int CLIENT_ROUNDS = 3;
+  /// A burst is one or two syncs, whose random latencies only a sum evens out. The members' bursts
+  /// add up over the members.
+  private static final int CLIENT_ROUNDS = 5;
 
   private static final Duration LONG = Duration.ofSeconds(60);
 
@@ -60,13 +61,16 @@ final class Bursts {
   void ofClient(DcoreClient client) throws Exception {
     KeyValues keys = client.keyValues().bytes();
     keys.put(key(0), key(0)).join(); // Opens the connection and the session.
-    keys(keys);
-    for (int i = 0; i < CLIENT_ROUNDS; i++) {
+    for (int round = 0; round < CLIENT_ROUNDS; round++) {
+      keys(keys);
       jobs("jobs", client);
     }
     leases(client);
     long lease = keys.grantLease(LONG).join().lease();
-    pipelined("leased puts", i -> keys.put(key(i), key(i), lease));
+    for (int round = 0; round < CLIENT_ROUNDS; round++) {
+      int first = round * CALLS;
+      pipelined("leased puts", i -> keys.put(key(first + i), key(i), lease));
+    }
     // Each renewal in flight needs a connection, and an agent paces its handshakes.
     IntStream.range(0, CALLS)
         .mapToObj(_ -> keys.keepAlive(lease))
