@@ -1,7 +1,9 @@
 package dev.dcore.kernel.persistence.keyed;
 
 import dev.dcore.kernel.persistence.compaction.CompactionPlan;
+import dev.dcore.kernel.persistence.compaction.Key;
 import dev.dcore.kernel.persistence.compaction.SegmentStats;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,14 +29,16 @@ final class PlanCheck {
     }
     for (SegmentStats other : segments) {
       if (!inputs.contains(other)) {
-        checkOrder(inputs, plan.outputLevel(), other);
+        checkOrder(inputs, plan, other);
       }
     }
     return plan;
   }
 
   /// Checks that the output has the same order relative to another segment as each input has.
-  private static void checkOrder(List<SegmentStats> inputs, int level, SegmentStats other) {
+  private static void checkOrder(
+      List<SegmentStats> inputs, CompactionPlan plan, SegmentStats other) {
+    int level = plan.outputLevel();
     String segment = "the segment " + other.id();
     boolean startsBefore = inputs.stream().anyMatch(it -> it.minSequence() <= other.maxSequence());
     if (level == other.level() && level == 0) {
@@ -43,14 +47,38 @@ final class PlanCheck {
           segment + " lies between its inputs in time");
     } else if (level == other.level()) {
       require(
-          inputs.stream().allMatch(it -> it.lastKey().compareTo(other.firstKey()) < 0)
-              || inputs.stream().allMatch(it -> other.lastKey().compareTo(it.firstKey()) < 0),
+          staysApart(inputs, plan.cuts(), other),
           "its output would overlap " + segment + " in level " + level);
     }
     boolean outputIsOlder = level == other.level() ? startsBefore : level > other.level();
     require(
         inputs.stream().allMatch(it -> !it.overlaps(other) || it.olderThan(other) == outputIsOlder),
         "it would move versions of a key past those in " + segment);
+  }
+
+  /// Returns whether no output segment can span the other segment's keys: it overlaps no input, and
+  /// a cut separates the inputs below it from those above.
+  private static boolean staysApart(List<SegmentStats> inputs, List<Key> cuts, SegmentStats other) {
+    List<Key> below =
+        inputs.stream()
+            .map(SegmentStats::lastKey)
+            .filter(it -> it.compareTo(other.firstKey()) < 0)
+            .toList();
+    List<Key> above =
+        inputs.stream()
+            .map(SegmentStats::firstKey)
+            .filter(it -> other.lastKey().compareTo(it) < 0)
+            .toList();
+    if (below.size() + above.size() < inputs.size()) {
+      return false;
+    }
+    return below.isEmpty()
+        || above.isEmpty()
+        || cuts.stream()
+            .anyMatch(
+                cut ->
+                    Collections.max(below).compareTo(cut) < 0
+                        && cut.compareTo(Collections.min(above)) <= 0);
   }
 
   private static List<SegmentStats> find(List<Long> ids, List<SegmentStats> segments) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.dcore.kernel.persistence.compaction.CompactionPlan;
 import dev.dcore.kernel.persistence.compaction.CompactionPolicy;
+import dev.dcore.kernel.persistence.compaction.Key;
 import dev.dcore.kernel.persistence.compaction.KeyedRecord;
 import dev.dcore.kernel.persistence.compaction.SegmentStats;
 import dev.dcore.kernel.persistence.keyed.KeyedLogEffect;
@@ -15,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /// Checks that no plan of a user's policy loses data, and that the check refuses no built-in plan.
 @Tag("soak")
@@ -42,6 +44,12 @@ final class CompactionPolicyTest {
     assertEquals(List.of(), machine.effects(KeyedLogEffect.CompactionFailed.class));
   }
 
+  /// A segment lies between two inputs of its level, and the plan cuts the output there.
+  @Test
+  void aPlanMayEncloseASegmentIfItCutsAroundIt() {
+    thePlansOfTheBuiltInPoliciesAreAccepted(728252117);
+  }
+
   private static KeyedMachine play(long seed, Random random, CompactionPolicy policy) {
     KeyedMachine machine = new KeyedMachine(seed, KeyedMachine.CONFIG);
     machine.open();
@@ -55,8 +63,19 @@ final class CompactionPolicyTest {
       machine.compactBy(policy);
       machine.settle();
       machine.check(machine.last());
+      assertLevelsAreDisjoint(machine.log().segments());
     }
     return machine;
+  }
+
+  private static void assertLevelsAreDisjoint(List<SegmentStats> segments) {
+    for (SegmentStats one : segments) {
+      for (SegmentStats other : segments) {
+        if (one.id() < other.id() && one.level() > 0 && one.level() == other.level()) {
+          assertFalse(one.overlaps(other), () -> one + " overlaps " + other);
+        }
+      }
+    }
   }
 
   private static KeyedRecord record(long sequence, Random random) {
@@ -73,7 +92,13 @@ final class CompactionPolicyTest {
     Collections.shuffle(ids, random);
     int inputs = Math.min(ids.size(), random.nextInt(10) == 0 ? ids.size() : random.nextInt(1, 4));
     int end = Math.min(ids.size(), inputs + random.nextInt(2));
+    List<Key> cuts =
+        segments.stream()
+            .filter(each -> !each.active() && random.nextBoolean())
+            .map(SegmentStats::firstKey)
+            .sorted()
+            .toList();
     return new CompactionPlan(
-        ids.subList(0, inputs), ids.subList(inputs, end), random.nextInt(3), List.of());
+        ids.subList(0, inputs), ids.subList(inputs, end), random.nextInt(3), cuts);
   }
 }
