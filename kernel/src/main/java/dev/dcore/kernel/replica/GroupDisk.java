@@ -176,6 +176,9 @@ final class GroupDisk {
   /// Whether the latest disk completion reported a lack of space.
   private boolean outOfSpace;
 
+  /// Whether any disk operation has failed.
+  private boolean hasDiskFailed;
+
   private Log log;
 
   GroupDisk(
@@ -259,7 +262,12 @@ final class GroupDisk {
   /// cannot be recovered, or if the log was replaced before.
   void replaceLog(long nowNanos, ReplicaFailure damage) {
     if (logReplaced || !(listener.othersHoldData() || copy)) {
-      listener.onFailed(damage.withAdvice("no other replica has the data: restore a backup"));
+      // A file that could not be read counts as damaged, but may be intact.
+      String advice =
+          hasDiskFailed
+              ? "the disk has failed: start this node again, and restore a backup only if it fails again"
+              : "no other replica has the data: restore a backup";
+      listener.onFailed(damage.withAdvice(advice));
       return;
     }
     logReplaced = true;
@@ -616,6 +624,7 @@ final class GroupDisk {
   /// [#writeFailure] uses this flag to classify them.
   void onCompletion(DiskEvent event) {
     outOfSpace = event instanceof DiskEvent.Failed failed && failed.full();
+    hasDiskFailed |= event instanceof DiskEvent.Failed;
   }
 
   /// Handles one pending event of the log, the checkpoints or the loader.
@@ -662,6 +671,8 @@ final class GroupDisk {
       }
       case LogEffect.Corrupt(String file, long offset, long sequence, String reason) ->
           replaceLog(nowNanos, StreamReplay.damage(file, offset, sequence, reason));
+      case LogEffect.Refused(String reason) when hasDiskFailed ->
+          failWrite("the log cannot be opened (" + reason + ")");
       case LogEffect.Refused(String reason) -> fail(reason);
       case LogEffect.Full(long _, String reason) ->
           listener.onFailed(ReplicaFailure.diskFull(reason).withRestartAdvice());

@@ -3,6 +3,7 @@ package dev.dcore.sim.consensus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.runtime.Command;
@@ -16,7 +17,8 @@ import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.sim.runtime.SimProcess;
 import org.junit.jupiter.api.Test;
 
-/// Checks that a replica reports a full disk as full, whichever write fails first.
+/// Checks that a replica reports a full disk as full, whichever write fails first, and a failing
+/// one as failing.
 final class FullDiskTest {
   private final SimulatedGroup group =
       new SimulatedGroup(
@@ -59,6 +61,33 @@ final class FullDiskTest {
     write(node);
 
     assertEquals(ErrorCode.FAILED_PRECONDITION, failure(node).code());
+  }
+
+  /// The files are intact, so another start is all that the replica needs.
+  @Test
+  void whicheverOperationFailsDuringAStartTheAdviceIsToStartAgain() {
+    SimProcess node = started();
+    write(node);
+    int stops = 0;
+    for (int start = 0; start < 200; start++) {
+      node.kill();
+      node.start();
+      // A node that cannot save its identity ends before it has a replica.
+      while (node.phase() != Phase.UP) {
+        group.simulation.runFor(10_000);
+      }
+      node.disk().failWith(0.05);
+      group.runFor(2);
+      node.disk().failWith(0);
+      Refusal why = failure(node);
+      if (!why.equals(Refusal.NONE)) {
+        stops++;
+        assertTrue(why.sentence().contains("start this node again"), why.sentence());
+      }
+    }
+    assertTrue(stops > 20, stops + " stops");
+    node.kill();
+    assertEquals(Refusal.NONE, failure(started()));
   }
 
   private static boolean hasLog(SimProcess node) {
