@@ -198,6 +198,13 @@ final class FullAgent implements AutoCloseable {
     }
   }
 
+  /// Requests two values on each of many etcd connections, and reads only the status line.
+  void stallEtcdReaders(int count) throws IOException {
+    for (int i = 0; i < count; i++) {
+      String _ = reader(post("/v3/kv/range", "{" + KEYS + ",\"limit\":2}")).readLine();
+    }
+  }
+
   private Socket post(String path, String body) throws IOException {
     String head = "POST " + path + " HTTP/1.1\r\nHost: here\r\nContent-Length: " + body.length();
     return send(etcdPort, head + "\r\n\r\n" + body);

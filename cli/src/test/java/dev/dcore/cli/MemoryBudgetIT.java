@@ -80,6 +80,18 @@ class MemoryBudgetIT {
     }
   }
 
+  /// Each answer is a copy of values on disk. Together they would exceed the heap.
+  @Test
+  void anEtcdCallDoesNotKeepItsAnswerWhileItsClientStalls() throws Exception {
+    try (FullAgent full = start(256, LARGE_BYTES, "rocksdb")) {
+      assertEquals(200, full.write(1).statusCode());
+
+      full.stallEtcdReaders(70);
+
+      assertEquals(200, full.admin("GET", "/health/live", "").statusCode());
+    }
+  }
+
   /// Release 0.3 held 55 MiB and a history of 32 MiB with this budget.
   @Tag("soak-only")
   @Test
