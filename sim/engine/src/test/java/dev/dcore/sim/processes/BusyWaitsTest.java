@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.sim.program.Simulated;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
@@ -78,6 +81,22 @@ final class BusyWaitsTest {
         Thread.sleep(periodMillis);
       }
     }
+  }
+
+  static final class HasWeakKeys {
+    void main() {
+      Set<Object> weak = Collections.newSetFromMap(new WeakHashMap<>());
+      for (int i = 0; i < 100; i++) {
+        weak.add("key " + i);
+      }
+      Runtime.getRuntime().gc(); // Unlike System.gc, this reaches the real collector.
+      Trials.say(weak.stream().filter(_ -> true).count());
+    }
+  }
+
+  @Test
+  void aRealCollectionRemovesNoWeakKey() {
+    assertEquals(List.of("100"), Trials.saidBy(HasWeakKeys.class));
   }
 
   @Test

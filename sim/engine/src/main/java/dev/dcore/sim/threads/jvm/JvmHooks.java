@@ -284,6 +284,14 @@ final class JvmHooks {
     return Patch.DONE;
   }
 
+  /// Keeps a weak key until the run ends, or the real collector would decide what the map holds.
+  @Patch("java/util/WeakHashMap.put(Ljava/lang/Object;Ljava/lang/Object;)")
+  static void keepWeakKey(Carrier carrier, Object map, @Nullable Object key) {
+    if (key != null) {
+      carrier.keep(key);
+    }
+  }
+
   /// Never delivers a reference, because the garbage collector's timing is nondeterministic.
   @Patch("java/lang/ref/ReferenceQueue.remove(J)")
   static @Nullable Object awaitReference(Carrier carrier, Object queue, long millis)
