@@ -123,12 +123,24 @@ final class Search<S, I, O> {
     if (after == null || (!next.returned() && after.equals(state))) {
       return null;
     }
+    if (makesTheLastRedundant(next, after)) {
+      return null;
+    }
     placed.add(operation);
     if (!explored.add(new Configuration<>(placed.key(), after))) {
       placed.remove(operation);
       return null;
     }
     return after;
+  }
+
+  /// Returns whether the last placed operation has an unknown outcome, and `next` would give the
+  /// same state without it. The search also tries that order, which keeps the operation for later.
+  /// Otherwise it would try each subset of the writes that failed during an outage.
+  private boolean makesTheLastRedundant(Operation<I, O> next, S after) {
+    return !order.isEmpty()
+        && !operations.get(order.getLast().operation).returned()
+        && after.equals(model.apply(order.getLast().before, next.input(), next.output()));
   }
 
   private void recordDeadEnd(int unplaced) {

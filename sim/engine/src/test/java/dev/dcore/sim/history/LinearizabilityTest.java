@@ -67,6 +67,18 @@ final class LinearizabilityTest {
     assertFails();
   }
 
+  /// A long outage leaves many such writes. The first of them takes effect last.
+  @Test
+  void indeterminateWritesThatNobodyReadsDoNotExhaustTheBudget() {
+    for (int client = 0; client < 60; client++) {
+      history.add(Operation.unknown(client, new Input.Put("k", "lost" + client), 0));
+    }
+    put(61, "a", 10, 20);
+    get(61, "a", 30, 40);
+    get(61, "lost0", 50, 60);
+    assertPasses();
+  }
+
   @Test
   void ofTwoComparisonsOnlyOneCanHold() {
     put(1, "a", 0, 10);
