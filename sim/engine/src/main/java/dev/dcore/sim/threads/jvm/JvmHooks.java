@@ -284,10 +284,11 @@ final class JvmHooks {
     return Patch.DONE;
   }
 
-  /// Keeps a weak key until the run ends, or the real collector would decide what the map holds.
+  /// Keeps a weak key until the run ends, or the real collector would decide what the map holds. A
+  /// jar lists its open streams in such a map, which no program sees.
   @Patch("java/util/WeakHashMap.put(Ljava/lang/Object;Ljava/lang/Object;)")
   static void keepWeakKey(Carrier carrier, Object map, @Nullable Object key) {
-    if (key != null) {
+    if (key != null && !key.getClass().getName().startsWith("java.util.zip.ZipFile$")) {
       carrier.keep(key);
     }
   }
