@@ -47,6 +47,10 @@ final class Search<S, I, O> {
   /// The partial linearization, which is also the backtracking stack.
   private final List<Placement<S>> order = new ArrayList<>();
 
+  /// The number of completed operations in [#order], and in [#longest].
+  private int completed;
+
+  private int completedInLongest = -1;
   private List<Integer> longest = List.of();
   private int stuck = -1;
   private long steps;
@@ -66,7 +70,8 @@ final class Search<S, I, O> {
     return steps;
   }
 
-  /// Returns the longest partial linearization at which the search had to backtrack.
+  /// Returns the partial linearization with the most completed operations, among those at which the
+  /// search had to backtrack. There, the model rejects [#stuck], and no shortcut has skipped it.
   List<Integer> longest() {
     return longest;
   }
@@ -91,6 +96,7 @@ final class Search<S, I, O> {
           event = timeline.next(event);
         } else {
           order.add(new Placement<>(operation, state));
+          completed += operations.get(operation).returned() ? 1 : 0;
           // Take the operation's events out of the list. Backtracking puts them back with `unlift`.
           timeline.lift(operation);
           state = after;
@@ -105,6 +111,7 @@ final class Search<S, I, O> {
         }
         Placement<S> last = order.removeLast();
         state = last.before;
+        completed -= operations.get(last.operation).returned() ? 1 : 0;
         placed.remove(last.operation);
         timeline.unlift(last.operation);
         event = timeline.next(timeline.invocation(last.operation));
@@ -144,7 +151,8 @@ final class Search<S, I, O> {
   }
 
   private void recordDeadEnd(int unplaced) {
-    if (stuck < 0 || order.size() > longest.size()) {
+    if (completed > completedInLongest) {
+      completedInLongest = completed;
       longest = order.stream().map(Placement::operation).toList();
       stuck = unplaced;
       Invariant.check(!longest.contains(unplaced), "the stuck operation was already placed");

@@ -18,7 +18,7 @@ public sealed interface Verdict {
   /// @param part the object, such as a key, whose history is not linearizable; see
   ///   [SequentialModel#part]
   /// @param operations all operations on that object, sorted by invocation time
-  /// @param placed the longest valid order that was found, as indexes into `operations`
+  /// @param placed the valid order with the most completed operations, as indexes into `operations`
   /// @param stuck the index of the operation at which the search failed. It is the next one to
   ///   return, but it cannot be appended to `placed`
   record Violation(

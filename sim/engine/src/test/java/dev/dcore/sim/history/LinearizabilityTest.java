@@ -80,6 +80,18 @@ final class LinearizabilityTest {
   }
 
   @Test
+  void aStaleReadAfterARetriedWriteIsBlamed() {
+    put(1, "a", 0, 10);
+    history.add(Operation.unknown(2, new Input.Put("k", "b"), 20));
+    put(3, "b", 30, 40);
+    get(3, "a", 50, 60);
+
+    assertEquals(
+        3,
+        assertInstanceOf(Verdict.Violation.class, Linearizability.check(MODEL, history)).stuck());
+  }
+
+  @Test
   void ofTwoComparisonsOnlyOneCanHold() {
     put(1, "a", 0, 10);
     cas(2, "a", "b", true, 20, 50);
