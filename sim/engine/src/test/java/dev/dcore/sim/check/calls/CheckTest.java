@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.sim.history.Verdict;
+import dev.dcore.sim.threads.agent.RawFields;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,6 +16,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /// Compares the check with a search of all orders, which shares none of its shortcuts.
@@ -37,6 +39,12 @@ class CheckTest {
 
   private static Action<int[]> write(int value) {
     return change("write " + value, cell -> cell[0] = value, Value.of(value));
+  }
+
+  /// In the product, a simulation has done this before any model is built.
+  @BeforeAll
+  static void openTheJdk() {
+    var _ = RawFields.require();
   }
 
   @Test
