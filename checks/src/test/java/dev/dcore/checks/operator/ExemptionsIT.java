@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// In two cases the operator follows a step of the manual instead of complaining. Each mutant shows
-/// that it still complains if that step does not help, or should not be necessary.
+/// In three cases the operator follows a step of the manual instead of complaining. Each mutant
+/// shows that it still complains if that step does not help, or should not be necessary.
 @Tag("slow")
 @Tag("soak")
 class ExemptionsIT {
@@ -33,15 +33,42 @@ class ExemptionsIT {
               + " add m4 unmarked embedded a 4; add m5 unmarked embedded b 5;"
               + " add m6 unmarked embedded c 6; wait 60; check; backup; restore; check");
 
+  /// The unmarked successor keeps running, so the next old disk may be deleted at once.
+  private static final Plan HURRIED_SUCCESSOR =
+      Plan.parse(
+          "expect=3 kind=server seeds=3; stop s1; delete s1; add s4 server agent a 4; check;"
+              + " stop s2; delete s2; check");
+
   private static final long SCHEDULE = 135_401_260;
 
   @TempDir Path directory;
 
   @Test
-  void thisBuildPassesBothPlans() throws Exception {
+  void thisBuildPassesEachPlan() throws Exception {
     try (Stage stage = new Stage(Stage.THIS_BUILD)) {
       assertEquals(List.of(), complaints(stage, LOST_SUCCESSOR));
       assertEquals(List.of(), complaints(stage, RESTORE_BESIDE_JUNIORS));
+      assertEquals(List.of(), complaints(stage, HURRIED_SUCCESSOR));
+    }
+  }
+
+  @Test
+  void aSecondDiskIsKeptWhileAnUnmarkedSuccessorIsStopped() {
+    Step deletion = Step.parse("delete s2");
+    for (boolean stopped : List.of(false, true)) {
+      Inventory inventory = new Inventory(HURRIED_SUCCESSOR.layout());
+      HURRIED_SUCCESSOR.first(4).steps().forEach(inventory::take);
+      inventory.take(Step.parse(stopped ? "stop s4 s2" : "stop s2"));
+
+      assertEquals(stopped, inventory.allowed(deletion).isEmpty());
+    }
+  }
+
+  @Test
+  @Tag("soak-only")
+  void aRunningSuccessorThatGetsNoVoteIsCaught() throws Exception {
+    try (Stage stage = mutant("voters/Roster.java", "State.STEADY || urgent", "State.STEADY")) {
+      assertEquals(List.of(Kind.NO_STORE), complaints(stage, HURRIED_SUCCESSOR));
     }
   }
 

@@ -54,6 +54,9 @@ final class Inventory {
   /// Whether a successor is ready, but has not had [#SUCCESSION_SECONDS].
   private boolean succeeding;
 
+  /// The latest successors that are not lasting. They get no vote while they are stopped.
+  private final Set<String> unmarkedSuccessors = new TreeSet<>();
+
   /// The servers that have left since the last check, with nothing else happening.
   private final Set<String> leavers = new TreeSet<>();
 
@@ -268,6 +271,12 @@ final class Inventory {
     seedIsNew = seeds().equals(List.of(added));
     certain &= marked || added.kind() != Kind.UNMARKED;
     if (vacancies > 0 && (lastingLost ? added.kind() == Kind.LASTING : added.isServer())) {
+      if (successions == 0) {
+        unmarkedSuccessors.clear();
+      }
+      if (added.kind() != Kind.LASTING) {
+        unmarkedSuccessors.add(added.name());
+      }
       vacancies--;
       successions++;
     }
@@ -283,6 +292,11 @@ final class Inventory {
     } else if (ready) {
       leavers.addAll(servers);
       majorityLeft |= leavers.size() > layout.minority();
+      if (succeeding && leavers.stream().anyMatch(unmarkedSuccessors::contains)) {
+        servers.stream()
+            .filter(name -> !unmarkedSuccessors.contains(name))
+            .forEach(name -> states.put(name, State.DOWN));
+      }
     }
   }
 

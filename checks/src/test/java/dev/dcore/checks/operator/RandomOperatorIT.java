@@ -52,6 +52,29 @@ class RandomOperatorIT {
     }
   }
 
+  /// The successor stops before the leader's next round, and a second old disk is then deleted.
+  @Test
+  void aLastingSuccessorTakesItsVoteEvenWhileItStops() throws Exception {
+    try (Judge judge = new Judge(Stage.THIS_BUILD, List.of())) {
+      for (String absence : List.of("", "wait 400; ")) {
+        for (String stops :
+            List.of(
+                "stop s1; stop s2; delete s2; start s1", "stop s1 s2 s3; delete s2; start s1 s3")) {
+          Plan plan =
+              Plan.parse(
+                  "expect=3 kind=lasting seeds=3; stop s1; delete s1; "
+                      + absence
+                      + "add s1 lasting agent a 1; check; "
+                      + stops
+                      + "; check");
+          for (long schedule = 1; schedule <= 3; schedule++) {
+            assertEquals(Optional.empty(), judge.failure(plan, schedule, false));
+          }
+        }
+      }
+    }
+  }
+
   /// The seed of m8 is gone, so only the restarted servers can find it again.
   @Test
   void aMemberAtTheAddressOfADepartedOneIsRemembered() throws Exception {

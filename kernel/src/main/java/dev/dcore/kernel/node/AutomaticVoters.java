@@ -183,12 +183,12 @@ final class AutomaticVoters {
       answer.accept(ASK_AGAIN);
       return;
     }
-    if (pilot == null || !raft.configuration().votes(from)) {
+    Observation seen = resignations.observe(raft);
+    if (pilot == null || !(raft.configuration().votes(from) || pilot.isSuccessor(seen, from))) {
       resignations.onLeaving(from);
       answer.accept(OK);
       return;
     }
-    Observation seen = resignations.observe(raft);
     List<NodeId> unseen =
         resignations.standbysIn(body).stream()
             .filter(id -> raft.followers().stream().noneMatch(it -> it.id().equals(id)))

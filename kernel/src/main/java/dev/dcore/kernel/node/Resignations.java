@@ -270,7 +270,8 @@ final class Resignations {
       askLeader(); // The leader may be promoting this learner.
     } else if (voters.all().size() > pilot.founderCount()) {
       timers.set(Timer.RESIGN, mark() == Mark.LASTING ? PAUSE_NANOS : 0);
-    } else if (othersStay()) {
+    } else if (othersStay()
+        || host.members().stream().anyMatch(it -> pilot.isSuccessor(observe(raft), it.id()))) {
       askLeader();
     } else {
       finish();

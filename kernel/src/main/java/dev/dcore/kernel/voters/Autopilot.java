@@ -157,7 +157,7 @@ public final class Autopilot {
     Map<NodeId, State> states = new LinkedHashMap<>();
     configuration.voters().forEach(id -> states.put(id, stateOfVoter(seen, id)));
     for (Follower each : seen.raft().followers()) {
-      if (!each.votes() && seen.stays(each.id())) {
+      if (!each.votes() && (seen.stays(each.id()) || isSuccessor(seen, each.id()))) {
         states.put(each.id(), stateOfLearner(seen, each));
       }
     }
@@ -181,6 +181,17 @@ public final class Autopilot {
                   leftNanos.getOrDefault(id, Long.MAX_VALUE)));
         });
     return new Roster(replicas, seniority, founderCount, configuration.policy());
+  }
+
+  /// Whether this is a lasting learner that joined after a voter had left. It takes that vote even
+  /// while it stops, because the voter's disk may have been deleted.
+  public boolean isSuccessor(Observation seen, NodeId id) {
+    List<NodeId> voters = seen.raft().configuration().voters();
+    long joined = joinedNanos.getOrDefault(id, Long.MIN_VALUE);
+    return seen.is(id, it -> it.alive() && Mark.of(it) == Mark.LASTING)
+        && !seen.leaving().test(id)
+        && !voters.contains(id)
+        && voters.stream().anyMatch(it -> leftNanos.getOrDefault(it, Long.MAX_VALUE) < joined);
   }
 
   private State stateOfVoter(Observation seen, NodeId id) {

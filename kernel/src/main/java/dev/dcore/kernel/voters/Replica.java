@@ -56,6 +56,11 @@ public record Replica(
     return state == State.RESIGNING || state == State.LEFT;
   }
 
+  /// Whether it is a voter that is leaving, or became overdue after it had left.
+  boolean departs() {
+    return isLeaving() || (state == State.OVERDUE && leftNanos != Long.MAX_VALUE);
+  }
+
   /// Whether it is a voter that nobody waits for.
   boolean isGivenUp() {
     return state == State.OVERDUE || (votes() && mark == Mark.TEMPORARY);

@@ -58,7 +58,7 @@ public enum Rule {
     // A resigning voter waits for these changes, so it gets only those that concern it.
     boolean routine = !roster.hasResignation();
     return switch (this) {
-      case HAND_OVER -> swaps(roster, Replica::isLeaving, (learner, _) -> learner.isLasting());
+      case HAND_OVER -> swaps(roster, Replica::departs, (learner, _) -> learner.isLasting());
       case ROLL ->
           swaps(
               roster,
