@@ -72,13 +72,12 @@ final class PlanCheck {
     if (below.size() + above.size() < inputs.size()) {
       return false;
     }
-    return below.isEmpty()
-        || above.isEmpty()
-        || cuts.stream()
-            .anyMatch(
-                cut ->
-                    Collections.max(below).compareTo(cut) < 0
-                        && cut.compareTo(Collections.min(above)) <= 0);
+    if (below.isEmpty() || above.isEmpty()) {
+      return true;
+    }
+    Key last = Collections.max(below);
+    Key first = Collections.min(above);
+    return cuts.stream().anyMatch(cut -> last.compareTo(cut) < 0 && cut.compareTo(first) <= 0);
   }
 
   private static List<SegmentStats> find(List<Long> ids, List<SegmentStats> segments) {

@@ -86,9 +86,7 @@ final class LinearizabilityTest {
     put(3, "b", 30, 40);
     get(3, "a", 50, 60);
 
-    assertEquals(
-        3,
-        assertInstanceOf(Verdict.Violation.class, Linearizability.check(MODEL, history)).stuck());
+    assertEquals(3, assertFails().stuck());
   }
 
   @Test
