@@ -22,17 +22,19 @@ public record AgentMemory(long processBytes, boolean stateOnDisk, boolean oversi
   /// space on large values, but a smaller heap would have too few regions.
   private static final long LARGE_REGIONS_HEAP_BYTES = 320L << 20;
 
-  /// Flags that save about 70 MiB when the budget is small:
+  /// Flags that save about 75 MiB when the budget is small:
   ///
   /// - They disable the optimizing compiler, which needs 40 MiB together with its generated code.
   /// - They disable the AOT cache, which includes unused classes.
   /// - They raise the compile thresholds. An agent normally lowers them for its own code, which
-  ///   doubles the amount of compiled code.
+  ///   more than doubles the amount of compiled code.
+  /// - They collect garbage on one thread, since each needs megabytes for a full collection.
   private static final List<String> LOW_MEMORY_FLAGS =
       List.of(
           "-XX:TieredStopAtLevel=1",
           "-XX:AOTMode=off",
-          "-XX:CompileCommand=CompileThresholdScaling,*::*,2.5",
+          "-XX:CompileCommand=CompileThresholdScaling,*::*,10.0",
+          "-XX:ParallelGCThreads=1",
           "-XX:TrimNativeHeapInterval=2000");
 
   private static final String STORE_CHECKPOINTS = "checkpoint";

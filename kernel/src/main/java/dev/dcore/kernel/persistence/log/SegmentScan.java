@@ -3,6 +3,7 @@ package dev.dcore.kernel.persistence.log;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.DiskOperation;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.function.IntFunction;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -52,11 +53,13 @@ final class SegmentScan {
     default void skipped(long records) {}
   }
 
+  private final IntFunction<ByteBuffer> allocator;
   private final int batchBytesMax;
   private final int chunkBytes;
 
-  /// The two read buffers. Each has room for a partial batch in front of its chunk.
-  private final ByteBuffer[] buffers;
+  /// The two read buffers. Each has room for a partial batch in front of its chunk. They take
+  /// megabytes outside the heap, so a new log, which has nothing to read, does not allocate them.
+  private final ByteBuffer[] buffers = new ByteBuffer[2];
 
   private final CRC32C crc = new CRC32C();
   private final RecordRuns runs = new RecordRuns();
@@ -115,12 +118,9 @@ final class SegmentScan {
   /// @param batchBytesMax the size of the largest possible batch
   /// @param fileBytesMax the length of the largest file, which limits the size of the buffers
   SegmentScan(IntFunction<ByteBuffer> allocator, int batchBytesMax, long fileBytesMax) {
+    this.allocator = allocator;
     this.batchBytesMax = batchBytesMax;
     this.chunkBytes = Math.clamp(fileBytesMax, SegmentHeader.BYTES, CHUNK_BYTES);
-    this.buffers =
-        new ByteBuffer[] {
-          allocator.apply(batchBytesMax + chunkBytes), allocator.apply(batchBytesMax + chunkBytes)
-        };
   }
 
   int chunkBytes() {
@@ -160,6 +160,9 @@ final class SegmentScan {
 
   private void begin(String name, long bytes, long tag, long segmentOrdinal, long from) {
     Invariant.check(mode == Mode.ENDED, "a scan is already in progress");
+    if (buffers[0] == null) {
+      Arrays.setAll(buffers, _ -> allocator.apply(batchBytesMax + chunkBytes));
+    }
     file = name;
     fileBytes = bytes;
     log = tag;
