@@ -24,6 +24,11 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import java.util.Scanner;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -36,6 +41,9 @@ final class FullAgent implements AutoCloseable {
 
   private static final int WATCHES_PER_STREAM = 1_000;
   private static final int STALLED_CLIENTS = 16;
+
+  /// A copy of one large value for each would exceed the smallest heap.
+  private static final int LAGGING_WATCHERS = 60;
 
   /// The key range that fills the store, as JSON fields for the etcd gateway.
   private static final String KEYS =
@@ -183,10 +191,35 @@ final class FullAgent implements AutoCloseable {
 
   /// Opens watches on both ports and never reads their events.
   void stallWatchers() throws IOException {
-    for (int i = 0; i < STALLED_CLIENTS; i++) {
-      var _ = send(adminPort, head("GET", "/v1/kv/watch?prefix=k/") + "\r\n");
-      var _ = post("/v3/watch", "{\"create_request\":{" + KEYS + "}}");
+    var _ = openWatches(0);
+  }
+
+  /// Opens watches on both ports from the start of the history, and reads them all at once.
+  ///
+  /// @return how many large changes each has received before it had `changes`, or ended
+  List<Long> catchUp(int changes) throws Exception {
+    List<Callable<Long>> readers = new ArrayList<>();
+    for (Socket each : openWatches(1)) {
+      readers.add(() -> countValues(each, changes));
     }
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      return threads.invokeAll(readers).stream().map(Future::resultNow).toList();
+    }
+  }
+
+  private static long countValues(Socket socket, int max) throws IOException {
+    Scanner in = new Scanner(socket.getInputStream(), UTF_8);
+    return in.findAll("\"value[_0-9A-Za-z]*\":").limit(max).count();
+  }
+
+  private List<Socket> openWatches(long from) throws IOException {
+    List<Socket> watches = new ArrayList<>();
+    for (int i = 0; i < LAGGING_WATCHERS; i++) {
+      watches.add(send(adminPort, head("GET", "/v1/kv/watch?prefix=k/&from=" + from) + "\r\n"));
+      watches.add(
+          post("/v3/watch", "{\"create_request\":{" + KEYS + ",\"start_revision\":" + from + "}}"));
+    }
+    return watches;
   }
 
   /// Requests pages of keys on both ports and never reads the responses.

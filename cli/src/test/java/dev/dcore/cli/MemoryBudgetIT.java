@@ -92,6 +92,18 @@ class MemoryBudgetIT {
     }
   }
 
+  /// Each watcher reads its own copy of the history. Together they would exceed the heap.
+  @Test
+  void watchersThatCatchUpAtOnceGetEveryChange() throws Exception {
+    try (FullAgent full = start(256, LARGE_BYTES, "rocksdb")) {
+      for (int round = 1; round < 4; round++) {
+        assertEquals(200, full.write(round).statusCode());
+      }
+
+      assertEquals(Set.of(4L), Set.copyOf(full.catchUp(4)));
+    }
+  }
+
   /// Release 0.3 held 55 MiB and a history of 32 MiB with this budget.
   @Tag("soak-only")
   @Test

@@ -267,8 +267,9 @@ final class Call {
 
   /// Rechecks a long-lived call, and ends it if the caller's permissions were revoked.
   void review() {
-    if (!finished && handler != null && handler.isLongLived() && gate.review()) {
-      handler.onRightsChanged(gate.identity());
+    Method.Handler current = handler;
+    if (!finished && current != null && current.isLongLived() && gate.review()) {
+      current.onRightsChanged(gate.identity());
     }
   }
 
@@ -277,7 +278,7 @@ final class Call {
     port.later(() -> unlessEnded(task));
   }
 
-  private void unlessEnded(Runnable task) {
+  void unlessEnded(Runnable task) {
     try {
       if (!finished) {
         task.run();
@@ -314,6 +315,10 @@ final class Call {
       paused = false;
       deliver();
     }
+  }
+
+  Budget changesBudget() {
+    return port.changesBudget();
   }
 
   /// Returns whether there is memory for this response.
@@ -405,6 +410,8 @@ final class Call {
       setRequestBytes(0);
       if (handler != null) {
         handler.onClose();
+        // The call outlives this if its client stalls, and no budget counts the handler's data.
+        handler = null;
       }
     }
   }

@@ -64,6 +64,11 @@ final class Port {
   private final HandshakePace pace;
   private final Limits limits;
   private final Budget budget;
+
+  /// Limits the changes that watch streams have taken from the store, and have yet to send. They
+  /// wait for [#budget], so counting them there could deadlock.
+  private final Budget changesBudget;
+
   private final Channel server;
   private final CountDownLatch stopped = new CountDownLatch(1);
 
@@ -82,6 +87,7 @@ final class Port {
   Port(InetSocketAddress address, Limits limits) throws IOException {
     this.limits = limits;
     this.budget = new Budget(limits.bytesMax(), this::later);
+    this.changesBudget = new Budget(limits.bytesMax(), this::later);
     this.thread = LoopThread.start("etcd");
     this.pace = HandshakePace.ofClients(thread.loop());
     // Use one arena with 1 MiB chunks. Netty's default pool holds far more than one thread needs.
@@ -156,6 +162,10 @@ final class Port {
 
   Budget budget() {
     return budget;
+  }
+
+  Budget changesBudget() {
+    return changesBudget;
   }
 
   EtcdOptions options() {
@@ -236,6 +246,7 @@ final class Port {
     checkDraining();
     leaderlessSweeps = routes().service().hasLeader() ? 0 : leaderlessSweeps + 1;
     boolean memoryRanShort = budget.takeShortage();
+    memoryRanShort |= changesBudget.takeShortage();
     for (Call each : List.copyOf(calls)) {
       if (each.sweep() > STALLED_SWEEPS_MAX && (memoryRanShort || stopping)) {
         each.abort();

@@ -81,8 +81,6 @@ final class UnaryCall<Q extends Message, A> implements Method.Handler {
   /// Sends the response if it is within the size limit and there is enough memory for it. Otherwise
   /// fails the call.
   private void reply(Message message, boolean writes) {
-    // The call lasts until its client has read the response, and the budget does not count this.
-    answer = null;
     if (call.fits(message) && call.admits(message)) {
       call.send(message, null);
       call.finish(Status.OK);

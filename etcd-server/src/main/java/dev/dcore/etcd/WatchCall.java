@@ -39,6 +39,9 @@ final class WatchCall implements Method.Handler, EtcdWatchStream.Sink {
   private final AtomicLong unsentBytes = new AtomicLong();
   private @Nullable EtcdWatchStream stream;
 
+  /// The bytes that the stream holds of the port's budget for changes.
+  private long reservedBytes;
+
   /// The unanswered requests to create a watch, oldest first.
   private final Deque<WatchRequest> pendingCreates = new ArrayDeque<>(1);
 
@@ -165,9 +168,25 @@ final class WatchCall implements Method.Handler, EtcdWatchStream.Sink {
     if (stream != null) {
       stream.close();
     }
+    setReserved(0);
   }
 
-  // The EtcdWatchStream calls the next three methods on its own threads.
+  private void setReserved(long bytes) {
+    call.changesBudget().add(bytes - reservedBytes);
+    reservedBytes = bytes;
+  }
+
+  /// Only a new reservation waits. One that exists is adjusted to the changes that were taken.
+  private void grant(long bytes, CompletableFuture<Void> granted) {
+    if (reservedBytes > 0 || call.changesBudget().admits(bytes)) {
+      setReserved(bytes);
+      granted.complete(null);
+    } else {
+      call.changesBudget().whenMemoryAvailable(() -> call.unlessEnded(() -> grant(bytes, granted)));
+    }
+  }
+
+  // The EtcdWatchStream calls the next four methods on its own threads.
 
   @Override
   public boolean isReady() {
@@ -179,6 +198,14 @@ final class WatchCall implements Method.Handler, EtcdWatchStream.Sink {
     long size = size(response);
     unsentBytes.addAndGet(size);
     call.later(() -> call.whenMemoryAvailable(size, () -> deliver(response, size)));
+  }
+
+  /// Takes effect after the earlier responses have been charged to the budget for messages.
+  @Override
+  public CompletableFuture<Void> reserve(long bytes) {
+    CompletableFuture<Void> granted = new CompletableFuture<>();
+    call.later(() -> call.whenMemoryAvailable(0, () -> grant(bytes, granted)));
+    return granted;
   }
 
   @Override

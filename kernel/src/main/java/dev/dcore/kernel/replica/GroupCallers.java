@@ -156,8 +156,10 @@ final class GroupCallers {
 
   private final Deque<Deferred> deferred = new ArrayDeque<>();
 
+  private record Poll(long bytesMax, Consumer<GroupAnswer> answer) {}
+
   /// Maps each watch id to the caller that is waiting for its next notices, if any.
-  private final Map<Long, Consumer<GroupAnswer>> polls = new LinkedHashMap<>();
+  private final Map<Long, Poll> polls = new LinkedHashMap<>();
 
   private final TreeSet<Long> watches = new TreeSet<>();
   private long lastWatch;
@@ -617,7 +619,7 @@ final class GroupCallers {
     lost.forEach(reader -> reader.caller().answer(why));
     List<Consumer<GroupAnswer>> waiting = new ArrayList<>();
     deferred.forEach(each -> waiting.add(each.answer()));
-    waiting.addAll(polls.values());
+    polls.values().forEach(each -> waiting.add(each.answer()));
     deferred.clear();
     polls.clear();
     waiting.forEach(each -> each.accept(GroupAnswer.rejected(why.refusal().code(), why.reason())));
@@ -687,14 +689,14 @@ final class GroupCallers {
     }
   }
 
-  void onPoll(long watch, Consumer<GroupAnswer> answer) {
+  void onPoll(long watch, long bytesMax, Consumer<GroupAnswer> answer) {
     if (!watches.contains(watch)) {
       answer.accept(GroupAnswer.rejected(ErrorCode.NOT_FOUND, "there is no such watch"));
       return;
     }
-    Consumer<GroupAnswer> previousPoll = polls.put(watch, answer);
+    Poll previousPoll = polls.put(watch, new Poll(bytesMax, answer));
     if (previousPoll != null) {
-      previousPoll.accept(new GroupAnswer.Noticed(List.of()));
+      previousPoll.answer.accept(new GroupAnswer.Noticed(List.of()));
     }
     if (companion.isReady(watch)) {
       serveWatch(watch);
@@ -704,9 +706,9 @@ final class GroupCallers {
   void onEndWatch(long watch) {
     companion.endWatch(watch);
     watches.remove(watch);
-    Consumer<GroupAnswer> poll = polls.remove(watch);
+    Poll poll = polls.remove(watch);
     if (poll != null) {
-      poll.accept(GroupAnswer.rejected(ErrorCode.NOT_FOUND, "the watch has ended"));
+      poll.answer.accept(GroupAnswer.rejected(ErrorCode.NOT_FOUND, "the watch has ended"));
     }
   }
 
@@ -721,9 +723,13 @@ final class GroupCallers {
   }
 
   private void serveWatch(long watch) {
-    Consumer<GroupAnswer> poll = polls.remove(watch);
+    Poll poll = polls.remove(watch);
     if (poll != null) {
-      poll.accept(new GroupAnswer.Noticed(companion.take(watch)));
+      long bytes = companion.nextBytes(watch);
+      poll.answer.accept(
+          bytes > poll.bytesMax
+              ? new GroupAnswer.NoticeTooLarge(bytes)
+              : new GroupAnswer.Noticed(companion.take(watch, poll.bytesMax)));
     }
   }
 }

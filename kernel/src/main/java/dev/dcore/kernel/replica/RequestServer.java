@@ -136,7 +136,9 @@ final class RequestServer {
     switch (request) {
       case GroupRequest.Call(ClientCall call) -> onCall(nowNanos, call, null, answer);
       case GroupRequest.Watch(byte[] question) -> callers.onWatch(question, answer);
-      case GroupRequest.TakeNotices(long watch) -> callers.onPoll(watch, answer);
+      case GroupRequest.TakeNotices(long watch) -> callers.onPoll(watch, Long.MAX_VALUE, answer);
+      case GroupRequest.TakeNoticesUpTo(long watch, long bytesMax) ->
+          callers.onPoll(watch, bytesMax, answer);
       case GroupRequest.EndWatch(long watch) -> {
         callers.onEndWatch(watch);
         answer.accept(new GroupAnswer.Done());

@@ -301,6 +301,7 @@ final class Succession {
             || RequestServer.isStatusRequest(request)
             || request instanceof GroupRequest.Watch
             || request instanceof GroupRequest.TakeNotices
+            || request instanceof GroupRequest.TakeNoticesUpTo
             || request instanceof GroupRequest.EndWatch
             || request instanceof GroupRequest.FollowRestore
             || (request instanceof GroupRequest.TakeAll && isSuperseded() && hasOldData());

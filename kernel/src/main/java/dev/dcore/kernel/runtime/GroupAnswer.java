@@ -67,6 +67,9 @@ public sealed interface GroupAnswer {
     }
   }
 
+  /// Answers [GroupRequest.TakeNoticesUpTo] with the limit that the next notice needs.
+  record NoticeTooLarge(long bytes) implements GroupAnswer {}
+
   record Done() implements GroupAnswer {}
 
   static GroupAnswer rejected(String reason) {

@@ -22,6 +22,11 @@ public sealed interface GroupRequest {
   /// second poll replaces a waiting one, which gets an empty answer.
   record TakeNotices(long watch) implements GroupRequest {}
 
+  /// Like [TakeNotices], for a caller that has memory for about `bytesMax` of notices. If the next
+  /// one is larger, it stays at the replica, and the answer is [GroupAnswer.NoticeTooLarge]. An
+  /// upstream of release 0.6 ignores the limit.
+  record TakeNoticesUpTo(long watch, long bytesMax) implements GroupRequest {}
+
   record EndWatch(long watch) implements GroupRequest {}
 
   record AskStatus() implements GroupRequest {}

@@ -119,4 +119,20 @@ public interface Companion {
   default List<byte[]> take(long watch) {
     return List.of();
   }
+
+  /// Like [#take(long)], but leaves the events that exceed about `bytesMax` of memory.
+  ///
+  /// @hidden
+  @Internal
+  default List<byte[]> take(long watch, long bytesMax) {
+    return take(watch);
+  }
+
+  /// Returns the least `bytesMax` with which a take makes progress, as far as that is known.
+  ///
+  /// @hidden
+  @Internal
+  default long nextBytes(long watch) {
+    return 0;
+  }
 }

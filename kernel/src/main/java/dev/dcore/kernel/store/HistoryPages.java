@@ -45,6 +45,7 @@ final class HistoryPages {
 
   private final Map<Start, Page> pages = new LinkedHashMap<>();
   private final StateHistory state;
+  private final long pageBytesMax;
 
   /// The remaining budget of this step, in changes. No page is read once it is used up.
   private int changesLeft;
@@ -62,8 +63,9 @@ final class HistoryPages {
   /// Creates a reader for one step of the event loop.
   ///
   /// @param changesMax the budget, as the total number of changes in all pages
-  HistoryPages(StateHistory state, int changesMax) {
+  HistoryPages(StateHistory state, int changesMax, long pageBytesMax) {
     this.state = state;
+    this.pageBytesMax = Math.min(BYTES_MAX, pageBytesMax);
     this.changesLeft = changesMax;
   }
 
@@ -131,7 +133,7 @@ final class HistoryPages {
   private Page read(WatcherGroup group, long after, int changesMax, List<SharedChanges> revisions) {
     ChangePage page;
     try {
-      page = state.changesAfter(group.range, after, changesMax, BYTES_MAX);
+      page = state.changesAfter(group.range, after, changesMax, pageBytesMax);
     } catch (Forgotten _) {
       changesLeft -= after < state.horizon() ? PAGE_COST : changesMax;
       return new Page(List.of(), state.position(), true);

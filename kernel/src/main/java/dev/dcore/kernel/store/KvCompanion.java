@@ -205,6 +205,16 @@ final class KvCompanion implements Companion {
 
   @Override
   public List<byte[]> take(long watch) {
-    return watches.take(watch);
+    return take(watch, Long.MAX_VALUE);
+  }
+
+  @Override
+  public List<byte[]> take(long watch, long bytesMax) {
+    return watches.take(watch, bytesMax);
+  }
+
+  @Override
+  public long nextBytes(long watch) {
+    return watches.nextBytes(watch);
   }
 }

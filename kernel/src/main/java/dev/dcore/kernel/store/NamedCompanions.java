@@ -196,4 +196,14 @@ final class NamedCompanions implements Companion {
   public List<byte[]> take(long watch) {
     return byWatch.getOrDefault(watch, keyValues).take(watch);
   }
+
+  @Override
+  public List<byte[]> take(long watch, long bytesMax) {
+    return byWatch.getOrDefault(watch, keyValues).take(watch, bytesMax);
+  }
+
+  @Override
+  public long nextBytes(long watch) {
+    return byWatch.getOrDefault(watch, keyValues).nextBytes(watch);
+  }
 }

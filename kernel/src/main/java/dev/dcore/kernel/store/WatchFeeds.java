@@ -172,14 +172,26 @@ final class WatchFeeds {
     return feed != null && (feed.reportDue || !feed.owner.ready().isEmpty());
   }
 
-  List<byte[]> take(long id) {
-    Feed feed = Invariant.present(feeds.get(id), "the feed must exist");
+  long nextBytes(long id) {
+    Feed feed = feed(id);
+    Set<Watcher> ready = feed.owner.ready();
+    return feed.reportDue || ready.isEmpty() ? 0 : ready.iterator().next().nextBytes();
+  }
+
+  private Feed feed(long id) {
+    return Invariant.present(feeds.get(id), "the feed must exist");
+  }
+
+  /// @param bytesMax limits each watcher's changes, and ends the poll once all of them exceed it
+  List<byte[]> take(long id, long bytesMax) {
+    Feed feed = feed(id);
     List<byte[]> notices = new ArrayList<>();
     feed.joinReplies.forEach(each -> notices.add(FeedMessages.NOTICES.encode(each)));
     feed.joinReplies.clear();
     feed.reportDue = false;
     if (!feed.owner.ready().isEmpty()) {
-      takeChanges(feed, notices);
+      takeChanges(feed, bytesMax, notices);
+      watches.dropLargestBacklogs();
     }
     List<Long> behind = new ArrayList<>();
     feed.owner.ready().forEach(each -> behind.add(each.id));
@@ -188,17 +200,17 @@ final class WatchFeeds {
     return notices;
   }
 
-  private void takeChanges(Feed feed, List<byte[]> notices) {
-    HistoryPages pages = watches.pages();
+  private void takeChanges(Feed feed, long bytesMax, List<byte[]> notices) {
+    HistoryPages pages = watches.pages(bytesMax);
     // Group the watchers by the changes that they receive, so that each list is sent only once.
     Map<List<SharedChanges>, List<Long>> receivers = new LinkedHashMap<>(2);
     long bytes = 0;
     for (Watcher watcher : List.copyOf(feed.owner.ready())) {
-      if (bytes > POLL_BYTES_MAX) {
+      if (bytes > Math.min(POLL_BYTES_MAX, bytesMax)) {
         break;
       }
       long from = watcher.from();
-      Watcher.Batch batch = watches.take(watcher, HistoryPages.CHANGES_MAX, pages);
+      Watcher.Batch batch = watches.take(watcher, HistoryPages.CHANGES_MAX, bytesMax, pages);
       if (batch.resync() != 0) {
         long horizon = Math.min(pages.horizon(from), revision(feed));
         Notice missed = new FeedMessages.Missed(watcher.id, batch.resync(), horizon);

@@ -83,9 +83,13 @@ final class WatchRequests {
   }
 
   /// Removes and returns some or all of a watch's pending events, in encoded form.
-  List<byte[]> take(long watch) {
+  List<byte[]> take(long watch, long bytesMax) {
     return feeds.has(watch)
-        ? feeds.take(watch)
-        : watches.takeBatch(watch, HistoryPages.CHANGES_MAX).encodedNotices();
+        ? feeds.take(watch, bytesMax)
+        : watches.takeBatch(watch, HistoryPages.CHANGES_MAX, bytesMax).encodedNotices();
+  }
+
+  long nextBytes(long watch) {
+    return feeds.has(watch) ? feeds.nextBytes(watch) : watches.nextBytes(watch);
   }
 }

@@ -41,6 +41,9 @@ public final class Watcher {
 
   private long bytes;
 
+  /// The size of the next revision, if that has been dropped from the backlog, or else 0.
+  private long droppedBytes;
+
   /// The API that the watcher's client uses. If the history that a watcher needs has been
   /// compacted, a client of our own (native) API reads its range again, but an etcd client gives
   /// up. A watcher of etcd's API therefore skips compacted history if it would miss no event by
@@ -122,6 +125,11 @@ public final class Watcher {
     return SharedChanges.heapBytes(bytes, events);
   }
 
+  /// Returns the memory that the next revision needs, or 0 if that has yet to be read.
+  long nextBytes() {
+    return resync != 0 ? 0 : backlog.isEmpty() ? droppedBytes : backlog.element().heapBytes();
+  }
+
   /// Returns whether changes or a resync notice await delivery.
   public boolean waits() {
     return resync != 0 || !backlog.isEmpty();
@@ -151,6 +159,7 @@ public final class Watcher {
     List<SharedChanges> _ = drop();
     from = revision + 1;
     behind = false;
+    droppedBytes = 0;
     resync = revision;
   }
 
@@ -163,6 +172,7 @@ public final class Watcher {
     if (!backlog.isEmpty()) {
       from = backlog.element().revision;
       behind = true;
+      droppedBytes = backlog.element().heapBytes();
     }
     markBehind(missed);
     return drop();
@@ -182,21 +192,25 @@ public final class Watcher {
   void readThrough(long revision, boolean current) {
     from = revision + 1;
     behind = !current;
+    droppedBytes = 0;
   }
 
   /// Takes up to `eventsMax` pending events, but always at least one complete revision.
   public List<WatchNotice> take(int eventsMax) {
-    return take(eventsMax, Long.MAX_VALUE).notices();
+    return take(eventsMax, Long.MAX_VALUE, Long.MAX_VALUE).notices();
   }
 
-  Batch take(int eventsMax, long bytesMax) {
+  /// @param heapBytesMax a limit that, unlike the others, also applies to the first revision
+  Batch take(int eventsMax, long bytesMax, long heapBytesMax) {
     List<SharedChanges> taken = new ArrayList<>();
     long eventsLeft = eventsMax;
     long bytesLeft = bytesMax;
+    long heapLeft = heapBytesMax;
     while (!backlog.isEmpty()) {
       eventsLeft -= backlog.element().changes.size();
       bytesLeft -= backlog.element().bytes();
-      if (!taken.isEmpty() && (eventsLeft < 0 || bytesLeft < 0)) {
+      heapLeft -= backlog.element().heapBytes();
+      if (heapLeft < 0 || (!taken.isEmpty() && (eventsLeft < 0 || bytesLeft < 0))) {
         break;
       }
       taken.add(subtractFromTotals(backlog.remove()));

@@ -91,7 +91,7 @@ public final class Watches {
       return false;
     }
     byId.put(id, watcher);
-    catchUp(watcher, pages());
+    catchUp(watcher, pages(Long.MAX_VALUE));
     dropLargestBacklogs();
     return true;
   }
@@ -159,14 +159,21 @@ public final class Watches {
   /// @return the notices to deliver. Even for a watcher that is behind, the list is empty if the
   ///   next page of the history has no changes in its range
   public List<WatchNotice> take(long id, int eventsMax) {
-    return takeBatch(id, eventsMax).notices();
+    return takeBatch(id, eventsMax, Long.MAX_VALUE).notices();
   }
 
-  Watcher.Batch takeBatch(long id, int eventsMax) {
-    Watcher watcher = Invariant.present(byId.get(id), "the watcher must exist");
-    Watcher.Batch batch = take(watcher, eventsMax, pages());
+  Watcher.Batch takeBatch(long id, int eventsMax, long bytesMax) {
+    Watcher.Batch batch = take(watcher(id), eventsMax, bytesMax, pages(bytesMax));
     dropLargestBacklogs();
     return batch;
+  }
+
+  long nextBytes(long id) {
+    return watcher(id).nextBytes();
+  }
+
+  private Watcher watcher(long id) {
+    return Invariant.present(byId.get(id), "the watcher must exist");
   }
 
   boolean isReady(long id) {
@@ -238,19 +245,21 @@ public final class Watches {
 
   /// Returns a reader of the history that does only as much work as fits in one step of the event
   /// loop. It may be called only after the first watcher has been added.
-  HistoryPages pages() {
-    return new HistoryPages(latest(), limits.scanMax());
+  HistoryPages pages(long pageBytesMax) {
+    return new HistoryPages(latest(), limits.scanMax(), pageBytesMax);
   }
 
   /// Takes a watcher's pending changes. A watcher that was served moves to the end of its ready
   /// set, so that all watchers get their turn.
-  Watcher.Batch take(Watcher watcher, int eventsMax, HistoryPages pages) {
+  ///
+  /// @param bytesMax the most memory that the changes may use. Larger ones stay in the backlog
+  Watcher.Batch take(Watcher watcher, int eventsMax, long bytesMax, HistoryPages pages) {
     long from = watcher.from();
     catchUp(watcher, pages);
     if (watcher.waits() || watcher.from() != from) {
       owner(watcher).ready.remove(watcher);
     }
-    Watcher.Batch batch = watcher.take(eventsMax, HistoryPages.BYTES_MAX);
+    Watcher.Batch batch = watcher.take(eventsMax, HistoryPages.BYTES_MAX, bytesMax);
     release(batch.revisions());
     updateReadiness(watcher);
     return batch;
@@ -299,7 +308,7 @@ public final class Watches {
 
   /// Drops the largest backlogs until the total is within the memory limit. This makes the slowest
   /// watchers fall behind, and spares those that keep up.
-  private void dropLargestBacklogs() {
+  void dropLargestBacklogs() {
     while (backlogBytes > limits.bytesMax()) {
       long largest = 0;
       for (Watcher watcher : owners.keySet()) {

@@ -340,7 +340,9 @@ public final class Downstreams {
                 new GroupRequest.Watch(item.bytes()), answer -> onWatchAnswer(id, answer));
         case TAKE ->
             replica.accept(
-                new GroupRequest.TakeNotices(watch), answer -> onWatchAnswer(id, answer));
+                new GroupRequest.TakeNoticesUpTo(
+                    watch, item.number() > 0 ? item.number() : Long.MAX_VALUE),
+                answer -> onWatchAnswer(id, answer));
         case END -> {
           watches.remove(id);
           endWatch(watch);
@@ -385,7 +387,9 @@ public final class Downstreams {
         answer(new Item(Item.Kind.WATCH, id, position, Bytes.ofLong(watch)));
       } else if (answer instanceof GroupAnswer.Noticed(List<byte[]> notices)) {
         notices.forEach(each -> answer(new Item(Item.Kind.NOTICE, id, each)));
-        answer(new Item(Item.Kind.TAKE, id));
+        answer(Item.take(id, 0));
+      } else if (answer instanceof GroupAnswer.NoticeTooLarge(long bytes)) {
+        answer(Item.take(id, bytes));
       } else if (answer instanceof GroupAnswer.Replied(ClientReply refused)) {
         answer(Item.refused(id, refused.refusal()));
       }

@@ -14,7 +14,8 @@ import java.util.List;
 /// CALL      a ClientMessage.Call      a ClientMessage.Reply
 /// WATCH     the question              number: the position; bytes: the replica's id of the watch
 /// AMEND     a feed's adjustment
-/// TAKE      nothing                   nothing; it follows one NOTICE for each notice
+/// TAKE      number: a limit in bytes, number: the size of a notice beyond the limit, or 0;
+///           or 0                      it follows one NOTICE for each notice
 /// END       nothing
 /// REFUSED                             number: the error code; bytes: the message
 /// STATUS                              number: the requests served so far; bytes: a ReplicaStatus
@@ -61,12 +62,12 @@ record Item(Kind kind, long id, long number, byte[] bytes, boolean continued) {
     this(kind, id, 0, bytes);
   }
 
-  Item(Kind kind, long id) {
-    this(kind, id, new byte[0]);
-  }
-
   private static Kind kindOf(int code) {
     return code >= 0 && code < KINDS.size() ? KINDS.get(code) : Kind.UNKNOWN;
+  }
+
+  static Item take(long id, long bytes) {
+    return new Item(Kind.TAKE, id, bytes, new byte[0]);
   }
 
   static Item refused(long id, Refusal why) {

@@ -43,6 +43,8 @@ final class ResumedWatches {
     /// The caller that waits for notices.
     @Nullable Consumer<GroupAnswer> poll;
 
+    long pollBytesMax;
+
     /// Whether a wake-up may have been missed while no replica had this watch.
     boolean mustWake;
 
@@ -136,13 +138,14 @@ final class ResumedWatches {
     answer.accept(new GroupAnswer.Done());
   }
 
-  void onPoll(long id, Consumer<GroupAnswer> answer) {
+  void onPoll(long id, long bytesMax, Consumer<GroupAnswer> answer) {
     Watch watch = watches.get(id);
     if (watch == null) {
       answer.accept(rejected(ENDED));
     } else {
       deliver(watch, List.of()); // A second poll replaces the first.
       watch.poll = answer;
+      watch.pollBytesMax = bytesMax;
       sendPoll(watch);
     }
   }
@@ -173,10 +176,14 @@ final class ResumedWatches {
   }
 
   private static void deliver(Watch watch, List<byte[]> notices) {
+    answer(watch, new GroupAnswer.Noticed(notices));
+  }
+
+  private static void answer(Watch watch, GroupAnswer answer) {
     Consumer<GroupAnswer> poll = watch.poll;
     watch.poll = null;
     if (poll != null) {
-      poll.accept(new GroupAnswer.Noticed(notices));
+      poll.accept(answer);
     }
   }
 
@@ -227,7 +234,7 @@ final class ResumedWatches {
       watch.mustWake = false;
       deliver(watch, List.of(Bytes.ofLong(0))); // The time 0 means "now".
     } else {
-      watch.pollNumber = link.send(new Item(Item.Kind.TAKE, watch.id));
+      watch.pollNumber = link.send(Item.take(watch.id, watch.pollBytesMax));
     }
   }
 
@@ -237,7 +244,16 @@ final class ResumedWatches {
       switch (item.kind()) {
         case WATCH -> onOpened(watch, item);
         case NOTICE -> watch.notices.add(item.bytes());
-        case TAKE -> onTaken(watch);
+        case TAKE -> {
+          watch.pollNumber = 0;
+          if (item.number() == 0) {
+            onTaken(watch);
+          } else if (item.number() > watch.pollBytesMax) {
+            answer(watch, new GroupAnswer.NoticeTooLarge(item.number()));
+          } else {
+            sendPoll(watch); // A poll with a higher limit has replaced the one that was sent.
+          }
+        }
         case REFUSED -> fail(watch.id, item.refusal());
         case CALL, STATUS, AMEND, END, UNKNOWN -> {}
       }
@@ -261,7 +277,6 @@ final class ResumedWatches {
   private void onTaken(Watch watch) {
     List<byte[]> notices = List.copyOf(watch.notices);
     watch.notices.clear();
-    watch.pollNumber = 0;
     try {
       deliver(watch, watch.bookmark.onNotices(notices));
     } catch (MalformedFrame e) {

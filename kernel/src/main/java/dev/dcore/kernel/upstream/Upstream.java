@@ -98,7 +98,9 @@ public final class Upstream {
     } else if (request instanceof GroupRequest.Watch(byte[] question)) {
       watches.onWatch(question, answer);
     } else if (request instanceof GroupRequest.TakeNotices(long watch)) {
-      watches.onPoll(watch, answer);
+      watches.onPoll(watch, Long.MAX_VALUE, answer);
+    } else if (request instanceof GroupRequest.TakeNoticesUpTo(long watch, long bytesMax)) {
+      watches.onPoll(watch, bytesMax, answer);
     } else if (request instanceof GroupRequest.EndWatch(long watch)) {
       watches.onEnd(watch);
       answer.accept(new GroupAnswer.Done());

@@ -25,6 +25,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests single watches and feeds on a store with default history retention: resuming, slow
@@ -54,7 +55,7 @@ class WatchRequestsTest {
     long last = state.position();
 
     watch(1, WATCHED, last - 2);
-    assertEquals(List.of(last - 2, last - 1, last), revisions(watches.take(1)));
+    assertEquals(List.of(last - 2, last - 1, last), revisions(watches.take(1, Long.MAX_VALUE)));
     assertFalse(watches.isReady(1));
 
     watch(2, WATCHED, first);
@@ -75,6 +76,24 @@ class WatchRequestsTest {
     assertEquals(List.of(put("p/later")), drain(1));
   }
 
+  /// The smaller limit on backlogs drops the revision as soon as it has been read.
+  @ParameterizedTest
+  @ValueSource(longs = {2_000, 1 << 20})
+  void aRevisionBeyondTheLimitOfATakeStaysUntilTheLimitIsRaised(long backlogBytes)
+      throws Exception {
+    limit(new WatchLimits(8, 10, backlogBytes, 16));
+    watch(1, WATCHED, 0);
+    long small = put("p/small");
+    execute(new KvOp.Put(bytes("p/large"), new byte[5_000]), true);
+    long large = state.position();
+    long last = put("p/last");
+
+    assertEquals(List.of(small), revisions(watches.take(1, 1_000)));
+    assertEquals(List.of(), watches.take(1, 1_000));
+    assertEquals(List.of(large), revisions(watches.take(1, watches.nextBytes(1))));
+    assertEquals(List.of(last), revisions(watches.take(1, 1_000)));
+  }
+
   @Test
   void watchersThatDoNotReadAreNotLookedAtAgain() throws Exception {
     for (long id = 1; id <= 20_000; id++) {
@@ -85,7 +104,10 @@ class WatchRequestsTest {
 
     put("p/0");
     assertEquals(List.of(), watches.newlyReady());
-    assertSame(watches.take(2).getFirst(), watches.take(4).getFirst(), "encoded once");
+    assertSame(
+        watches.take(2, Long.MAX_VALUE).getFirst(),
+        watches.take(4, Long.MAX_VALUE).getFirst(),
+        "encoded once");
   }
 
   @Test
@@ -145,8 +167,9 @@ class WatchRequestsTest {
   /// With limits this small, watchers often fall behind, so they receive both live changes and
   /// changes read from the history.
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
-  void watchersOfAFeedGetEveryChangeWithItsPreviousValue(long seed) throws Exception {
+  @CsvSource({"1, false", "2, false", "3, false", "1, true", "2, true", "3, true"})
+  void watchersOfAFeedGetEveryChangeWithItsPreviousValue(long seed, boolean paced)
+      throws Exception {
     limit(new WatchLimits(1_000, 12, 3_000, 24));
     Choice draw = Choices.seeded(seed, "feeds").choice("step");
     RandomKv random = new RandomKv(draw);
@@ -164,11 +187,11 @@ class WatchRequestsTest {
         followers.add(random.range(), from, draw.chance(0.7));
       }
       if (draw.chance(0.2) && watches.isReady(FEED)) {
-        followers.read(take());
+        followers.read(paced ? take(Math.max(300, watches.nextBytes(FEED))) : take());
       }
     }
     while (watches.isReady(FEED)) {
-      followers.read(take());
+      followers.read(paced ? take(Math.max(300, watches.nextBytes(FEED))) : take());
     }
     assertTrue(followers.changes > 1_000 && followers.missed > 0, followers.changes + " changes");
   }
@@ -290,7 +313,7 @@ class WatchRequestsTest {
   private List<Long> drain(long id) throws Exception {
     List<Long> revisions = new ArrayList<>();
     while (watches.isReady(id)) {
-      revisions.addAll(revisions(watches.take(id)));
+      revisions.addAll(revisions(watches.take(id, Long.MAX_VALUE)));
     }
     return revisions;
   }
@@ -319,8 +342,12 @@ class WatchRequestsTest {
   }
 
   private List<Notice> take() throws Exception {
+    return take(Long.MAX_VALUE);
+  }
+
+  private List<Notice> take(long bytesMax) throws Exception {
     List<Notice> notices = new ArrayList<>();
-    for (byte[] each : watches.take(FEED)) {
+    for (byte[] each : watches.take(FEED, bytesMax)) {
       notices.add(FeedMessages.NOTICES.decode(each));
     }
     return notices;

@@ -420,17 +420,24 @@ public final class RouteTable extends Routes {
             for (JsonObject first : preamble.apply(watch)) {
               send(out, JsonLine.of(first));
             }
-            while (true) {
-              T next = watch.poll(HEARTBEAT);
-              if ((next == null && watch.isClosed()) || !access.isValid(pass)) {
-                return;
-              }
-              send(out, next == null ? new byte[] {'\n'} : JsonLine.of(json.apply(next)));
-            }
+            while (sendNext(out, watch, pass, json)) {}
           } finally {
             freeStreams.release();
           }
         });
+  }
+
+  /// Sends an event or a heartbeat, and returns false once the stream has ended. This is not inline
+  /// in the loop, whose variable would retain each event while the next poll waits.
+  private <T> boolean sendNext(
+      OutputStream out, Watch<T> watch, Pass pass, Function<T, JsonObject> json)
+      throws IOException, InterruptedException {
+    T next = watch.poll(HEARTBEAT);
+    if ((next == null && watch.isClosed()) || !access.isValid(pass)) {
+      return false;
+    }
+    send(out, next == null ? new byte[] {'\n'} : JsonLine.of(json.apply(next)));
+    return true;
   }
 
   private static void send(OutputStream out, byte[] line) throws IOException {

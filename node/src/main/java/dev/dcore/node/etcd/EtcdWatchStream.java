@@ -6,14 +6,15 @@ import dev.dcore.kernel.etcd.EtcdFailed;
 import dev.dcore.kernel.etcd.WatchRequest;
 import dev.dcore.kernel.etcd.WatchResponse;
 import dev.dcore.kernel.store.FeedMessages.Notice;
+import dev.dcore.kernel.store.FeedMessages.Reached;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.Mailbox;
+import dev.dcore.node.store.Batch;
 import dev.dcore.node.store.ChangeFeed;
 import dev.dcore.node.store.ReplicaClient;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
@@ -39,6 +40,9 @@ public final class EtcdWatchStream implements AutoCloseable {
   /// loop at once. The loop processes a full batch in about a millisecond.
   static final int REQUESTS_MAX = 1_024;
 
+  /// The least limit of a poll for watches that are behind: one page of the history.
+  private static final long CATCH_UP_BYTES = 1 << 20;
+
   /// The client's end of a stream. Calls never overlap, and must not block.
   public interface Sink {
     /// Returns whether [#send] may be called. After returning false, the sink must call
@@ -46,6 +50,12 @@ public final class EtcdWatchStream implements AutoCloseable {
     boolean isReady();
 
     void send(WatchResponse response);
+
+    /// Sets the memory that the stream holds for changes it has yet to send. The future completes
+    /// once the memory is available, and never fails.
+    default CompletableFuture<Void> reserve(long bytes) {
+      return CompletableFuture.completedFuture(null);
+    }
 
     /// Reports that the stream has ended with an error. The sink is not called again.
     void fail(EtcdFailed why);
@@ -75,6 +85,11 @@ public final class EtcdWatchStream implements AutoCloseable {
   private final StreamWatches watches;
   private @Nullable ChangeFeed feed;
   private boolean pollInFlight;
+
+  /// The memory to reserve for the next poll, or 0 if a small one will do.
+  private long wantedBytes;
+
+  private boolean holdsMemory;
   private boolean timerStarted;
   private boolean closed;
 
@@ -136,9 +151,17 @@ public final class EtcdWatchStream implements AutoCloseable {
     feed = opened;
   }
 
-  private void onPolled(List<Notice> notices) {
+  private void onPolled(Batch<Notice> batch) {
     pollInFlight = false;
-    watches.onNotices(notices);
+    if (batch.items().isEmpty()) {
+      wantedBytes = Math.max(CATCH_UP_BYTES, batch.neededBytes());
+      return;
+    }
+    if (holdsMemory) {
+      var _ = sink.reserve(batch.bytes());
+    }
+    wantedBytes = ((Reached) batch.items().getLast()).behind().isEmpty() ? 0 : CATCH_UP_BYTES;
+    watches.onNotices(batch.items());
   }
 
   private void onInterval() {
@@ -230,11 +253,24 @@ public final class EtcdWatchStream implements AutoCloseable {
     }
     if (!pollInFlight) {
       pollInFlight = true;
-      whenDone(openFeed.take(), this::onPolled);
+      poll(openFeed, wantedBytes);
     }
     if (!timerStarted && watches.wantsIntervals()) {
       timerStarted = true;
       afterInterval.execute(() -> run(this::onInterval));
     }
+  }
+
+  /// A poll with a reservation is answered at once, because the replica has changes waiting.
+  private void poll(ChangeFeed openFeed, long bytes) {
+    if (holdsMemory) {
+      var _ = sink.reserve(0);
+    }
+    holdsMemory = bytes > 0;
+    whenDone(
+        holdsMemory
+            ? sink.reserve(bytes).thenCompose(_ -> openFeed.take(bytes))
+            : openFeed.take(Batch.SMALL_BYTES),
+        this::onPolled);
   }
 }

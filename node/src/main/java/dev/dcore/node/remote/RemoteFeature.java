@@ -92,7 +92,7 @@ public final class RemoteFeature implements Feature, Served {
     server.stream(
         RemoteApi.WATCH,
         this::watch,
-        updates -> List.of(new Notice(updates.watch().revision(), null)),
+        updates -> List.of(new Notice(updates.revision(), null)),
         update -> new Notice(null, WatchMessages.UPDATES.encode(update)));
     server.respond(RemoteApi.CALLS, (_, request) -> stream(server, request));
   }
@@ -161,7 +161,7 @@ public final class RemoteFeature implements Feature, Served {
     return new Answered(KvMessages.ANSWERS.encode(await(calls.ask(query, params.read()))));
   }
 
-  private PacedUpdates watch(RemoteApi.Watched params, Request request) throws RequestRefused {
+  private UpdateWatch watch(RemoteApi.Watched params, Request request) throws RequestRefused {
     KvWatch watch =
         WatchMessages.WATCHES.decodeOrThrow(params.watch(), "the watch", RemoteFeature::badRequest);
     AuditEntry.CURRENT.get().operation("kv.watch").name(watch.range());
@@ -169,7 +169,7 @@ public final class RemoteFeature implements Feature, Served {
     AllowedKeys allowed = calls.allowedKeys();
     UpdateWatch opened =
         await(store.clientKeys().watch(allowed.narrowed(watch), params.reports().options()));
-    return new PacedUpdates(allowed.filtered(opened, context.scheduler()), request);
+    return allowed.filtered(new PacedUpdates(opened, request), context.scheduler());
   }
 
   private static RequestRefused badRequest(String message) {

@@ -192,9 +192,12 @@ public record AllowedKeys(KvStore store, Rights rights) {
       Duration remaining = timeout;
       do {
         KvUpdate next = watch.poll(remaining);
-        KvUpdate readable = next == null ? null : keys.allowed(next);
-        if (next == null || readable != null) {
-          return readable;
+        if (next == null) {
+          return null;
+        }
+        next = keys.allowed(next); // A second variable would retain it during the next poll.
+        if (next != null) {
+          return next;
         }
         remaining = timeout.minusNanos(clock.nanoTime() - startNanos);
       } while (remaining.isPositive());

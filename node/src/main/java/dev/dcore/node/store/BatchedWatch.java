@@ -9,7 +9,7 @@ import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +27,9 @@ public final class BatchedWatch extends UpdateWatch {
   private final Deque<KvUpdate> buffered = new ArrayDeque<>();
   private final Backoff backoff;
   private boolean requestInFlight;
+
+  /// The limit that the next update needs, if it exceeded that of the last request, or else 0.
+  private volatile long neededBytes;
 
   /// The earliest time for the next request. It is moved into the future when an overloaded node
   /// rejects a request.
@@ -51,6 +54,16 @@ public final class BatchedWatch extends UpdateWatch {
 
   @Override
   public @Nullable KvUpdate poll(Duration timeout) throws InterruptedException {
+    return poll(timeout, Long.MAX_VALUE);
+  }
+
+  long neededBytes() {
+    return neededBytes;
+  }
+
+  /// Buffers no more than `bytesMax`, if the store can limit its batches. Returns null at once if
+  /// [#neededBytes] is larger.
+  @Nullable KvUpdate poll(Duration timeout, long bytesMax) throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
@@ -58,14 +71,15 @@ public final class BatchedWatch extends UpdateWatch {
     synchronized (lock) {
       while (true) {
         KvUpdate next = buffered.poll();
-        if (next != null || closed) {
+        if (next != null || closed || neededBytes > bytesMax) {
           return next;
         }
         long now = scheduler.nanoTime();
         long remainingNanos = TimeUnit.NANOSECONDS.convert(timeout) - (now - startNanos);
         if (!requestInFlight && now - retryNanos >= 0) {
           requestInFlight = true;
-          var _ = updates.next().whenComplete(this::onBatch); // It may fail at once.
+          neededBytes = 0;
+          var _ = request(bytesMax).whenComplete(this::onBatch); // It may fail at once.
         } else if (remainingNanos <= 0) {
           return null;
         } else if (requestInFlight) {
@@ -78,6 +92,12 @@ public final class BatchedWatch extends UpdateWatch {
         }
       }
     }
+  }
+
+  private CompletableFuture<Batch<KvUpdate>> request(long bytesMax) {
+    return updates instanceof ReplicaUpdates replica
+        ? replica.next(bytesMax)
+        : updates.next().thenApply(items -> new Batch<>(items, 0));
   }
 
   @Override
@@ -103,11 +123,12 @@ public final class BatchedWatch extends UpdateWatch {
     updates.end();
   }
 
-  private void onBatch(@Nullable List<KvUpdate> batch, @Nullable Throwable failure) {
+  private void onBatch(@Nullable Batch<KvUpdate> batch, @Nullable Throwable failure) {
     synchronized (lock) {
       requestInFlight = false;
       if (batch != null) {
-        buffered.addAll(batch);
+        buffered.addAll(batch.items());
+        neededBytes = batch.neededBytes();
         backoff.reset();
       }
       Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;

@@ -5,7 +5,6 @@ import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.FeedMessages;
 import dev.dcore.kernel.store.FeedMessages.Join;
 import dev.dcore.kernel.store.FeedMessages.Notice;
-import dev.dcore.kernel.transport.MalformedFrame;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -63,16 +62,15 @@ public final class ChangeFeed {
 
   /// Waits for the feed's next notices, such as changes and gaps, and returns them. Only one call
   /// may be in flight.
-  public CompletableFuture<List<Notice>> take() {
-    return replica.request(new GroupRequest.TakeNotices(id), this::notices, failure -> failure);
+  public CompletableFuture<Batch<Notice>> take(long bytesMax) {
+    return replica.request(
+        new GroupRequest.TakeNoticesUpTo(id, bytesMax),
+        answer -> Batch.of(answer, replica.feedNotices::decodeAll),
+        failure -> failure);
   }
 
   /// Ends all watchers of this feed. A [#take] that is in flight fails.
   public void close() {
     replica.endWatch(id);
-  }
-
-  private List<Notice> notices(GroupAnswer answer) throws MalformedFrame {
-    return replica.feedNotices.decodeAll(((GroupAnswer.Noticed) answer).notices());
   }
 }

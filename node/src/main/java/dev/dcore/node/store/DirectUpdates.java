@@ -1,6 +1,5 @@
 package dev.dcore.node.store;
 
-import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
@@ -20,8 +19,7 @@ import java.util.concurrent.CompletableFuture;
 ///
 /// @param opened the replica's answer to opening the watch, with the watch's id and starting
 ///   position
-record DirectUpdates(ReplicaClient replica, GroupAnswer.Watching opened)
-    implements KvStore.Batches<KvUpdate> {
+record DirectUpdates(ReplicaClient replica, GroupAnswer.Watching opened) implements ReplicaUpdates {
   static CompletableFuture<DirectUpdates> open(ReplicaClient replica, KvWatch watch) {
     return replica.request(
         new GroupRequest.Watch(WatchMessages.WATCHES.encode(watch)),
@@ -35,9 +33,11 @@ record DirectUpdates(ReplicaClient replica, GroupAnswer.Watching opened)
   }
 
   @Override
-  public CompletableFuture<List<KvUpdate>> next() {
+  public CompletableFuture<Batch<KvUpdate>> next(long bytesMax) {
     return replica.request(
-        new GroupRequest.TakeNotices(opened.watch()), this::updates, failure -> failure);
+        new GroupRequest.TakeNoticesUpTo(opened.watch(), bytesMax),
+        this::batch,
+        failure -> failure);
   }
 
   @Override
@@ -45,14 +45,18 @@ record DirectUpdates(ReplicaClient replica, GroupAnswer.Watching opened)
     replica.endWatch(opened.watch());
   }
 
-  private List<KvUpdate> updates(GroupAnswer answer) throws GroupFailed {
+  private Batch<KvUpdate> batch(GroupAnswer answer) throws GroupFailed {
+    try {
+      return Batch.of(answer, this::updates);
+    } catch (MalformedFrame e) {
+      throw new GroupFailed(ErrorCode.UNSUPPORTED, "a notice cannot be read: " + e.reason());
+    }
+  }
+
+  private List<KvUpdate> updates(List<byte[]> notices) throws MalformedFrame {
     List<KvUpdate> updates = new ArrayList<>();
-    for (byte[] each : ((GroupAnswer.Noticed) answer).notices()) {
-      try {
-        updates.add(replica.updates.decode(each));
-      } catch (MalformedFrame e) {
-        throw new GroupFailed(ErrorCode.UNSUPPORTED, "a notice cannot be read: " + e.reason());
-      }
+    for (byte[] each : notices) {
+      updates.add(replica.updates.decode(each));
     }
     return updates;
   }

@@ -1,6 +1,5 @@
 package dev.dcore.node.store;
 
-import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.FeedMessages;
@@ -18,7 +17,7 @@ import java.util.concurrent.Executor;
 /// A watch with [WatchOptions] on this node's replica, implemented as the only watcher of a
 /// [ChangeFeed]. It reports progress only when all changes up to that revision have been delivered.
 /// Futures fail like those of [ReplicaClient]. Thread-safe.
-final class FeedUpdates implements KvStore.Batches<KvUpdate> {
+final class FeedUpdates implements ReplicaUpdates {
   private static final long WATCHER_ID = 1;
 
   private final ChangeFeed feed;
@@ -57,7 +56,7 @@ final class FeedUpdates implements KvStore.Batches<KvUpdate> {
         .thenCompose(
             feed ->
                 feed.adjust(0, List.of(join), List.of(), 0)
-                    .thenCompose(_ -> feed.take())
+                    .thenCompose(_ -> feed.take(Batch.SMALL_BYTES))
                     .thenApply(new FeedUpdates(replica, feed, watch, options)::onOpened)
                     .whenComplete(
                         (_, failure) -> {
@@ -67,8 +66,8 @@ final class FeedUpdates implements KvStore.Batches<KvUpdate> {
                         }));
   }
 
-  private synchronized FeedUpdates onOpened(List<Notice> notices) {
-    initialUpdates.addAll(updates(notices));
+  private synchronized FeedUpdates onOpened(Batch<Notice> notices) {
+    initialUpdates.addAll(updates(notices.items()));
     return this;
   }
 
@@ -78,9 +77,9 @@ final class FeedUpdates implements KvStore.Batches<KvUpdate> {
   }
 
   @Override
-  public synchronized CompletableFuture<List<KvUpdate>> next() {
+  public synchronized CompletableFuture<Batch<KvUpdate>> next(long bytesMax) {
     if (!initialUpdates.isEmpty()) {
-      List<KvUpdate> batch = List.copyOf(initialUpdates);
+      Batch<KvUpdate> batch = new Batch<>(List.copyOf(initialUpdates), 0);
       initialUpdates.clear();
       return CompletableFuture.completedFuture(batch);
     }
@@ -88,7 +87,7 @@ final class FeedUpdates implements KvStore.Batches<KvUpdate> {
       timerStarted = true;
       afterInterval.execute(this::onInterval);
     }
-    return feed.take().thenApply(this::updates);
+    return feed.take(bytesMax).thenApply(it -> new Batch<>(updates(it.items()), it.neededBytes()));
   }
 
   /// Asks the feed for a progress report. The feed answers every adjustment with its current

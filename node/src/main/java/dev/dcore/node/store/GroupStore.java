@@ -182,14 +182,14 @@ public final class GroupStore implements KvStore {
     if (closed) {
       return closedFailure();
     }
-    CompletableFuture<? extends Batches<KvUpdate>> opened =
+    CompletableFuture<? extends ReplicaUpdates> opened =
         options.equals(WatchOptions.NONE)
             ? DirectUpdates.open(replica, watch)
             : FeedUpdates.open(replica, watch, options);
     return mapFailure(opened, GroupStore::toStoreFailure).thenApply(this::register);
   }
 
-  private Batches<KvUpdate> register(Batches<KvUpdate> opened) {
+  private Batches<KvUpdate> register(ReplicaUpdates opened) {
     OpenWatch watch = new OpenWatch(opened);
     openWatches.add(watch);
     return watch;
@@ -213,11 +213,11 @@ public final class GroupStore implements KvStore {
   }
 
   /// A watch that is tracked so that closing this `GroupStore` ends it.
-  private final class OpenWatch implements Batches<KvUpdate> {
-    private final Batches<KvUpdate> updates;
-    private volatile CompletableFuture<List<KvUpdate>> pendingNext = new CompletableFuture<>();
+  private final class OpenWatch implements ReplicaUpdates {
+    private final ReplicaUpdates updates;
+    private volatile CompletableFuture<?> pendingNext = new CompletableFuture<>();
 
-    OpenWatch(Batches<KvUpdate> updates) {
+    OpenWatch(ReplicaUpdates updates) {
       this.updates = updates;
     }
 
@@ -227,13 +227,13 @@ public final class GroupStore implements KvStore {
     }
 
     @Override
-    public CompletableFuture<List<KvUpdate>> next() {
+    public CompletableFuture<Batch<KvUpdate>> next(long bytesMax) {
       // If the watch is ended while this request is pending, the replica fails the request. Report
       // that as the end of the watch rather than as a store failure.
-      CompletableFuture<List<KvUpdate>> next =
+      CompletableFuture<Batch<KvUpdate>> next =
           openWatches.contains(this)
               ? mapFailure(
-                  updates.next(),
+                  updates.next(bytesMax),
                   cause -> openWatches.contains(this) ? toStoreFailure(cause) : watchEnded())
               : CompletableFuture.failedFuture(watchEnded());
       pendingNext = next;

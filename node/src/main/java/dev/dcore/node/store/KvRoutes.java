@@ -202,22 +202,18 @@ record KvRoutes(StoreFeature store) {
         store.origin(), deleted.keys(), deleted.keys() == DELETED_MAX, deleted.revision());
   }
 
-  private PacedUpdates watch(KvApi.WatchKeys params, Request request) throws RequestRefused {
+  private UpdateWatch watch(KvApi.WatchKeys params, Request request) throws RequestRefused {
     AllowedKeys allowed = allowed();
     KvWatch watch = allowed.narrowed(new KvWatch(KvApi.range(params.prefix()), params.from()));
     UpdateWatch opened = await(keys().watch(watch, params.reports().options()));
-    return new PacedUpdates(allowed.filtered(opened, keys().scheduler()), request);
+    return allowed.filtered(new PacedUpdates(opened, request), keys().scheduler());
   }
 
-  private List<Notice> initialNotices(PacedUpdates updates) {
+  private List<Notice> initialNotices(UpdateWatch updates) {
     Origin origin = store.origin();
     return List.of(
         new Notice(
-            Notice.Type.BEGIN,
-            origin.name(),
-            origin.replicated(),
-            updates.watch().revision(),
-            List.of()));
+            Notice.Type.BEGIN, origin.name(), origin.replicated(), updates.revision(), List.of()));
   }
 
   private KvApi.Granted grantLease(KvApi.Grant params) throws RequestRefused {

@@ -162,6 +162,16 @@ class WithoutReplicaTest {
 
   /// Watches the key in each of the three ways that are resumed differently.
   private static List<List<Long>> watches(Node member) throws Exception {
+    List<Long> throughEtcd = throughEtcd(member, CompletableFuture.completedFuture(null));
+    return List.of(
+        revisions(watch(member, WatchOptions.NONE)),
+        revisions(watch(member, WatchOptions.NONE.withPreviousValues())),
+        throughEtcd);
+  }
+
+  /// @param memory completes when the stream may take large changes
+  private static List<Long> throughEtcd(Node member, CompletableFuture<Void> memory)
+      throws Exception {
     List<Long> throughEtcd = new CopyOnWriteArrayList<>();
     EtcdWatchStream.Sink sink =
         new EtcdWatchStream.Sink() {
@@ -176,6 +186,11 @@ class WithoutReplicaTest {
           }
 
           @Override
+          public CompletableFuture<Void> reserve(long bytes) {
+            return memory;
+          }
+
+          @Override
           public void fail(EtcdFailed why) {
             throughEtcd.add(-1L);
           }
@@ -186,10 +201,7 @@ class WithoutReplicaTest {
         .request(WatchRequest.Create.of(KEY, new byte[0], 0))
         .join();
     Thread.sleep(ofSeconds(3));
-    return List.of(
-        revisions(watch(member, WatchOptions.NONE)),
-        revisions(watch(member, WatchOptions.NONE.withPreviousValues())),
-        throughEtcd);
+    return throughEtcd;
   }
 
   private static void assertFails(String reason, Executable call) {
@@ -240,6 +252,27 @@ class WithoutReplicaTest {
           assertEquals(written.stream().sorted().toList(), written);
           assertEquals(Collections.nCopies(3, written), watches);
           assertTrue(lock.held());
+        });
+  }
+
+  @Test
+  void aLargeChangeStaysAtTheUpstreamUntilItsWatcherHasMemory() {
+    simulate(
+        () -> {
+          voters();
+          Node member = ready(member("m"));
+          CompletableFuture<Void> memory = new CompletableFuture<>();
+          List<Long> seen = throughEtcd(member, memory);
+          var keys = member.keyValues().bytes();
+
+          long small = keys.put(KEY, new byte[100]).join().revision();
+          long large = keys.put(KEY, new byte[100_000]).join().revision();
+          Thread.sleep(ofSeconds(3));
+          assertEquals(List.of(small), seen);
+
+          memory.complete(null);
+          Thread.sleep(ofSeconds(3));
+          assertEquals(List.of(small, large), seen);
         });
   }
 

@@ -1,0 +1,35 @@
+package dev.dcore.node.store;
+
+import dev.dcore.kernel.runtime.GroupAnswer;
+import dev.dcore.kernel.transport.MalformedFrame;
+import java.util.List;
+
+/// The result of polling a watch with a limit on memory. What exceeds the limit stays at the
+/// replica, which can drop it and read it from the history again.
+///
+/// @param bytes the size of the items or, if there are none, the limit that the next one needs
+public record Batch<T>(List<T> items, long bytes) {
+  /// The limit of a poll for which no memory is reserved, beyond that of the watch itself.
+  public static final long SMALL_BYTES = 16 << 10;
+
+  interface Decoder<T> {
+    List<T> decodeAll(List<byte[]> notices) throws MalformedFrame;
+  }
+
+  static <T> Batch<T> of(GroupAnswer answer, Decoder<T> decoder) throws MalformedFrame {
+    if (answer instanceof GroupAnswer.NoticeTooLarge(long bytes)) {
+      return new Batch<>(List.of(), bytes);
+    }
+    List<byte[]> notices = ((GroupAnswer.Noticed) answer).notices();
+    long bytes = 0;
+    for (byte[] each : notices) {
+      bytes += each.length;
+    }
+    return new Batch<>(decoder.decodeAll(notices), bytes);
+  }
+
+  /// Returns the limit that the next poll needs, or 0 if this one's was enough.
+  public long neededBytes() {
+    return items.isEmpty() ? bytes : 0;
+  }
+}
