@@ -75,6 +75,21 @@ class RandomOperatorIT {
     }
   }
 
+  /// Its request to leave may make the leader promote the other successor first.
+  @Test
+  void eachOfTwoSuccessorsTakesAVoteWhileOneStops() throws Exception {
+    try (Judge judge = new Judge(Stage.THIS_BUILD, List.of())) {
+      Plan plan =
+          Plan.parse(
+              "expect=5 kind=lasting seeds=5; stop s1 s2; delete s1; delete s2;"
+                  + " add s1 lasting agent a 1; add s2 lasting agent a 2; check; stop s2;"
+                  + " stop s3 s4; delete s3; delete s4; start s2; check");
+      for (long schedule = 1; schedule <= 6; schedule++) {
+        assertEquals(Optional.empty(), judge.failure(plan, schedule, false));
+      }
+    }
+  }
+
   /// The seed of m8 is gone, so only the restarted servers can find it again.
   @Test
   void aMemberAtTheAddressOfADepartedOneIsRemembered() throws Exception {

@@ -184,7 +184,8 @@ final class AutomaticVoters {
       return;
     }
     Observation seen = resignations.observe(raft);
-    if (pilot == null || !(raft.configuration().votes(from) || pilot.isSuccessor(seen, from))) {
+    boolean votes = raft.configuration().votes(from);
+    if (pilot == null || !(votes || pilot.isSuccessor(seen, from))) {
       resignations.onLeaving(from);
       answer.accept(OK);
       return;
@@ -205,7 +206,8 @@ final class AutomaticVoters {
     Optional<Change> change = pilot.decide(seen, roster);
     share(pilot.seniority(), raft);
     if (change.isPresent()) {
-      propose(change.get(), () -> answer.accept(mayLeaveNow(from) ? OK : ASK_AGAIN));
+      // A successor asks again, since this change may have filled another vacancy than its own.
+      propose(change.get(), () -> answer.accept(votes && mayLeaveNow(from) ? OK : ASK_AGAIN));
     } else if (awaitsSuccessor(roster, from.equals(raft.leader()))) {
       answer.accept(ASK_AGAIN);
     } else {
