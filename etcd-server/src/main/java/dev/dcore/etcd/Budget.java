@@ -82,7 +82,12 @@ final class Budget {
     }
   }
 
-  /// Queues a task until memory is available. Call it only while the budget is exhausted.
+  /// Returns whether a task would have to wait its turn for memory.
+  boolean isContended() {
+    return isExhausted() || !waiting.isEmpty();
+  }
+
+  /// Queues a task until memory is available. Call it only while the budget is contended.
   void whenMemoryAvailable(Runnable task) {
     waiting.add(task);
   }

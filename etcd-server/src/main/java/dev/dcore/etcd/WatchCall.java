@@ -176,13 +176,18 @@ final class WatchCall implements Method.Handler, EtcdWatchStream.Sink {
     reservedBytes = bytes;
   }
 
-  /// Only a new reservation waits. One that exists is adjusted to the changes that were taken.
+  /// A new reservation waits its turn, so that a lagging stream cannot starve the others. One that
+  /// exists is adjusted to the changes that were taken.
   private void grant(long bytes, CompletableFuture<Void> granted) {
-    if (reservedBytes > 0 || call.changesBudget().admits(bytes)) {
-      setReserved(bytes);
-      granted.complete(null);
+    Runnable grant =
+        () -> {
+          setReserved(bytes);
+          granted.complete(null);
+        };
+    if (reservedBytes == 0 && bytes > 0 && call.changesBudget().isContended()) {
+      call.changesBudget().whenMemoryAvailable(() -> call.unlessEnded(grant));
     } else {
-      call.changesBudget().whenMemoryAvailable(() -> call.unlessEnded(() -> grant(bytes, granted)));
+      grant.run();
     }
   }
 

@@ -99,6 +99,26 @@ class PortTest {
     }
   }
 
+  @Test
+  void aStreamThatStaysBehindTakesTurnsWithTheOthers() throws Exception {
+    try (EtcdDoor server = open(new Port.Limits(256 << 10, 10, 10, NEVER));
+        GrpcClient lagging = new GrpcClient(server.endpoint());
+        GrpcClient other = new GrpcClient(server.endpoint())) {
+      Open<Wire.WatchResponse> behind = lagging.watch("busy", false);
+      Open<Wire.WatchResponse> watch = other.watch("event", false);
+      for (int i = 0; i < 60; i++) {
+        cluster.node(1).keyValues().put("busy", "x".repeat(400 << 10));
+      }
+      cluster.node(1).keyValues().put("event", "x".repeat(20 << 10));
+
+      for (int events = 0; events < 20; ) {
+        events += behind.next().getEventsCount();
+      }
+
+      assertEquals(1, watch.next().getEventsCount());
+    }
+  }
+
   /// Otherwise a large value would be copied for thousands of watchers at once.
   @Test
   void aLargeEventIsNotSentWhileMemoryIsShort() throws Exception {

@@ -250,13 +250,13 @@ public final class Watches {
   }
 
   /// Takes a watcher's pending changes. A watcher that was served moves to the end of its ready
-  /// set, so that all watchers get their turn.
+  /// set, so that all watchers get their turn. One whose changes were too large keeps its place.
   ///
   /// @param bytesMax the most memory that the changes may use. Larger ones stay in the backlog
   Watcher.Batch take(Watcher watcher, int eventsMax, long bytesMax, HistoryPages pages) {
     long from = watcher.from();
     catchUp(watcher, pages);
-    if (watcher.waits() || watcher.from() != from) {
+    if (watcher.waits() ? watcher.nextBytes() <= bytesMax : watcher.from() != from) {
       owner(watcher).ready.remove(watcher);
     }
     Watcher.Batch batch = watcher.take(eventsMax, HistoryPages.BYTES_MAX, bytesMax);

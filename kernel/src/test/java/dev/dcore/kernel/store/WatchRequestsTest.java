@@ -95,6 +95,22 @@ class WatchRequestsTest {
   }
 
   @Test
+  void aLargeRevisionDoesNotWaitForABusyWatcherOfItsFeed() throws Exception {
+    long from = put("p/first");
+    for (int i = 0; i < 100; i++) {
+      long _ = put("p/small");
+    }
+    execute(new KvOp.Put(bytes("q/large"), new byte[5_000]), true);
+    KeyRange large = KeyRange.ofPrefix(bytes("q/"));
+    open();
+    adjust(List.of(join(1, WATCHED, from, false), join(2, large, state.position(), false)), 0);
+
+    List<Notice> _ = take(1_000);
+
+    assertTrue(watches.nextBytes(FEED) > 5_000);
+  }
+
+  @Test
   void watchersThatDoNotReadAreNotLookedAtAgain() throws Exception {
     for (long id = 1; id <= 20_000; id++) {
       watch(id, KvOp.only(bytes("p/" + id % 2)), 0);

@@ -261,7 +261,7 @@ public final class EtcdWatchStream implements AutoCloseable {
     }
   }
 
-  /// A poll with a reservation is answered at once, because the replica has changes waiting.
+  /// A poll with a reservation does not wait for new changes, because the replica has some ready.
   private void poll(ChangeFeed openFeed, long bytes) {
     if (holdsMemory) {
       var _ = sink.reserve(0);

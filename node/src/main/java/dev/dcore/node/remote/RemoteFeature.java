@@ -33,7 +33,6 @@ import dev.dcore.node.remote.RemoteApi.Notice;
 import dev.dcore.node.store.AllowedKeys;
 import dev.dcore.node.store.CoordinatorProbe;
 import dev.dcore.node.store.LargeAnswers;
-import dev.dcore.node.store.PacedUpdates;
 import dev.dcore.node.store.StoreFeature;
 import java.time.Duration;
 import java.util.List;
@@ -169,7 +168,7 @@ public final class RemoteFeature implements Feature, Served {
     AllowedKeys allowed = calls.allowedKeys();
     UpdateWatch opened =
         await(store.clientKeys().watch(allowed.narrowed(watch), params.reports().options()));
-    return allowed.filtered(new PacedUpdates(opened, request), context.scheduler());
+    return allowed.filtered(store.paced(opened, request), context.scheduler());
   }
 
   private static RequestRefused badRequest(String message) {

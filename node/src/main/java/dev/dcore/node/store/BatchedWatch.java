@@ -61,6 +61,12 @@ public final class BatchedWatch extends UpdateWatch {
     return neededBytes;
   }
 
+  boolean hasBuffered() {
+    synchronized (lock) {
+      return !buffered.isEmpty();
+    }
+  }
+
   /// Buffers no more than `bytesMax`, if the store can limit its batches. Returns null at once if
   /// [#neededBytes] is larger.
   @Nullable KvUpdate poll(Duration timeout, long bytesMax) throws InterruptedException {

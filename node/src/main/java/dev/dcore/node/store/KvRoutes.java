@@ -206,7 +206,7 @@ record KvRoutes(StoreFeature store) {
     AllowedKeys allowed = allowed();
     KvWatch watch = allowed.narrowed(new KvWatch(KvApi.range(params.prefix()), params.from()));
     UpdateWatch opened = await(keys().watch(watch, params.reports().options()));
-    return allowed.filtered(new PacedUpdates(opened, request), keys().scheduler());
+    return allowed.filtered(store.paced(opened, request), keys().scheduler());
   }
 
   private List<Notice> initialNotices(UpdateWatch updates) {

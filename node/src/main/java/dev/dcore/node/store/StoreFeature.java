@@ -1,6 +1,8 @@
 package dev.dcore.node.store;
 
 import dev.dcore.io.coordinators.KvStore;
+import dev.dcore.io.http.Request;
+import dev.dcore.io.platform.Platform;
 import dev.dcore.io.runtime.NodeLoop;
 import dev.dcore.io.runtime.SeedSources;
 import dev.dcore.kernel.access.AccessMachine;
@@ -19,6 +21,7 @@ import dev.dcore.node.KeyValues;
 import dev.dcore.node.Messages;
 import dev.dcore.node.NodeStore;
 import dev.dcore.node.TextKeyValues;
+import dev.dcore.node.UpdateWatch;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.endpoints.Served;
@@ -32,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -72,6 +76,8 @@ public final class StoreFeature implements Feature, Served {
   private final NodeStore standalone;
   private final LocalStorePort port;
   private final RenewedLeases leases;
+  private final Semaphore readAheadPermits =
+      PacedUpdates.readAheadPermits(Platform.current().memoryBudget());
 
   /// Preserves access rights when the store is restored from a backup.
   private final KeptAccess keptAccess;
@@ -439,6 +445,11 @@ public final class StoreFeature implements Feature, Served {
   /// Returns the [#sharedKeyValues] together with the keys of services and settings, for clients.
   public StoredKeyValues clientKeys() {
     return splitKeys == null || !gossips() ? sharedKeyValues() : splitKeys;
+  }
+
+  /// Wraps a watch of this node's keys for streaming it in the response to `request`.
+  public UpdateWatch paced(UpdateWatch watch, Request request) {
+    return new PacedUpdates(watch, request, readAheadPermits);
   }
 
   /// Returns a connection to the store that has the services, settings and locks.
