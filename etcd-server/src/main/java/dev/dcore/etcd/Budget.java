@@ -40,6 +40,12 @@ final class Budget {
     return size <= SMALL_BYTES || !isExhausted();
   }
 
+  /// Like [#admits(long)], for a message of which `heldBytes` have already arrived. Those must not
+  /// count against it.
+  boolean admitsRest(long size, long heldBytes) {
+    return size <= SMALL_BYTES || bytes - heldBytes < bytesMax();
+  }
+
   /// Returns the effective limit: the configured one, or less if the process is short of memory.
   private long bytesMax() {
     return Math.min(bytesMax, memory.bytesMax(ClientMemory.Use.ETCD) / COPIES);

@@ -111,7 +111,7 @@ final class Call {
       return;
     }
     int size = data.readableBytes();
-    if (size > 0 && !port.budget().admits(input.readableBytes() + size)) {
+    if (size > 0 && !port.budget().admitsRest(input.readableBytes() + size, requestBytes)) {
       finish(Status.of(EtcdError.TOO_MANY_REQUESTS));
       return;
     }

@@ -84,6 +84,14 @@ class PortTest {
   }
 
   @Test
+  void aLoneRequestMayExceedTheBudget() throws Exception {
+    try (EtcdDoor server = open(new Port.Limits(256 << 10, 10, 10, NEVER));
+        GrpcClient client = new GrpcClient(server.endpoint())) {
+      assertEquals("OK ", client.outcome(PUT, putOf("k", utf8("x".repeat(1 << 20)))));
+    }
+  }
+
+  @Test
   void aLargeEventWaitsForMemoryAndKeepsItsPlace() throws Exception {
     try (EtcdDoor server = open(new Port.Limits(2 << 20, 10, 10, NEVER));
         GrpcClient client = new GrpcClient(server.endpoint())) {
