@@ -190,8 +190,10 @@ final class FullAgent implements AutoCloseable {
   }
 
   /// Opens watches on both ports and never reads their events.
-  void stallWatchers() throws IOException {
-    var _ = openWatches(0);
+  ///
+  /// @param from the first revision, or 0 for new changes only
+  void stallWatchers(long from) throws IOException {
+    var _ = openWatches(from);
   }
 
   /// Opens watches on both ports from the start of the history, and reads them all at once.
@@ -205,6 +207,13 @@ final class FullAgent implements AutoCloseable {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       return threads.invokeAll(readers).stream().map(Future::resultNow).toList();
     }
+  }
+
+  /// Watches with previous values from this revision, and returns the type of the first update.
+  String firstUpdate(long from) throws IOException {
+    String path = "/v1/kv/watch?prefix=k/&previous=true&from=" + from;
+    Scanner in = new Scanner(send(adminPort, head("GET", path) + "\r\n").getInputStream(), UTF_8);
+    return in.findAll("\"type\":\"(\\w+)").skip(1).findFirst().orElseThrow().group(1);
   }
 
   private static long countValues(Socket socket, int max) throws IOException {

@@ -104,6 +104,32 @@ class MemoryBudgetIT {
     }
   }
 
+  @Test
+  void aRevisionThatIsTooLargeToEncodeBecomesAResync() throws Exception {
+    try (FullAgent full = start(256, LARGE_BYTES, "rocksdb")) {
+      for (int round = 1; round < 40; round++) {
+        assertEquals(200, full.write(round).statusCode());
+      }
+      String deleted = full.admin("DELETE", "/v1/kv/list?prefix=k/", "").body();
+      long revision = Long.parseLong(deleted.replaceAll("(?s).*\"revision\":(\\d+).*", "$1"));
+
+      assertEquals("resync", full.firstUpdate(revision));
+    }
+  }
+
+  @Tag("soak-only")
+  @Test
+  void aLargeWriteDoesNotQueueBehindAllStalledWatchers() throws Exception {
+    try (FullAgent full = start(256, LARGE_BYTES, "rocksdb")) {
+      for (int round = 1; round < 24; round++) {
+        if (round == 12) {
+          full.stallWatchers(1);
+        }
+        assertEquals(200, full.write(round).statusCode());
+      }
+    }
+  }
+
   /// Release 0.3 held 55 MiB and a history of 32 MiB with this budget.
   @Tag("soak-only")
   @Test
@@ -135,7 +161,7 @@ class MemoryBudgetIT {
       }
       assertSays("replicated data has reached its limit", full.fillReplicatedData());
       full.release();
-      full.stallWatchers();
+      full.stallWatchers(0);
       assertSays("watch", full.fillEtcdWatches());
       assertSays("no memory for another watch", full.fillHttpWatches());
       full.stallReaders();

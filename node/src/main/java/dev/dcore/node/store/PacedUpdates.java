@@ -1,5 +1,8 @@
 package dev.dcore.node.store;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import dev.dcore.io.http.HttpLimits;
 import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.memory.MemoryBudget;
@@ -28,36 +31,45 @@ final class PacedUpdates extends UpdateWatch {
   /// The limit of a busy watcher's polls. With small ones, a backlog takes many round trips.
   private static final long READ_AHEAD_BYTES = 256 << 10;
 
+  /// What all paced watches of a node share.
+  ///
+  /// @param readAhead has a permit for each watcher that may read ahead
+  /// @param turn lets one watcher at a time wait for memory, so that writes do not queue behind all
+  /// @param updateBytesMax the largest update whose encoding fits in the heap
+  record Shared(Semaphore readAhead, Semaphore turn, long updateBytesMax) {
+    Shared(MemoryBudget budget) {
+      this(
+          new Semaphore((int) (budget.clientBytes() / 16 / READ_AHEAD_BYTES)),
+          new Semaphore(1, true),
+          budget.heapBytes() / 8);
+    }
+  }
+
   private final BatchedWatch watch;
   private final Request request;
-  private final Semaphore readAheadPermits;
+  private final Shared shared;
   private final AtomicBoolean readsAhead = new AtomicBoolean();
 
   /// The size of the updates that have been returned from the current batch.
   private long batchBytes;
 
   /// @param watch a watch of [StoredKeyValues]
-  PacedUpdates(UpdateWatch watch, Request request, Semaphore readAheadPermits) {
+  PacedUpdates(UpdateWatch watch, Request request, Shared shared) {
     this.watch = (BatchedWatch) watch;
     this.request = request;
-    this.readAheadPermits = readAheadPermits;
-  }
-
-  /// Returns permits for as many watchers as may read ahead at once.
-  static Semaphore readAheadPermits(MemoryBudget budget) {
-    return new Semaphore((int) (budget.clientBytes() / 16 / READ_AHEAD_BYTES));
+    this.shared = shared;
   }
 
   @Override
   public @Nullable KvUpdate poll(Duration timeout) throws InterruptedException {
     try {
       reserve(0); // Writing the last update has released its memory, unless a filter dropped it.
-      KvUpdate next = watch.isClosed() ? null : watch.poll(timeout, nextLimit());
+      KvUpdate next = watch.isClosed() ? null : take(timeout, nextLimit());
       reserve(bytes(next));
       for (long needed; next == null && !watch.isClosed() && (needed = watch.neededBytes()) > 0; ) {
         reserve(0); // Requests that wait for more memory while they hold some could deadlock.
         reserve(needed);
-        next = watch.poll(timeout, needed);
+        next = take(timeout, needed);
       }
       batchBytes += bytes(next);
       return next;
@@ -67,11 +79,18 @@ final class PacedUpdates extends UpdateWatch {
     }
   }
 
+  private @Nullable KvUpdate take(Duration timeout, long bytesMax) throws InterruptedException {
+    KvUpdate next = watch.poll(timeout, bytesMax);
+    return next != null && bytes(next) > shared.updateBytesMax
+        ? new KvUpdate.Resync(next.revision())
+        : next;
+  }
+
   /// A watcher reads ahead if its last batch would have filled half of a small one.
   private long nextLimit() {
     if (!watch.hasBuffered()) {
       stopReadingAhead();
-      readsAhead.set(batchBytes >= Batch.SMALL_BYTES / 2 && readAheadPermits.tryAcquire());
+      readsAhead.set(batchBytes >= Batch.SMALL_BYTES / 2 && shared.readAhead.tryAcquire());
       batchBytes = 0;
     }
     return readsAhead.get() ? READ_AHEAD_BYTES : Batch.SMALL_BYTES;
@@ -79,13 +98,24 @@ final class PacedUpdates extends UpdateWatch {
 
   private void stopReadingAhead() {
     if (readsAhead.getAndSet(false)) {
-      readAheadPermits.release();
+      shared.readAhead.release();
     }
   }
 
   /// Resizes the request's reservation, and waits for the memory if necessary.
   private void reserve(long updateBytes) throws RequestRefused, InterruptedException {
-    request.expectAnswer((int) Math.min(Integer.MAX_VALUE, ENCODING_FACTOR * updateBytes));
+    int bytes = (int) Math.min(Integer.MAX_VALUE, ENCODING_FACTOR * updateBytes);
+    if (bytes <= Batch.SMALL_BYTES) {
+      request.expectAnswer(0);
+    } else if (shared.turn.tryAcquire(HttpLimits.DEFAULT.stallWait().toNanos(), NANOSECONDS)) {
+      try {
+        request.expectAnswer(bytes);
+      } finally {
+        shared.turn.release();
+      }
+    } else {
+      throw new RequestRefused(503, "too many watchers are waiting for memory");
+    }
   }
 
   private static long bytes(@Nullable KvUpdate update) {

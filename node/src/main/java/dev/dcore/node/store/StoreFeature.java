@@ -35,7 +35,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -76,8 +75,8 @@ public final class StoreFeature implements Feature, Served {
   private final NodeStore standalone;
   private final LocalStorePort port;
   private final RenewedLeases leases;
-  private final Semaphore readAheadPermits =
-      PacedUpdates.readAheadPermits(Platform.current().memoryBudget());
+  private final PacedUpdates.Shared pacing =
+      new PacedUpdates.Shared(Platform.current().memoryBudget());
 
   /// Preserves access rights when the store is restored from a backup.
   private final KeptAccess keptAccess;
@@ -449,7 +448,7 @@ public final class StoreFeature implements Feature, Served {
 
   /// Wraps a watch of this node's keys for streaming it in the response to `request`.
   public UpdateWatch paced(UpdateWatch watch, Request request) {
-    return new PacedUpdates(watch, request, readAheadPermits);
+    return new PacedUpdates(watch, request, pacing);
   }
 
   /// Returns a connection to the store that has the services, settings and locks.
