@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// server memory before it encodes an update, and before it takes a large one from the replica. If
 /// the reservation times out, the watch is closed rather than skipping the update, and the client
 /// resumes it. Confined to the request's thread, except for [#close].
-final class PacedUpdates extends UpdateWatch {
+public final class PacedUpdates extends UpdateWatch {
   /// The estimated peak memory for encoding an update as JSON, as a multiple of the update's size.
   private static final int ENCODING_FACTOR = 4;
 
