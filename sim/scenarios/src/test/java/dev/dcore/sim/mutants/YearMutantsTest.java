@@ -19,7 +19,7 @@ class YearMutantsTest {
           new Mutant(
               "takes-every-departure-of-a-voter-for-a-restart",
               KERNEL + "voters/Rule.java",
-              "case HAND_OVER -> swaps(roster, Replica::isLeaving, (learner, _) -> learner.isLasting());",
+              "case HAND_OVER -> swaps(roster, Replica::departs, (learner, _) -> learner.isLasting());",
               "case HAND_OVER -> Stream.empty();",
               1),
           new Mutant(
