@@ -113,14 +113,13 @@ final class AuthCalls {
     return UnaryCall.method(
         type,
         need,
-        in -> {
-          CompletableFuture<Wire.Header> header = header();
-          return identities
-              .accounts()
-              .read()
-              .thenCompose(
-                  accounts -> header.thenCompose(ready -> answer(answer, in, accounts, ready)));
-        },
+        // The header follows the read, for which the replica catches up with the leader.
+        in ->
+            identities
+                .accounts()
+                .read()
+                .thenCompose(
+                    accounts -> header().thenCompose(ready -> answer(answer, in, accounts, ready))),
         Function.identity());
   }
 

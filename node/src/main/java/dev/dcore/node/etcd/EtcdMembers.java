@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Provides the status, member list and alarms for etcd's Maintenance and Cluster services, from
@@ -90,6 +91,7 @@ public final class EtcdMembers {
   private static final Duration REVISION_TIMEOUT = Duration.ofSeconds(1);
 
   private final ReplicaClient replica;
+  private final LongSupplier highestRevisionSent;
 
   /// A hash of the cluster's label (its name). Release 0.3 used it as the cluster ID, so stores
   /// that have run that release keep reporting it.
@@ -106,8 +108,9 @@ public final class EtcdMembers {
   private final AtomicReference<@Nullable NodeId> lastLeader = new AtomicReference<>();
   private final AtomicLong leaderChanges = new AtomicLong();
 
-  EtcdMembers(ReplicaClient replica, String label) {
+  EtcdMembers(ReplicaClient replica, String label, LongSupplier highestRevisionSent) {
     this.replica = replica;
+    this.highestRevisionSent = highestRevisionSent;
     UUID digest = UUID.nameUUIDFromBytes(Bytes.utf8(label));
     this.labelId = positiveId(digest.getMostSignificantBits());
     this.self = replica.context().members().getFirst().id();
@@ -194,14 +197,15 @@ public final class EtcdMembers {
         revision -> usage().thenApply(usage -> new Alarms(revision, isFull(usage))));
   }
 
-  /// Reads the local replica's revision, and passes it to `call`. If the replica is unreadable, it
-  /// passes 0 instead of failing, so that a status request can still report what is wrong.
+  /// Passes the local replica's revision to `call`, or the highest in this member's responses: a
+  /// follower acknowledges a write before it applies it. An unreadable replica does not fail the
+  /// call, so that a status request can still report what is wrong.
   private <T> CompletableFuture<T> withRevision(Function<Long, CompletableFuture<T>> call) {
     byte[] query = EtcdMessages.QUERIES.encode(new EtcdRequest.Supported());
     return replica
         .ask(query, ReadLevel.LOCAL, REVISION_TIMEOUT, EtcdMessages.RESPONSES::decode, each -> each)
         .handle((response, failure) -> failure == null ? response.revision() : 0L)
-        .thenCompose(call);
+        .thenCompose(applied -> call.apply(Math.max(applied, highestRevisionSent.getAsLong())));
   }
 
   private static boolean isFull(GroupAnswer.Usage usage) {

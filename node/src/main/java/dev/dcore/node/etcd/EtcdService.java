@@ -49,7 +49,7 @@ public final class EtcdService implements AutoCloseable {
 
   private EtcdService(StoreFeature store, String label, EtcdLimits limits) {
     this.store = store;
-    this.members = new EtcdMembers(store.homeReplica(), label);
+    this.members = new EtcdMembers(store.homeReplica(), label, this::revision);
     this.calls = new EtcdCalls(store, members::hasLeader, limits);
     this.contenders = new Contenders(calls, store.connectHome());
     this.locks = new EtcdLocks(calls, contenders);

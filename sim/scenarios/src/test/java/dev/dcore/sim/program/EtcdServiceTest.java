@@ -72,6 +72,19 @@ class EtcdServiceTest {
   }
 
   @Test
+  void aFollowersHeadersAreNoOlderThanTheWritesThatItAcknowledged() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    EtcdService etcd = MemberNode.of(cluster.node(cluster.leader() % 3 + 1)).etcd();
+    for (int i = 0; i < 20; i++) {
+      long revision = etcd.put(Put.of(KEY, NUL, 0)).get().revision();
+
+      assertEquals(revision, etcd.members().status().get().revision());
+      assertEquals(revision, etcd.members().list().get().revision());
+      assertEquals(revision, etcd.members().alarms().get().revision());
+    }
+  }
+
+  @Test
   void aRestartedNodeServesNoStaleReadBeforeItHasCaughtUp() throws Exception {
     LocalCluster cluster = LocalCluster.start(3);
     int late = cluster.leader() % 3 + 1;
