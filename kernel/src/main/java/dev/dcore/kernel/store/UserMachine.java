@@ -240,5 +240,15 @@ public final class UserMachine implements StateMachine {
     public List<byte[]> take(long watch) {
       return callOrStop("Companion.take()", () -> companion.take(watch));
     }
+
+    @Override
+    public List<byte[]> take(long watch, long bytesMax) {
+      return callOrStop("Companion.take()", () -> companion.take(watch, bytesMax));
+    }
+
+    @Override
+    public long nextBytes(long watch) {
+      return callOrStop("Companion.nextBytes()", () -> companion.nextBytes(watch));
+    }
   }
 }
