@@ -305,7 +305,7 @@ public final class FileDisk implements Disk {
           } catch (IOException e) {
             String reason = reason(e);
             boolean full = NO_SPACE.matcher(reason).find() || isFull(directory);
-            return new DiskEvent.Failed(ticket, files.getFirst(), reason, full);
+            return new DiskEvent.Failed(ticket, shown(files) + ": " + reason, full);
           }
         });
   }
@@ -319,13 +319,17 @@ public final class FileDisk implements Disk {
   /// @param files the affected files. Error messages name the first one.
   private void submit(Kind kind, long ticket, List<String> files, Operation operation) {
     files.forEach(FileDisk::checkName);
-    String file = files.getFirst();
+    String file = shown(files);
     if (!workers.submit(kind, files, () -> sink.accept(run(ticket, file, operation)))) {
       // The queue is full or closed. The failure is delivered within this call.
       sink.accept(
-          new DiskEvent.Failed(
-              ticket, file, "too many operations are waiting for the disk", false));
+          new DiskEvent.Failed(ticket, file + ": too many operations are waiting for the disk"));
     }
+  }
+
+  /// Returns the first file as a message names it. The data directory itself has an empty name.
+  private static String shown(List<String> files) {
+    return files.getFirst().isEmpty() ? "." : files.getFirst();
   }
 
   /// Runs the operation, and converts any exception into a failure event. Without an event, the
@@ -334,7 +338,7 @@ public final class FileDisk implements Disk {
     try {
       return operation.run();
     } catch (IOException e) {
-      return new DiskEvent.Failed(ticket, file, reason(e), false);
+      return new DiskEvent.Failed(ticket, file + ": " + reason(e));
     } catch (Throwable e) {
       if (e instanceof OutOfMemoryError) {
         // Running out of memory is not a disk failure. Notify the uncaught exception handler too,
@@ -342,7 +346,7 @@ public final class FileDisk implements Disk {
         Thread thread = Thread.currentThread();
         thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
       }
-      return new DiskEvent.Failed(ticket, file, e.toString(), false);
+      return new DiskEvent.Failed(ticket, file + ": " + e);
     }
   }
 

@@ -69,7 +69,7 @@ final class FaultyDisk extends DiskLayer {
   /// Fails an operation on a full disk, unless it fits in the blocks that the file already has.
   private void failIfFull(long ticket, String file, long end) {
     if (!faults.ofDisk(Fault.FullDisk.class).isEmpty() && end > allocated(file)) {
-      failing.put(ticket, new DiskEvent.Failed(ticket, file, "no space left (chaos)", true));
+      failing.put(ticket, new DiskEvent.Failed(ticket, file + ": no space left (chaos)", true));
     }
   }
 
@@ -83,7 +83,7 @@ final class FaultyDisk extends DiskLayer {
 
   private void failSyncIfFailing(long ticket, String file) {
     if (!faults.ofDisk(Fault.FailingDisk.class).isEmpty()) {
-      failing.put(ticket, new DiskEvent.Failed(ticket, file, "the sync failed (chaos)", false));
+      failing.put(ticket, new DiskEvent.Failed(ticket, file + ": the sync failed (chaos)"));
     }
   }
 

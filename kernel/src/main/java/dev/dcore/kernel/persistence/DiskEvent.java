@@ -50,10 +50,5 @@ public sealed interface DiskEvent {
     public Failed(long ticket, String reason) {
       this(ticket, reason, false);
     }
-
-    /// @param file the file's name, which is empty for the data directory itself
-    public Failed(long ticket, String file, String error, boolean full) {
-      this(ticket, (file.isEmpty() ? "." : file) + ": " + error, full);
-    }
   }
 }

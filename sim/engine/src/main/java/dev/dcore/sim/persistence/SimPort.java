@@ -350,7 +350,7 @@ final class SimPort implements Disk {
 
   private DiskEvent full(long ticket, String name) {
     faults.counts().add(DiskFault.FULL);
-    return new DiskEvent.Failed(ticket, name, "no space left on device", true);
+    return new DiskEvent.Failed(ticket, name + ": no space left on device", true);
   }
 
   /// Returns the key under which operations on a directory are ordered. It differs from all file
@@ -360,6 +360,6 @@ final class SimPort implements Disk {
   }
 
   private static DiskEvent failed(long ticket, String name, String reason) {
-    return new DiskEvent.Failed(ticket, name, reason, false);
+    return new DiskEvent.Failed(ticket, (name.isEmpty() ? "." : name) + ": " + reason);
   }
 }
