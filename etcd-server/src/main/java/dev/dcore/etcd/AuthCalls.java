@@ -113,7 +113,7 @@ final class AuthCalls {
     return UnaryCall.method(
         type,
         need,
-        // The header follows the read, for which the replica catches up with the leader.
+        // Get the header after the linearizable read, so that its revision is not stale.
         in ->
             identities
                 .accounts()

@@ -197,9 +197,10 @@ public final class EtcdMembers {
         revision -> usage().thenApply(usage -> new Alarms(revision, isFull(usage))));
   }
 
-  /// Passes the local replica's revision to `call`, or the highest in this member's responses: a
-  /// follower acknowledges a write before it applies it. An unreadable replica does not fail the
-  /// call, so that a status request can still report what is wrong.
+  /// Passes the revision for a response header to `call`. This is the local replica's revision, but
+  /// at least the highest revision already sent, because a follower may acknowledge a write before
+  /// applying it. If the replica is unreadable, `call` still runs, so that a status request can
+  /// report what is wrong.
   private <T> CompletableFuture<T> withRevision(Function<Long, CompletableFuture<T>> call) {
     byte[] query = EtcdMessages.QUERIES.encode(new EtcdRequest.Supported());
     return replica
