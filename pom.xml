@@ -6,7 +6,7 @@
 
   <groupId>dev.dcore</groupId>
   <artifactId>dcore-parent</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <packaging>pom</packaging>
   <name>distributed-core</name>
   <description>A library, server and simulator for distributed systems.</description>

@@ -1,5 +1,5 @@
 # Build it in the unpacked archive of `./dcore dist`:
-#   docker build -f deploy/Dockerfile -t dcore:0.7.0 .
+#   docker build -f deploy/Dockerfile -t dcore:0.8.0 .
 # Applications that are given as Java sources need 25.0.3_9-jdk.
 FROM eclipse-temurin:25.0.3_9-jre
 RUN groupadd --gid 10001 dcore \

@@ -43,7 +43,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           containers:
             - name: backup
-              image: dcore:0.7.0
+              image: dcore:0.8.0
               command:
                 - /opt/dcore/bin/dcore
                 - backup

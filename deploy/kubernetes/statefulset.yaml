@@ -58,7 +58,7 @@ spec:
                     app.kubernetes.io/component: agent
       containers:
         - name: agent
-          image: dcore:0.7.0
+          image: dcore:0.8.0
           command: [/opt/dcore/bin/dcore, agent]
           env:
             - name: POD_IP

@@ -13,7 +13,7 @@
 
   <properties>
     <java.version>25</java.version>
-    <dcore.version>0.7.0</dcore.version>
+    <dcore.version>0.8.0</dcore.version>
     <!-- Optional: no warning when the simulator attaches its agent, and less time spent compiling. -->
     <argLine>-XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf=true -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=1g</argLine>
   </properties>

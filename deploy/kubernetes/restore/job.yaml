@@ -25,7 +25,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: restore
-          image: dcore:0.7.0
+          image: dcore:0.8.0
           command:
             - /opt/dcore/bin/dcore
             - restore
