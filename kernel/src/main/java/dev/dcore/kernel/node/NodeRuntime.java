@@ -187,11 +187,7 @@ public final class NodeRuntime implements Loop {
     this.voters = new AutomaticVoters(services.host("voters"), group, disk, resignations);
     answerMonitoring(services.host("transfers"));
     group.useEraExchange(
-        new EraExchange(
-            services.host("eras"),
-            seeds::wasForcedToLeave,
-            voters::claimsVote,
-            this::onSuperseded));
+        new EraExchange(services.host("eras"), seeds::wasForcedToLeave, this::onSuperseded));
     group.shareReplicas(services.host("upstream"));
     services.add(factories);
     this.parts = List.of(requests, snapshotter, events, group, services);

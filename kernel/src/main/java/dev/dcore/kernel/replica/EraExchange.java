@@ -60,7 +60,6 @@ public final class EraExchange {
 
   private final Host host;
   private final Predicate<NodeId> wasForcedToLeave;
-  private final Predicate<NodeId> claimsVote;
   private final Runnable saveOldData;
   private final Timers<String> timers;
   private final Survivors survivors;
@@ -95,19 +94,7 @@ public final class EraExchange {
   /// @param saveOldData a callback that asks the node to back up the replica. When the backup is
   ///   done, the node sends [dev.dcore.kernel.runtime.GroupRequest.FollowRestore]
   public EraExchange(Host host, Predicate<NodeId> wasForcedToLeave, Runnable saveOldData) {
-    this(host, wasForcedToLeave, _ -> false, saveOldData);
-  }
-
-  /// Creates the exchange of a store whose voters hand their votes over.
-  ///
-  /// @param claimsVote tells whether a member would vote if it returned
-  public EraExchange(
-      Host host,
-      Predicate<NodeId> wasForcedToLeave,
-      Predicate<NodeId> claimsVote,
-      Runnable saveOldData) {
     this.host = host;
-    this.claimsVote = claimsVote;
     this.wasForcedToLeave = wasForcedToLeave;
     this.saveOldData = saveOldData;
     this.timers = host.timers(_ -> onTimer());
@@ -286,15 +273,12 @@ public final class EraExchange {
 
   /// Whether the old store is abandoned. That is so if an old voter has moved to the restored store
   /// or was forced to leave, or if the live old voters no longer form a quorum. Voters are compared
-  /// by id, not by name, because the nodes of a test restore may reuse the names. A voter that
-  /// handed its vote over when it was stopped for the restore counts too.
+  /// by id, not by name, because the nodes of a test restore may reuse the names.
   private boolean isAbandoned(Configuration oldVoters, StoreEra restored) {
     Predicate<NodeId> moved =
         id ->
             restored.voters().contains(id) || holders.containsKey(id) || wasForcedToLeave.test(id);
-    return oldVoters.all().stream().anyMatch(moved)
-        || restored.voters().stream().anyMatch(claimsVote)
-        || !oldVoters.decides(this::isAlive);
+    return oldVoters.all().stream().anyMatch(moved) || !oldVoters.decides(this::isAlive);
   }
 
   private boolean isAlive(NodeId id) {

@@ -17,7 +17,6 @@ import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
-import dev.dcore.kernel.voters.MemberKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -56,12 +55,11 @@ final class Survivors {
   /// @param preferred the survivors that are most likely to be servers
   private record Begin(List<NodeId> survivors, List<NodeId> preferred) {}
 
-  private record Answer(Member member, MemberKind kind, Outcome logEnd) {}
+  private record Answer(Member member, Outcome logEnd) {}
 
-  /// Lasting members come first, and then unmarked agents.
+  /// Lasting members come first, and temporary ones last.
   private static final Comparator<Answer> BY_DURABILITY =
-      Comparator.comparing((Answer it) -> Mark.of(it.member()))
-          .thenComparing(it -> it.kind() != MemberKind.AGENT);
+      Comparator.comparing((Answer it) -> Mark.of(it.member()));
 
   private static final RecordCodec<LogEnd> LOG_ENDS = RecordCodec.plain("log end", LogEnd.class);
   private static final RecordCodec<Begin> BEGINS = RecordCodec.plain("take-over", Begin.class);
@@ -96,27 +94,21 @@ final class Survivors {
             .toList();
     List<Answer> answers = new ArrayList<>();
     for (Member member : asked) {
-      ask(
-          member,
-          MemberKind.SUBJECT,
-          kind ->
-              ask(
-                  member,
-                  LOG_END,
-                  logEnd -> {
-                    answers.add(new Answer(member, MemberKind.in(kind), logEnd));
-                    if (answers.size() == asked.size()) {
-                      onSurveyed(answers, answer);
-                    }
-                  }));
+      host.call(
+          member.id(),
+          LOG_END,
+          new byte[0],
+          SURVEY_NANOS,
+          logEnd -> {
+            answers.add(new Answer(member, logEnd));
+            if (answers.size() == asked.size()) {
+              onSurveyed(answers, answer);
+            }
+          });
     }
     if (asked.isEmpty()) {
       answer.accept(NO_REPLICA);
     }
-  }
-
-  private void ask(Member member, String subject, Consumer<Outcome> done) {
-    host.call(member.id(), subject, new byte[0], SURVEY_NANOS, done);
   }
 
   private void onSurveyed(List<Answer> answers, Consumer<Refusal> answer) {
@@ -153,6 +145,7 @@ final class Survivors {
     List<NodeId> preferred =
         answers.stream()
             .filter(it -> BY_DURABILITY.compare(it, answers.getFirst()) == 0)
+            .filter(it -> Mark.of(it.member()).mayVote())
             .map(it -> it.member().id())
             .toList();
     byte[] body = BEGINS.encode(new Begin(List.copyOf(ends.keySet()), preferred));
