@@ -56,8 +56,6 @@ class ApiMarksTest {
                 long bare();
                 /// Documented.
                 java.util.List<Gear> gears();
-                /// Documented.
-                void released(Gear gear);
                 /// @hidden
                 @Internal void fit(Gear gear);
                 @Internal interface Spring {}
@@ -86,14 +84,12 @@ class ApiMarksTest {
 
   @Test
   void noNewSignatureNamesAnInternalType() {
-    Path additions = Project.ROOT.resolve("checks/src/test/resources/released/additions.txt");
-    assertNone(API.leaks(Project.lines(additions)));
-
-    List<String> added =
-        List.of(
-            "x.Clock: java.util.List<x.Gear> gears()", "x.Clock: void fit(x.Gear)", "x.Clock$Case");
+    Path known = Project.ROOT.resolve("checks/src/test/resources/architecture/leaks.txt");
+    List<String> leaks = new ArrayList<>(API.leaks());
+    leaks.removeAll(Project.lines(known));
+    assertNone(leaks);
     assertOffenders(
-        OFFENDERS.leaks(added), "x.Clock.gears", "x.Clock.Case.<init>", "x.Clock.Case.spring");
+        OFFENDERS.leaks(), "x.Clock.gears", "x.Clock.Case.<init>", "x.Clock.Case.spring");
   }
 
   @Test

@@ -117,29 +117,16 @@ final class MarkedApi {
         .toList();
   }
 
-  /// New API elements whose signatures refer to an internal type.
-  ///
-  /// @param additions the lines of `additions.txt`, which lists everything added since the last
-  ///   release
-  List<String> leaks(List<String> additions) {
+  /// The API elements whose signatures refer to an internal type.
+  List<String> leaks() {
     List<String> leaks = new ArrayList<>();
-    List<String> added = additions.stream().map(line -> line.replace('$', '.')).toList();
     for (Element each : api().toList()) {
       matches(OWN_TYPE, signature(each))
-          .filter(named -> !isApi(named) && isNew(each, local(named), added))
+          .filter(named -> !isApi(named))
           .distinct()
-          .forEach(named -> leaks.add(name(each) + " is new and names the internal " + named));
+          .forEach(named -> leaks.add(name(each) + " names the internal " + named));
     }
     return leaks;
-  }
-
-  private static boolean isNew(Element element, String named, List<String> added) {
-    boolean isType = element instanceof TypeElement;
-    String type = local((isType ? element : element.getEnclosingElement()).toString());
-    String word = isType ? "extends" : element.getSimpleName().toString().replace("<init>", "new");
-    Pattern fact = Pattern.compile(Pattern.quote(type) + ":.* " + word + "\\b");
-    return added.contains(type)
-        || added.stream().anyMatch(line -> fact.matcher(line).lookingAt() && line.contains(named));
   }
 
   private static String signature(Element element) {

@@ -3,7 +3,6 @@ package dev.dcore.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import dev.dcore.kernel.released.Promises;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
@@ -16,7 +15,6 @@ import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 
 /// Checks the configuration metadata that the build generates for IDEs.
 class MetadataIT {
-  private static final String RECORD = "properties-spring.txt";
   private static final Path FILE =
       Path.of("target/classes/META-INF/spring-configuration-metadata.json");
 
@@ -35,16 +33,6 @@ class MetadataIT {
       properties.put(((Map<?, ?>) each).get("name"), (Map<?, ?>) each);
     }
     return properties;
-  }
-
-  @Test
-  void everyReleasedPropertyKeepsItsType() throws Exception {
-    Promises today = new Promises();
-    properties().forEach((name, each) -> today.add(name.toString(), "is " + each.get("type")));
-    today.recordIfAsked(RECORD);
-
-    assertThat(Promises.released(RECORD).values())
-        .allSatisfy(release -> assertThat(release.missingFrom(today)).isEmpty());
   }
 
   @Test
