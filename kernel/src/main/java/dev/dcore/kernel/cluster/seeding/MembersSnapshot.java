@@ -7,6 +7,7 @@ import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.identity.Incarnation;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.identity.Tag;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.AddressCodec;
 import dev.dcore.kernel.transport.MalformedFrame;
@@ -14,6 +15,7 @@ import dev.dcore.kernel.transport.RecordCodec;
 import dev.dcore.kernel.transport.TagCodec;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /// What a node persists about its cluster across restarts: members to rejoin through, tombstones of
 /// dead and departed members, and its own metadata.
@@ -121,11 +123,32 @@ public record MembersSnapshot(List<Living> living, List<Tombstone> tombstones, D
   public record Described(Metadata given, Metadata changed) {
     public static final Described NOTHING = new Described(Metadata.EMPTY, Metadata.EMPTY);
 
+    /// The prefix of the tags that options such as `temporary` set.
+    private static final String MARKS = "dcore.";
+
     /// Returns the metadata that the node should use after a restart. This is what it last
-    /// announced, unless the configured metadata has changed, in which case the new configuration
-    /// wins.
+    /// announced, with the marks that it is configured with now. If other configured tags have
+    /// changed, the new configuration wins.
+    ///
+    /// @throws IllegalArgumentException if a new mark makes the tags too large
     public Metadata atStart(Metadata configured) {
-      return configured.equals(given) ? changed : configured;
+      if (!withoutMarks(configured).equals(withoutMarks(given))) {
+        return configured;
+      }
+      Map<String, String> tags = changed.asMap();
+      given.tags().stream().filter(Described::isMark).forEach(it -> tags.remove(it.key()));
+      configured.tags().stream()
+          .filter(Described::isMark)
+          .forEach(it -> tags.put(it.key(), it.value()));
+      return Metadata.of(tags);
+    }
+
+    private static List<Tag> withoutMarks(Metadata metadata) {
+      return metadata.tags().stream().filter(it -> !isMark(it)).toList();
+    }
+
+    private static boolean isMark(Tag tag) {
+      return tag.key().startsWith(MARKS);
     }
   }
 

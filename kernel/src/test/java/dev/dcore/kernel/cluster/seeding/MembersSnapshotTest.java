@@ -71,6 +71,18 @@ class MembersSnapshotTest {
   }
 
   @Test
+  void aChangeOfMarksKeepsTheTagsThatWereChangedAtRuntime() {
+    var saved =
+        new MembersSnapshot.Described(
+            Metadata.of(Map.of("zone", "a", "dcore.temporary", "5s")),
+            Metadata.of(Map.of("zone", "b", "dcore.temporary", "5s")));
+
+    assertEquals(
+        Metadata.of(Map.of("zone", "b", "dcore.lasting", "true")),
+        saved.atStart(Metadata.of(Map.of("zone", "a", "dcore.lasting", "true"))));
+  }
+
+  @Test
   void newlyConfiguredMetadataOverridesTheSavedMetadata() {
     Metadata changed = SAMPLE.own().changed();
     assertEquals(changed, SAMPLE.own().atStart(SAMPLE.own().given()));
