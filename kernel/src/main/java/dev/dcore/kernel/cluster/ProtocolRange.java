@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public record ProtocolRange(int lowest, int highest) {
   /// The versions that this release supports.
-  public static final ProtocolRange OURS = new ProtocolRange(1, 2);
+  public static final ProtocolRange OURS = new ProtocolRange(1, 3);
 
   private static final int VERSION_MAX = 1 << 16;
 
@@ -53,6 +53,12 @@ public record ProtocolRange(int lowest, int highest) {
   /// requests in datagrams, and larger version vectors.
   public boolean hasVersion2() {
     return lowest <= 2 && highest >= 2;
+  }
+
+  /// Returns whether the member supports version 3, as releases from 0.8 on do. In that version, a
+  /// majority for replicated data consists of the store's voters.
+  public boolean hasVersion3() {
+    return lowest <= 3 && highest >= 3;
   }
 
   /// Returns text such as `version 1` or `versions 1 to 3`.
