@@ -1,39 +1,23 @@
 package dev.dcore.checks.operator;
 
-/// Something wrong that a user or the operator saw.
+/// The first broken promise of a run.
 ///
-/// @param steps how many steps of the plan had begun
-/// @param certain whether the product promises the opposite. Otherwise, the complaint counts only
-///   if an earlier release gives no reason for it
-record Complaint(Kind kind, int steps, boolean certain, String text) {
+/// @param plan the steps that had begun by then
+/// @param schedule the seed of the nodes' ids, and of the delays of threads, messages and disks
+record Complaint(Kind kind, String text, Plan plan, long schedule) {
   enum Kind {
-    /// No member can write, although all servers run.
+    /// A member is not ready or cannot use the store, although it reaches a majority of the voters.
     NO_STORE,
-    /// The same, after a graceful stop beside unmarked members, and with a warning.
-    NEEDS_TAKE_OVER,
-    LOST_WRITE,
-    /// The other zones cannot write without one.
-    ZONE_NEEDED,
-    /// An update of a replicated data type that a majority acknowledged is missing.
-    LOST_UPDATE,
-    /// An update finds no majority, although all servers run.
+    /// The same for an update of a replicated data type at `MAJORITY`.
     NO_QUORUM,
-    /// A member cannot use the store that others use.
-    LEFT_OUT,
+    LOST_WRITE,
+    LOST_UPDATE,
     TWO_STORES,
     TWO_HOLDERS,
-    /// Graceful stops ended the majority without a warning.
-    NO_WARNING,
+    /// The votes are not with the members that the operator named.
+    WRONG_VOTERS,
     /// A node or one of the operator's commands failed.
-    FAILURE;
-
-    /// Whether the rest of the plan would tell nothing more.
-    boolean endsRun() {
-      return switch (this) {
-        case NEEDS_TAKE_OVER, ZONE_NEEDED, LOST_UPDATE, NO_QUORUM -> false;
-        case NO_STORE, LOST_WRITE, LEFT_OUT, TWO_STORES, TWO_HOLDERS, NO_WARNING, FAILURE -> true;
-      };
-    }
+    FAILURE
   }
 
   Complaint {
@@ -41,15 +25,18 @@ record Complaint(Kind kind, int steps, boolean certain, String text) {
   }
 
   static Complaint parse(String line) {
-    String[] words = line.split(" ", 4);
+    String[] fields = line.split("\t", -1);
     return new Complaint(
-        Kind.valueOf(words[0]),
-        Integer.parseInt(words[1]),
-        Boolean.parseBoolean(words[2]),
-        words[3]);
+        Kind.valueOf(fields[0]), fields[1], Plan.parse(fields[2]), Long.parseLong(fields[3]));
   }
 
   String line() {
-    return kind + " " + steps + " " + certain + " " + text;
+    return kind + "\t" + text + "\t" + plan + "\t" + schedule;
+  }
+
+  @Override
+  public String toString() {
+    return "%s: %s%n  -Ddcore.operator.schedule=%d -Ddcore.operator.plan='%s'"
+        .formatted(kind, text, schedule, plan);
   }
 }

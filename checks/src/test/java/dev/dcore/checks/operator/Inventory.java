@@ -1,7 +1,8 @@
 package dev.dcore.checks.operator;
 
-import dev.dcore.checks.operator.Machine.Kind;
+import dev.dcore.checks.operator.Step.Verb;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,363 +13,269 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// What the operator knows from its own steps: which machines exist and run, what it may do next,
-/// and what the product then promises. It never asks the product.
+/// What the operator knows: which machines exist and run, who votes, and what it may do next.
 ///
-/// Members may start, stop and crash in any order, and all disks but the servers' may vanish. A
-/// server's disk may be deleted once the server is *relieved*: it stopped gracefully in a ready
-/// cluster, and enough lasting servers remained, or enough others took over. Any other deletion is
-/// a *loss*, and only a minority of `expect` may be lost until the cluster has recovered.
+/// Members may start, stop, crash and be cut off in any order. The operator is careful only with
+/// disks: it keeps a majority of the voters' disks, unless it lets the survivors take over. A new
+/// disk under a voter's name counts once its member has been ready.
 final class Inventory {
-  /// An absent voter is replaced after five minutes, by a learner that has kept up for 30 seconds.
-  static final int RECOVERY_SECONDS = 360;
-
-  /// How long a ready successor may take to get its vote, if no graceful stop hurries it.
-  private static final int SUCCESSION_SECONDS = 45;
-
-  private enum State {
-    RUNNING,
-    /// It crashed, or it stopped while the others may not have listened.
-    DOWN,
-    LEFT,
-    RELIEVED
-  }
-
   private final Layout layout;
   private final Map<String, Machine> machines = new LinkedHashMap<>();
-  private final Map<String, State> states = new TreeMap<>();
+  private final Map<String, Integer> lastAddresses = new TreeMap<>();
+  private final Set<String> running = new TreeSet<>();
+  private final Set<String> cutOff = new TreeSet<>();
 
-  /// How many servers the cluster needs: as many as it expects, or as were restored.
-  private int founders;
+  /// The machines that have not been ready since their disks were empty.
+  private final Set<String> fresh = new TreeSet<>();
 
-  /// The losses from which the cluster has not recovered, and how many of them were servers that
-  /// had left and have no successor yet, or have one.
-  private int losses;
+  /// The machines that had every write at the last check.
+  private final Set<String> checked = new TreeSet<>();
 
-  private int vacancies;
-  private int successions;
+  private List<String> voters;
 
-  /// Whether a lost server was lasting. Only a lasting successor takes its vote at once.
-  private boolean lastingLost;
+  /// The list of a change whose outcome is unknown until the next check. Usually the voters.
+  private List<String> proposed;
 
-  /// Whether a successor is ready, but has not had [#SUCCESSION_SECONDS].
-  private boolean succeeding;
+  /// The list in the members' options, which the operator updates only for a restore.
+  private List<String> configured;
 
-  /// The latest successors that are not lasting. They get no vote while they are stopped.
-  private final Set<String> unmarkedSuccessors = new TreeSet<>();
+  /// Whether the first store, or a restored one, has yet to be checked. It needs all its voters.
+  private boolean beginning = true;
 
-  /// The servers that have left since the last check, with nothing else happening.
-  private final Set<String> leavers = new TreeSet<>();
+  /// Whether members have at most stopped gracefully since the last check.
+  private boolean calm;
 
-  /// Whether a graceful stop has ended the servers' majority since the last check.
-  private boolean majorityLeft;
-
-  /// Whether a server has been deleted after a graceful stop.
-  private boolean hasReplacedServer;
-
-  private final List<String> lostBesideReplacedServers = new ArrayList<>();
-
-  private boolean partitioned;
   private boolean backedUp;
-
-  /// Whether a check has passed, and members have at most stopped gracefully since.
-  private boolean ready = true;
-
-  /// Whether the only seed is new, and may not have been found yet. Members that joined it now
-  /// could not know of the cluster.
-  private boolean seedIsNew;
-
-  /// For how long all servers have run and nothing has changed.
-  private int calmSeconds;
-
-  private boolean marked;
-  private boolean certain = true;
-
-  /// Whether the product may already let only lasting members vote, so that new servers need a
-  /// mark.
-  private boolean needsMarks;
-
-  /// Whether an unmarked member has gone down, and may still have a vote.
-  private boolean unmarkedWentDown;
+  private Verb last = Verb.ADD;
 
   Inventory(Layout layout) {
     this.layout = layout;
-    this.founders = layout.expect();
-    layout.founders().forEach(this::put);
-    marked = layout.servers() == Kind.LASTING;
-  }
-
-  /// Whether as many servers are lasting as the cluster expects.
-  boolean isMarked() {
-    return marked;
-  }
-
-  boolean needsMarks() {
-    return marked || needsMarks;
-  }
-
-  /// Whether the product knows which disks last, so that its promises hold whatever earlier
-  /// releases did.
-  boolean isCertain() {
-    return certain;
-  }
-
-  /// Whether the majority may depend on a server that would not be needed among servers alone.
-  boolean mayLackVotes() {
-    return !certain && unmarkedWentDown;
-  }
-
-  /// The crashed servers that were deleted while another had left, after an earlier replacement.
-  List<String> lostBesideReplacedServers() {
-    return lostBesideReplacedServers;
+    layout.founders().forEach(this::add);
+    voters = names(_ -> true);
+    proposed = voters;
+    configured = voters;
   }
 
   Machine machine(String name) {
     return Objects.requireNonNull(machines.get(name), name);
   }
 
-  List<Machine> machines(Predicate<Machine> which) {
-    return machines.values().stream().filter(which).toList();
+  List<String> names(Predicate<String> which) {
+    return machines.keySet().stream().filter(which).toList();
   }
 
-  boolean runs(Machine machine) {
-    return states.get(machine.name()) == State.RUNNING;
+  boolean runs(String name) {
+    return running.contains(name);
   }
 
-  /// Returns the servers that the cluster still relies on.
-  List<Machine> servers() {
-    return machines(each -> each.isServer() && states.get(each.name()) != State.RELIEVED);
+  List<String> voters() {
+    return voters;
   }
 
-  /// Returns the servers at the layout's seed addresses, or all servers once those are gone.
-  List<Machine> seeds() {
-    List<Machine> seeds =
-        servers().stream().filter(each -> each.address() <= layout.seeds()).toList();
-    return seeds.isEmpty() ? servers() : seeds;
+  List<String> proposed() {
+    return proposed;
   }
 
-  /// Takes as much of a step as is allowed, and returns that.
-  Optional<Step> take(Step wish) {
-    Optional<Step> step = allowed(wish);
-    step.ifPresent(this::apply);
-    return step;
+  List<String> configured() {
+    return configured;
   }
 
+  boolean isCalm() {
+    return calm;
+  }
+
+  boolean isPartitioned() {
+    return !cutOff.isEmpty();
+  }
+
+  /// Whether `expect` is yet to choose the voters.
+  boolean leavesChoice() {
+    return isBootstrapping() && !layout.named();
+  }
+
+  private boolean isBootstrapping() {
+    return beginning && !backedUp;
+  }
+
+  /// Whether this name has a disk that holds its vote, if it has one.
+  boolean hasDisk(String name) {
+    return machines.containsKey(name) && machine(name).mayVote() && !fresh.contains(name);
+  }
+
+  boolean hasLostMajority() {
+    return !isBootstrapping() && !isMajority(this::hasDisk);
+  }
+
+  /// Returns the addresses of the seeds. The manual warns that new members which know only an empty
+  /// seed cannot know of the store, so they get all voters.
+  List<Integer> seeds() {
+    String first = voters.getFirst();
+    boolean suffices =
+        isBootstrapping()
+            || hasDisk(first)
+            || (configured.size() > 1 && fresh.stream().allMatch(first::equals));
+    return (layout.oneSeed() && suffices ? List.of(first) : voters)
+        .stream().map(lastAddresses::get).toList();
+  }
+
+  /// Returns the members on which the store must work: all that run, or during a partition the
+  /// voters on the majority's side.
+  List<String> served() {
+    if (!isSettled()) {
+      Predicate<String> isBack = name -> runs(name) || !machines.containsKey(name);
+      boolean whole = voters.stream().allMatch(isBack) && proposed.stream().allMatch(isBack);
+      return whole && !isPartitioned() ? names(this::runs) : List.of();
+    }
+    for (boolean side : List.of(false, true)) {
+      Predicate<String> votes =
+          name -> runs(name) && hasDisk(name) && cutOff.contains(name) == side;
+      if (isMajority(votes)) {
+        return names(isPartitioned() ? votes.and(voters::contains) : this::runs);
+      }
+    }
+    return List.of();
+  }
+
+  /// Returns as much of a step as the operator may take.
   Optional<Step> allowed(Step wish) {
     List<String> names = new ArrayList<>();
-    for (String name : wish.namesMachines() ? wish.words() : List.<String>of()) {
-      if (machines.containsKey(name)
-          && appliesTo(wish.verb(), machine(name))
-          && (wish.verb() != Step.Verb.DELETE || mayDelete(name, names))) {
+    for (String name : wish.words()) {
+      if (machines.containsKey(name) && appliesTo(wish.verb(), name, names)) {
         names.add(name);
       }
     }
     boolean allowed =
         switch (wish.verb()) {
-          case START, STOP, CRASH, DELETE, MARK -> !names.isEmpty();
-          case CUT -> !partitioned && !names.isEmpty() && names.size() < machines.size();
-          case HEAL -> partitioned;
-          case WAIT -> wish.seconds() > 0;
+          case START, STOP, CRASH, DELETE, MARK, READY, TAKE_OVER -> !names.isEmpty();
           case ADD -> mayAdd(wish.machine());
-          case CHECK -> isWhole();
-          case OUTAGE -> maySurviveAnyZone();
-          case TAKE_OVER -> mayTakeOver();
-          case BACKUP -> ready && isWhole();
-          case RESTORE -> backedUp && ready && isWhole() && losses == 0;
+          case DESTROY -> mayDestroy();
+          case CUT -> !isPartitioned() && !names.isEmpty() && names.size() < machines.size();
+          case HEAL -> isPartitioned();
+          case WAIT -> wish.seconds() > 0;
+          case CHECK -> last != Verb.CHECK && !served().isEmpty();
+          case VOTERS -> names.equals(wish.words()) && mayPropose(names);
+          case WRITE_OFF -> !running.isEmpty();
+          case BACKUP -> calm && !served().isEmpty();
+          case RESTORE -> backedUp && isSettled() && voters.stream().allMatch(this::hasDisk);
         };
-    return Optional.of(wish.namesMachines() ? new Step(wish.verb(), names) : wish)
-        .filter(_ -> allowed);
+    boolean isEarly = isBootstrapping() && wish.verb() != Verb.ADD && wish.verb() != Verb.CHECK;
+    return Optional.of(names.isEmpty() ? wish : new Step(wish.verb(), names))
+        .filter(_ -> allowed && !isEarly);
   }
 
-  private boolean appliesTo(Step.Verb verb, Machine machine) {
-    if (verb == Step.Verb.MARK) {
-      return machine.kind() == Kind.SERVER && !runs(machine);
-    }
-    return verb == Step.Verb.CUT
-        || runs(machine) == (verb == Step.Verb.STOP || verb == Step.Verb.CRASH);
-  }
-
-  /// @param others the machines that are deleted with it
-  private boolean mayDelete(String name, List<String> others) {
-    return !isLoss(name)
-        || (losses + others.stream().filter(this::isLoss).count() < layout.minority()
-            && (!succeeding || states.get(name) == State.LEFT));
-  }
-
-  private boolean isLoss(String name) {
-    return servers().contains(machine(name));
+  /// @param others the machines to which the step applies as well
+  private boolean appliesTo(Verb verb, String name, List<String> others) {
+    return switch (verb) {
+      case START -> !runs(name);
+      case STOP, CRASH -> runs(name);
+      case DELETE -> !runs(name) && mayDelete(name, others);
+      case MARK -> !runs(name) && machine(name).mayVote();
+      case CUT -> true;
+      case READY -> isSettled() && served().contains(name);
+      case VOTERS -> hasDisk(name) && (runs(name) || voters.contains(name));
+      case TAKE_OVER -> isSettled() && isSurvivor(name);
+      case ADD, DESTROY, HEAL, WAIT, CHECK, WRITE_OFF, BACKUP, RESTORE -> false;
+    };
   }
 
   private boolean mayAdd(Machine added) {
-    return !seedIsNew
-        && !(needsMarks() && added.kind() == Kind.SERVER)
-        // A lone node that expects one member, and is its own seed, rightly begins a cluster.
-        && (added.address() > layout.seeds() || (added.isServer() && layout.minority() > 0))
-        && machines(each -> each.name().equals(added.name()) || each.address() == added.address())
-            .isEmpty();
+    return !hasLostMajority()
+        && !machines.containsKey(added.name())
+        && names(name -> machine(name).address() == added.address()).isEmpty();
   }
 
-  private boolean isWhole() {
-    return !partitioned && servers().stream().allMatch(this::runs);
+  private boolean mayDelete(String name, List<String> others) {
+    return !(beginning && voters.contains(name))
+        && isMajority(each -> hasDisk(each) && !each.equals(name) && !others.contains(each));
   }
 
-  /// Returns the running servers that may hold the votes.
-  private List<Machine> counted() {
-    return machines(each -> runs(each) && (marked ? each.kind() == Kind.LASTING : each.isServer()));
+  private boolean mayDestroy() {
+    return isSettled()
+        && fresh.isEmpty()
+        && isMajority(this::hasDisk)
+        && !isMajority(name -> runs(name) && hasDisk(name))
+        && !names(this::isSurvivor).isEmpty();
   }
 
-  private long lastingCount() {
-    return machines(each -> runs(each) && each.kind() == Kind.LASTING).size();
+  private boolean mayPropose(List<String> list) {
+    return isSettled()
+        && !hasLostMajority()
+        && list.stream().anyMatch(this::runs)
+        && !list.stream().sorted().toList().equals(voters);
   }
 
-  private boolean maySurviveAnyZone() {
-    List<Machine> counted = counted();
-    return layout.zones()
-        && founders % 2 == 1
-        && isWhole()
-        && losses == 0
-        && calmSeconds >= RECOVERY_SECONDS
-        && Layout.ZONES.stream()
-            .map(zone -> counted.stream().filter(each -> each.zone().equals(zone)).count())
-            .allMatch(count -> 2 * count < counted.size());
+  private boolean isSurvivor(String name) {
+    return runs(name) && checked.contains(name) && hasDisk(name);
   }
 
-  private boolean mayTakeOver() {
-    return !leavers.isEmpty() && losses == 0 && counted().size() >= founders;
+  private boolean isSettled() {
+    return !beginning && proposed.equals(voters);
   }
 
-  private void apply(Step step) {
-    if (step.verb() == Step.Verb.STOP || step.verb() == Step.Verb.CRASH) {
-      unmarkedWentDown |= step.words().stream().anyMatch(it -> machine(it).kind() == Kind.UNMARKED);
-    }
+  private boolean isMajority(Predicate<String> which) {
+    return 2 * voters.stream().filter(which).count() > voters.size()
+        && 2 * proposed.stream().filter(which).count() > proposed.size();
+  }
+
+  /// Records a step, before it is performed.
+  void begin(Step step) {
+    List<String> names = step.words();
     switch (step.verb()) {
-      case ADD -> onAdd(step.machine());
-      case START -> change(step.words(), State.RUNNING);
-      case STOP -> onStop(step.words());
-      case CRASH -> change(step.words(), State.DOWN);
-      case DELETE -> step.words().forEach(this::onDelete);
-      case MARK -> step.words().forEach(name -> machines.put(name, machine(name).marked()));
-      case CUT, HEAL -> {
-        partitioned = step.verb() == Step.Verb.CUT;
-        disturb();
-      }
-      case WAIT -> onWait(step.seconds());
-      case CHECK -> onCheck();
-      case TAKE_OVER -> change(List.copyOf(leavers), State.RELIEVED);
+      case ADD -> add(step.machine());
+      case START -> running.addAll(names);
+      case STOP, CRASH -> names.forEach(running::remove);
+      case DELETE -> delete(names);
+      case MARK -> names.forEach(name -> machines.put(name, machine(name).withOtherMark()));
+      case CUT -> cutOff.addAll(names);
+      case HEAL -> cutOff.clear();
+      case READY -> names.forEach(fresh::remove);
+      case VOTERS -> proposed = names.stream().sorted().toList();
       case BACKUP -> backedUp = true;
       case RESTORE -> {
-        founders = Math.max(founders, servers().size());
-        disturb();
+        running.addAll(voters);
+        configured = voters;
+        beginning = true;
       }
-      case OUTAGE -> ready = false;
+      case DESTROY, WAIT, CHECK, WRITE_OFF, TAKE_OVER -> {}
     }
-    needsMarks |= machines(each -> each.kind() == Kind.LASTING).size() >= founders;
+    last = step.verb();
+    calm &= List.of(Verb.STOP, Verb.WAIT, Verb.BACKUP, Verb.DESTROY, Verb.TAKE_OVER).contains(last);
   }
 
-  private void onAdd(Machine added) {
-    put(added);
-    disturb();
-    seedIsNew = seeds().equals(List.of(added));
-    certain &= marked || added.kind() != Kind.UNMARKED;
-    if (vacancies > 0 && (lastingLost ? added.kind() == Kind.LASTING : added.isServer())) {
-      if (successions == 0) {
-        unmarkedSuccessors.clear();
-      }
-      if (added.kind() != Kind.LASTING) {
-        unmarkedSuccessors.add(added.name());
-      }
-      vacancies--;
-      successions++;
-    }
+  void onChecked(List<String> names) {
+    names.forEach(fresh::remove);
+    checked.clear();
+    checked.addAll(names);
+    beginning = false;
+    calm = !isPartitioned();
   }
 
-  private void onStop(List<String> names) {
-    boolean wasWhole = isWhole();
-    names.forEach(name -> states.put(name, ready ? State.LEFT : State.DOWN));
-    calmSeconds = 0;
-    List<String> servers = names.stream().filter(name -> machine(name).isServer()).toList();
-    if (ready && wasWhole && losses == 0 && lastingCount() >= founders) {
-      servers.forEach(name -> states.put(name, State.RELIEVED));
-    } else if (ready) {
-      leavers.addAll(servers);
-      majorityLeft |= leavers.size() > layout.minority();
-      if (succeeding && leavers.stream().anyMatch(unmarkedSuccessors::contains)) {
-        servers.stream()
-            .filter(name -> !unmarkedSuccessors.contains(name))
-            .forEach(name -> states.put(name, State.DOWN));
-      }
+  /// Records the list that a command or the bootstrap has produced.
+  void onVoters(Collection<String> names) {
+    voters = names.stream().sorted().toList();
+    proposed = voters;
+  }
+
+  /// The operator relies on no machine until it has checked the new store.
+  void onTakenOver(Collection<String> names) {
+    onVoters(names);
+    names.forEach(fresh::remove);
+    checked.clear();
+    calm = false;
+  }
+
+  void delete(List<String> names) {
+    for (String name : names) {
+      machines.remove(name);
+      fresh.remove(name);
+      checked.remove(name);
     }
   }
 
-  private void onDelete(String name) {
-    if (isLoss(name)) {
-      losses++;
-      lastingLost |= machine(name).kind() == Kind.LASTING;
-      // Without a majority, the departure may not have been recorded.
-      vacancies += states.get(name) == State.LEFT && !majorityLeft ? 1 : 0;
-      calmSeconds = 0;
-    }
-    if (machine(name).isServer() && states.get(name) != State.DOWN) {
-      hasReplacedServer = true;
-    } else if (machine(name).isServer() && hasReplacedServer && hasServerThatLeft()) {
-      lostBesideReplacedServers.add(name);
-    }
-    leavers.remove(name);
-    machines.remove(name);
-    states.remove(name);
-  }
-
-  private boolean hasServerThatLeft() {
-    return machines(Machine::isServer).stream()
-        .map(each -> states.get(each.name()))
-        .anyMatch(state -> state == State.LEFT || state == State.RELIEVED);
-  }
-
-  private void onWait(int seconds) {
-    calmSeconds += isWhole() ? seconds : 0;
-    succeeding &= calmSeconds < SUCCESSION_SECONDS;
-    if (calmSeconds >= RECOVERY_SECONDS && counted().size() >= founders) {
-      recover();
-      unmarkedWentDown = false;
-    }
-  }
-
-  private void onCheck() {
-    ready = true;
-    seedIsNew = false;
-    majorityLeft = false;
-    leavers.clear();
-    if (lastingCount() >= founders) {
-      marked = true;
-      certain = true;
-    }
-    // A rolling replacement waits only until each successor is ready.
-    if (losses > 0 && successions == losses) {
-      recover();
-      succeeding = true;
-    }
-  }
-
-  private void recover() {
-    losses = 0;
-    lastingLost = false;
-    vacancies = 0;
-    successions = 0;
-  }
-
-  private void put(Machine machine) {
+  private void add(Machine machine) {
     machines.put(machine.name(), machine);
-    states.put(machine.name(), State.RUNNING);
-  }
-
-  private void change(List<String> names, State state) {
-    names.forEach(name -> states.put(name, state));
-    disturb();
-  }
-
-  private void disturb() {
-    ready = false;
-    leavers.clear();
-    calmSeconds = 0;
+    lastAddresses.put(machine.name(), machine.address());
+    running.add(machine.name());
+    fresh.add(machine.name());
   }
 }

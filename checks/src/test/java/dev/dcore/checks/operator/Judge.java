@@ -1,93 +1,151 @@
 package dev.dcore.checks.operator;
 
-import dev.dcore.checks.operator.Machine.Kind;
+import dev.dcore.checks.operator.Complaint.Kind;
+import dev.dcore.kernel.consensus.Configuration;
+import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.node.Node;
+import dev.dcore.node.monitoring.Health;
+import dev.dcore.sim.program.Simulated;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
-/// Decides whether a release fails a plan. A complaint counts if it breaks a promise, or if an
-/// earlier release survives the same steps.
-final class Judge implements AutoCloseable {
-  /// A release can survive a race by luck, so it counts as surviving only under all of this many
-  /// schedules. The judged release gets no second chance.
-  private static final int SCHEDULES = 5;
+/// Requires that the store is back once its voters are, that it has all that was acknowledged, and
+/// that its voters are those that the operator named. [Users] notice two stores and two holders.
+final class Judge {
+  /// How long users wait for a store whose voters run.
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  /// A plan that ends with a complaint that counts.
-  ///
-  /// @param reason why the complaint counts
-  record Failure(Plan plan, long schedule, Complaint complaint, String reason) {
-    @Override
-    public String toString() {
-      return "%s: %s (%s)%n  -Ddcore.operator.schedule=%d -Ddcore.operator.plan='%s'"
-          .formatted(complaint.kind(), complaint.text(), reason, schedule, plan);
+  /// Short, so that the next step follows at once if a member is ready too early.
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  private final Inventory inventory;
+  private final Members members;
+  private final Users users;
+  private final BiConsumer<Kind, String> complain;
+
+  Judge(Inventory inventory, Members members, Users users, BiConsumer<Kind, String> complain) {
+    this.inventory = inventory;
+    this.members = members;
+    this.users = users;
+    this.complain = complain;
+  }
+
+  void check() throws Exception {
+    List<String> names = inventory.served();
+    List<Node> nodes = names.stream().map(members::node).toList();
+    for (Node node : nodes) {
+      eventually(Kind.NO_STORE, node, () -> await(users.write(node)));
     }
+    learnVoters(nodes);
+    List<String> written = users.written();
+    List<String> added = users.added();
+    for (Node node : nodes) {
+      awaitReady(node);
+      eventually(Kind.NO_STORE, node, () -> await(Users.catchUp(node)));
+      eventually(Kind.LOST_WRITE, node, () -> requireNone(Users.missingWrites(node, written)));
+      eventually(Kind.NO_QUORUM, node, () -> await(users.update(node)));
+      eventually(Kind.LOST_UPDATE, node, () -> requireNone(Users.missingUpdates(node, added)));
+    }
+    users.onChecked(written, added);
+    inventory.onChecked(names);
+    checkVoters(names);
   }
 
-  private final String judged;
-  private final List<String> earlier;
-  private final Map<String, Stage> stages = new TreeMap<>();
-  private int excused;
-
-  Judge(String judged, List<String> earlier) {
-    this.judged = judged;
-    this.earlier = earlier;
+  void awaitReady(Node node) throws InterruptedException {
+    eventually(Kind.NO_STORE, node, () -> requireNone(Health.ready(node).reasons()));
   }
 
-  Optional<Failure> failure(Plan plan, long schedule, boolean verbose) throws Exception {
-    for (Complaint complaint : stage(judged).rehearse(plan, schedule, verbose)) {
-      Plan done = plan.first(complaint.steps());
-      if (complaint.certain()) {
-        return Optional.of(new Failure(done, schedule, complaint, "against a promise"));
-      }
-      for (String version : earlier) {
-        if (isComparable(version, done, complaint.kind())
-            && survives(version, done, schedule, complaint.kind())) {
-          return Optional.of(new Failure(done, schedule, complaint, version + " survives this"));
+  /// Requires that these ready members see each vote under its name, and with the disk of that
+  /// name.
+  void checkVoters(List<String> names) throws Exception {
+    for (Node node : withReplica(names.stream().map(members::node).toList())) {
+      Configuration seen = configuration(node);
+      for (List<NodeId> ids : List.of(seen.voters(), seen.joint() ? seen.incoming() : seen.all())) {
+        boolean fits =
+            names(ids).equals(inventory.voters())
+                && ids.stream().allMatch(id -> members.machine(id).mayVote())
+                && (!inventory.hasDisk(node.name())
+                    || !inventory.voters().contains(node.name())
+                    || ids.contains(members.id(node.name())));
+        if (!fits) {
+          fail(
+              Kind.WRONG_VOTERS,
+              "%s is ready with the id %s, and sees the voters %s %s instead of %s"
+                  .formatted(
+                      node.name(), members.id(node.name()), names(ids), ids, inventory.voters()));
         }
       }
-      excused++;
     }
-    return Optional.empty();
   }
 
-  /// Returns how many complaints did not count, because no earlier release does better.
-  int excused() {
-    return excused;
+  /// Returns the names of the voters, once no change is in progress.
+  List<String> votersSeenBy(Node node) throws Exception {
+    eventually(Kind.NO_STORE, node, () -> await(Users.catchUp(node)));
+    eventually(Kind.WRONG_VOTERS, node, () -> requireNone(configuration(node).incoming()));
+    return names(configuration(node).voters());
   }
 
-  @Override
-  public void close() {
-    stages.values().forEach(Stage::close);
+  /// Finds out whom `expect` has chosen, or whether an interrupted command has taken effect.
+  private void learnVoters(List<Node> nodes) throws Exception {
+    if (!inventory.proposed().equals(inventory.voters())) {
+      Thread.sleep(Duration.ofSeconds(15)); // The leader may still be working on the change.
+    }
+    List<String> seen = votersSeenBy(withReplica(nodes).getFirst());
+    if (seen.equals(inventory.proposed())
+        || (inventory.leavesChoice() && seen.size() == inventory.voters().size())) {
+      inventory.onVoters(seen);
+    } else {
+      inventory.onVoters(inventory.voters());
+    }
   }
 
-  /// Release 0.5 would give votes to members that must not have any, which is another cluster.
-  /// Release 0.6 needs no take-over only because it guesses that unmarked disks last.
-  private static boolean isComparable(String version, Plan plan, Complaint.Kind kind) {
-    return switch (version) {
-      case "0.5" -> !plan.adds(Kind.TEMPORARY) && !plan.adds(Kind.WITHOUT_REPLICA);
-      case "0.6" -> kind != Complaint.Kind.NEEDS_TAKE_OVER;
-      default -> true;
-    };
-  }
-
-  private boolean survives(String version, Plan plan, long schedule, Complaint.Kind kind)
-      throws Exception {
-    for (int i = 0; i < SCHEDULES; i++) {
-      if (stage(version).rehearse(plan, schedule + i, false).stream()
-          .anyMatch(each -> each.kind().endsRun() || each.kind() == kind)) {
-        return false;
+  /// Repeats an attempt until it throws no exception. If that takes too long, it ends the run.
+  void eventually(Kind kind, Node node, Callable<?> attempt) throws InterruptedException {
+    long deadlineNanos = Simulated.nanos() + PATIENCE.toNanos();
+    while (true) {
+      try {
+        attempt.call();
+        return;
+      } catch (Exception e) {
+        if (Simulated.nanos() >= deadlineNanos) {
+          fail(kind, node.name() + ": " + e.getMessage());
+        }
       }
+      Thread.sleep(POLL);
     }
-    return true;
   }
 
-  private Stage stage(String version) throws Exception {
-    Stage stage = stages.get(version);
-    if (stage == null) {
-      stage = new Stage(version);
-      stages.put(version, stage);
+  static <T> T await(CompletableFuture<T> future) throws Exception {
+    return future.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  private void fail(Kind kind, String text) {
+    complain.accept(kind, text);
+    throw new AssertionError(text);
+  }
+
+  private List<Node> withReplica(List<Node> nodes) {
+    return nodes.stream()
+        .filter(node -> inventory.machine(node.name()).kind() != Machine.Kind.WITHOUT_REPLICA)
+        .toList();
+  }
+
+  private static Configuration configuration(Node node) throws Exception {
+    return await(node.group().orElseThrow().status()).raft().configuration();
+  }
+
+  private List<String> names(List<NodeId> ids) {
+    return ids.stream().map(id -> members.machine(id).name()).sorted().toList();
+  }
+
+  private static List<?> requireNone(List<?> found) {
+    if (!found.isEmpty()) {
+      throw new IllegalStateException(found.getFirst() + ", and " + (found.size() - 1) + " more");
     }
-    return stage;
+    return found;
   }
 }

@@ -3,17 +3,13 @@ package dev.dcore.checks.operator;
 import java.util.List;
 import java.util.Locale;
 
-/// A member, as its operator configures it. The text form is `s4 lasting agent a 4`.
+/// A member, as its operator configures it. The text form is `m4 lasting 4 seeds-only`, where the
+/// last word is optional.
 ///
-/// @param agent whether it is an agent, and not embedded in a program
-/// @param zone its zone, which it publishes only if the layout has zones
-/// @param address a number that stands for its address. The seeds have the lowest ones
-record Machine(String name, Kind kind, boolean agent, String zone, int address) {
-  /// The operator keeps the disks of servers, and may delete all others at any time.
+/// @param address a number that stands for its address
+/// @param seedsOnly whether it gets neither `voters` nor `expect`
+record Machine(String name, Kind kind, int address, boolean seedsOnly) {
   enum Kind {
-    /// A server that says nothing about its disk.
-    SERVER,
-    /// A server that is marked as lasting.
     LASTING,
     UNMARKED,
     TEMPORARY,
@@ -30,22 +26,20 @@ record Machine(String name, Kind kind, boolean agent, String zone, int address) 
 
   static Machine parse(List<String> words) {
     return new Machine(
-        words.get(0),
-        Kind.parse(words.get(1)),
-        words.get(2).equals("agent"),
-        words.get(3),
-        Integer.parseInt(words.get(4)));
+        words.get(0), Kind.parse(words.get(1)), Integer.parseInt(words.get(2)), words.size() > 3);
   }
 
   List<String> words() {
-    return List.of(name, kind.word(), agent ? "agent" : "embedded", zone, String.valueOf(address));
+    return List.of(name, kind.word(), String.valueOf(address), "seeds-only")
+        .subList(0, seedsOnly ? 4 : 3);
   }
 
-  boolean isServer() {
-    return kind == Kind.SERVER || kind == Kind.LASTING;
+  boolean mayVote() {
+    return kind == Kind.LASTING || kind == Kind.UNMARKED;
   }
 
-  Machine marked() {
-    return new Machine(name, Kind.LASTING, agent, zone, address);
+  Machine withOtherMark() {
+    return new Machine(
+        name, kind == Kind.LASTING ? Kind.UNMARKED : Kind.LASTING, address, seedsOnly);
   }
 }

@@ -8,8 +8,8 @@ import dev.dcore.sim.runtime.Simulation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,13 +19,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The nodes of a [Rehearsal], with their disks and their network.
 final class Members {
   private static final int FIRST_PORT = 20_000;
 
-  /// A graceful stop waits for handlers, for its replicated data and for a successor.
+  /// A graceful stop waits for handlers, for its replicated data and for the other replicas.
   private static final int STOP_SECONDS_MAX = 180;
 
   private final Layout layout;
@@ -38,8 +39,11 @@ final class Members {
   private final Map<String, Integer> processes = new TreeMap<>();
 
   private final Map<String, Node> running = new LinkedHashMap<>();
-  private final Map<NodeId, String> names = new LinkedHashMap<>();
-  private final Map<String, List<Integer>> seedAddresses = new TreeMap<>();
+
+  /// Every member that there ever was, and those whose disks exist.
+  private final Map<NodeId, Machine> history = new LinkedHashMap<>();
+
+  private final Map<String, NodeId> ids = new TreeMap<>();
   private final BitSet cutOff = new BitSet();
 
   Members(Layout layout, Simulation simulation, Users users, BiConsumer<String, TraceEvent> events)
@@ -66,62 +70,55 @@ final class Members {
     return home.resolve("backup");
   }
 
-  static NodeId idOf(Node node) {
-    return node.members().getFirst().id();
+  NodeId id(String name) {
+    return Objects.requireNonNull(ids.get(name), name);
   }
 
-  String nameOf(NodeId id) {
-    return names.getOrDefault(id, id.toString());
+  Machine machine(NodeId id) {
+    return Objects.requireNonNull(history.get(id), id::toString);
   }
 
-  void start(Machine machine, List<Machine> seeds) throws Exception {
+  /// Returns the members that were deleted, and the others whose names match.
+  List<NodeId> deletedOr(Predicate<String> which) {
+    return history.keySet().stream()
+        .filter(id -> !ids.containsValue(id) || which.test(machine(id).name()))
+        .toList();
+  }
+
+  /// Updates the file that all members read, as a platform updates a DNS name.
+  void seeds(List<Integer> addresses) throws IOException {
+    Path next = home.resolve("seeds.next");
+    Files.write(next, addresses.stream().map(Members::address).toList());
+    Files.move(next, home.resolve("seeds"), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  void start(Machine machine, List<String> voters) throws Exception {
     String name = machine.name();
     processes.putIfAbsent(name, simulation.processes().size()); // A new directory gets a process.
     NodeBuilder builder =
         Node.builder()
             .name(name)
             .dataDirectory(directory(name))
-            .bind(address(machine))
-            .seeds(seeds.stream().map(Members::address).toArray(String[]::new))
-            .expect(layout.expect())
+            .bind(address(machine.address()))
+            .seedFile(home.resolve("seeds"))
             .electionTimeout(Duration.ofMillis(layout.electionMillis()))
             .tracer((_, event) -> events.accept(name, event));
-    if (layout.zones()) {
-      builder.tags(Map.of("zone", machine.zone()));
-    }
-    mark(builder, machine);
-    seedAddresses.put(name, seeds.stream().map(Machine::address).toList());
-    Node node = builder.start();
-    running.put(name, node);
-    names.put(idOf(node), name);
-    users.onStarted(node);
-  }
-
-  boolean hasLostAllSeeds(String name, List<Machine> existing) {
-    List<Integer> seeds = Objects.requireNonNull(seedAddresses.get(name), name);
-    return existing.stream().map(Machine::address).noneMatch(seeds::contains);
-  }
-
-  /// A release that lacks a mark runs the member without it.
-  private void mark(NodeBuilder builder, Machine machine) {
-    List<Runnable> marks = new ArrayList<>();
-    if (machine.agent()) {
-      marks.add(() -> builder.asAgent());
+    if (!machine.seedsOnly() && layout.named()) {
+      builder.voters(voters.toArray(String[]::new));
+    } else if (!machine.seedsOnly()) {
+      builder.expect(voters.size());
     }
     switch (machine.kind()) {
-      case SERVER, UNMARKED -> {}
-      case LASTING -> marks.add(() -> builder.lasting());
-      case TEMPORARY ->
-          marks.add(() -> builder.temporary(Duration.ofSeconds(layout.graceSeconds())));
-      case WITHOUT_REPLICA -> marks.add(() -> builder.withoutReplica());
+      case UNMARKED -> {}
+      case LASTING -> builder.lasting();
+      case TEMPORARY -> builder.temporary(Duration.ofSeconds(layout.graceSeconds()));
+      case WITHOUT_REPLICA -> builder.withoutReplica();
     }
-    for (Runnable mark : marks) {
-      try {
-        mark.run();
-      } catch (NoSuchMethodError _) {
-        // These classes are compiled against this build.
-      }
-    }
+    Node node = builder.start();
+    running.put(name, node);
+    ids.put(name, node.members().getFirst().id());
+    history.put(id(name), machine);
+    users.onStarted(node);
   }
 
   void stop(List<String> some) throws Exception {
@@ -141,6 +138,7 @@ final class Members {
 
   void delete(List<String> some) throws IOException {
     for (String name : some) {
+      ids.remove(name);
       try (Stream<Path> files = Files.walk(directory(name))) {
         for (Path file : files.skip(1).toList().reversed()) {
           Files.delete(file);
@@ -159,7 +157,7 @@ final class Members {
     cutOff.clear();
   }
 
-  private static String address(Machine machine) {
-    return "127.0.0.1:" + (FIRST_PORT + machine.address());
+  private static String address(int number) {
+    return "127.0.0.1:" + (FIRST_PORT + number);
   }
 }

@@ -7,367 +7,324 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
-import java.util.function.Predicate;
 
-/// Draws a plan from a seed: a layout, and a few of the things that happen to clusters. It only
-/// wishes for steps, and the [Inventory] drops those that no careful operator would take.
+/// Draws a layout from a seed, and a few of the things that happen to clusters. It only wishes for
+/// steps, and the [Inventory] drops those that no careful operator would take.
 final class Planner {
   /// The cost of a run grows with its members and with the time for which they run.
-  private static final int MEMBERS_MAX = 9;
+  private static final int MEMBERS_MAX = 7;
 
   /// One partition in this many lasts for over an hour.
-  private static final int LONG_PARTITION_ODDS = 4;
+  private static final int LONG_PARTITION_ODDS = 25;
 
   private final Random random;
-  private final Layout layout;
+  private final Rehearsal rehearsal;
   private final Inventory inventory;
-  private final List<Step> steps = new ArrayList<>();
-
-  /// The kinds of the members that are not servers, and whether those are agents.
-  private final List<Kind> kinds;
-
-  private final List<Boolean> agents;
   private int lastNumber;
 
-  private Planner(long seed) {
-    // Random's sequence is specified, but neighbouring seeds begin alike.
-    random = new Random(new SplittableRandom(seed).nextLong());
-    int expect = oneOf(1, 1, 2, 3, 3, 3, 3, 3, 3, 4, 5);
-    layout =
-        new Layout(
-            expect,
-            oneOf(Kind.SERVER, Kind.LASTING),
-            random.nextInt(3) > 0,
-            oneOf(1, expect),
-            random.nextBoolean(),
-            oneOf(500, 2_000),
-            oneOf(60, 600, 3_600));
-    inventory = new Inventory(layout);
-    lastNumber = expect;
-    kinds =
-        oneOf(
-            List.of(Kind.UNMARKED),
-            List.of(Kind.UNMARKED),
-            List.of(Kind.TEMPORARY),
-            List.of(Kind.TEMPORARY, Kind.WITHOUT_REPLICA),
-            List.of(Kind.UNMARKED, Kind.TEMPORARY, Kind.WITHOUT_REPLICA));
-    agents = oneOf(List.of(true), List.of(false), List.of(true, false));
+  private Planner(long seed, Rehearsal rehearsal) {
+    this.random = random(~seed);
+    this.rehearsal = rehearsal;
+    this.inventory = rehearsal.inventory();
+    this.lastNumber = inventory.voters().size();
   }
 
-  static Plan plan(long seed) {
-    return new Planner(seed).draw();
+  static Layout layout(long seed) {
+    Random random = random(seed);
+    return new Layout(
+        List.of(1, 2, 3, 3, 3, 3, 3, 3, 4, 5).get(random.nextInt(10)),
+        random.nextBoolean(),
+        random.nextBoolean() ? Kind.LASTING : Kind.UNMARKED,
+        random.nextBoolean(),
+        random.nextBoolean() ? 500 : 2_000,
+        random.nextBoolean() ? 60 : 3_600);
   }
 
-  private Plan draw() {
+  static void operate(long seed, Rehearsal rehearsal) {
+    new Planner(seed, rehearsal).operate();
+  }
+
+  /// Random's sequence is specified, but neighbouring seeds begin alike.
+  private static Random random(long seed) {
+    return new Random(new SplittableRandom(seed).nextLong());
+  }
+
+  private void operate() {
     List<Runnable> events =
         List.of(
-            this::scaleOut,
-            this::scaleIn,
-            this::deploy,
+            this::scaleUp,
+            this::scaleDown,
+            this::scaleToZero,
             this::restart,
-            this::night,
-            this::replaceInTurn,
-            this::replaceAtOnce,
-            this::recreateServer,
-            this::scaleServers,
-            this::markServers,
+            this::replaceDisk,
+            this::replaceDisksInTurn,
+            this::changeVoters,
+            this::replaceVotersAtOnce,
             this::partition,
-            this::replaceZone,
+            this::loseMajority,
             this::restore,
             this::jumble);
-    if (random.nextInt(5) > 0) {
-      scaleOut();
+    if (random.nextInt(3) > 0) {
+      scaleUp();
     }
+    wish(Verb.CHECK);
     for (int left = random.nextInt(2, 6); left > 0; left--) {
       oneOf(events).run();
-      if (random.nextInt(3) > 0) {
+      if (left == 1 || random.nextInt(3) > 0) {
         settle();
       }
     }
-    settle();
-    if (random.nextInt(3) == 0) {
-      loseEachZone();
-    }
-    return new Plan(layout, steps);
   }
 
   // ---------------------------------------------------------------------------------------- Events
 
-  private void scaleOut() {
-    for (int left = random.nextInt(1, 5); left > 0 && hasRoom(); left--) {
-      add(fresh(oneOf(kinds), oneOf(agents), oneOf(Layout.ZONES)));
+  private void scaleUp() {
+    for (int left = random.nextInt(1, 4); left > 0 && hasRoom(); left--) {
+      add(oneOf(List.of(Kind.values())));
     }
     pause();
   }
 
-  private void scaleIn() {
-    List<Machine> surplus = some(others());
+  private void scaleDown() {
+    List<String> surplus = some(learners());
     takeDown(surplus);
-    wish(Verb.DELETE, surplus);
+    wish(Verb.DELETE, some(surplus));
     pause();
+    writeOffSometimes();
   }
 
-  /// Replaces all members but the servers.
-  private void deploy() {
-    List<Machine> old = others();
-    boolean newFirst = random.nextBoolean();
-    if (newFirst) {
-      old.forEach(each -> add(successor(each)));
-      pause();
-    }
-    takeDown(old);
-    wish(Verb.DELETE, old);
-    if (!newFirst) {
-      old.forEach(this::recreate);
-    }
-    pause();
+  /// Everything stops, and only the voters are sure to return.
+  private void scaleToZero() {
+    takeDown(all());
+    List<Machine> deleted = delete(some(learners()));
+    sleep(oneOf(5, 10 * 3_600, 60 * 3_600));
+    inSomeOrder(Verb.START, random.nextBoolean() ? all() : inventory.voters());
+    some(deleted).forEach(this::recreate);
+    wish(Verb.CHECK);
   }
 
   private void restart() {
-    List<Machine> group = group();
+    List<String> group = group();
     takeDown(group);
+    wish(Verb.MARK, random.nextInt(3) == 0 ? group : List.of());
     pause();
-    bringUp(group);
+    wish(Verb.CHECK);
+    inSomeOrder(Verb.START, group);
   }
 
-  /// Everything stops, and only the servers are sure to keep their disks.
-  private void night() {
-    List<Machine> others = others();
-    for (List<Machine> group : shuffled(List.of(inventory.servers(), others))) {
-      takeDown(group);
-      sleep(oneOf(0, 2, 20));
-    }
-    List<Machine> deleted = random.nextInt(4) > 0 ? others : some(others);
-    wish(Verb.DELETE, deleted);
-    sleep(oneOf(60, 10 * 3_600, 60 * 3_600));
-    bringUp(inventory.machines(_ -> true));
-    deleted.forEach(this::recreate);
-  }
-
-  private void replaceInTurn() {
-    boolean newFirst = random.nextBoolean();
-    settle();
-    for (Machine old : shuffled(inventory.servers())) {
-      if (newFirst) {
-        add(successor(old));
-        settle();
-        sleep(oneOf(0, 0, 45));
-      }
-      wish(Verb.STOP, List.of(old));
-      if (!wish(Verb.DELETE, List.of(old))) {
-        wish(Step.of(Verb.TAKE_OVER));
-      }
-      if (!wish(Verb.DELETE, List.of(old)) && inventory.servers().contains(old)) {
-        return;
-      }
-      if (!newFirst) {
-        recreate(old);
-        settle();
-        sleep(oneOf(0, 0, 45));
-      }
-    }
-  }
-
-  private void replaceAtOnce() {
-    List<Machine> old = inventory.servers();
-    if (old.size() > Math.max(layout.expect(), 3)) {
-      return;
-    }
-    Kind kind = random.nextInt(4) == 0 ? Kind.LASTING : serverKind();
-    old.forEach(each -> add(fresh(kind, each.agent(), each.zone())));
-    settle();
-    sleep(oneOf(0, 10, 45));
-    inSomeOrder(Verb.STOP, old);
-    wish(Step.of(Verb.TAKE_OVER));
-    wish(Verb.DELETE, old);
-  }
-
-  private void recreateServer() {
-    List<Machine> lost = List.of(oneOf(oneOf(inventory.seeds(), inventory.servers())));
+  /// A member that must not vote may use the name for a while.
+  private void replaceDisk() {
+    List<String> lost = some(inventory.voters());
     takeDown(lost);
-    if (wish(Verb.DELETE, lost)) {
+    for (Machine old : delete(lost)) {
       sleep(oneOf(0, 5, 60));
-      recreate(lost.getFirst());
-      sleep(oneOf(0, 60, Inventory.RECOVERY_SECONDS));
+      writeOffSometimes();
+      if (random.nextInt(3) == 0) {
+        Kind kind = oneOf(Kind.TEMPORARY, Kind.TEMPORARY, Kind.WITHOUT_REPLICA);
+        add(new Machine(old.name(), kind, old.address(), random.nextBoolean()));
+        settle();
+        takeDown(List.of(old.name()));
+        delete(List.of(old.name()));
+      }
+      recreate(old);
+    }
+    sleep(oneOf(0, 1, 3));
+  }
+
+  /// A rolling update that keeps no disk, and waits only for the readiness probe.
+  private void replaceDisksInTurn() {
+    settle();
+    for (String name : shuffled(inventory.voters())) {
+      takeDown(List.of(name));
+      delete(List.of(name)).forEach(this::recreate);
+      wish(Verb.START, List.of(name));
+      wish(Verb.READY, List.of(name));
     }
   }
 
-  private void scaleServers() {
-    int surplus = inventory.servers().size() - layout.expect();
-    if (surplus > 0 && random.nextBoolean()) {
-      settle();
-      List<Machine> old = shuffled(inventory.servers()).subList(0, surplus);
-      inSomeOrder(Verb.STOP, old);
-      wish(Verb.DELETE, old);
-    } else {
-      for (int left = random.nextInt(1, 5); left > 0 && hasRoom(); left--) {
-        Kind kind = random.nextInt(8) == 0 ? Kind.LASTING : serverKind();
-        add(fresh(kind, layout.agents(), Layout.ZONES.get(lastNumber % Layout.ZONES.size())));
-      }
+  private void changeVoters() {
+    List<String> old = inventory.voters();
+    List<String> wanted = some(inventory.names(inventory::hasDisk));
+    if (wish(Verb.VOTERS, wanted) && random.nextBoolean()) {
+      List<String> removed = old.stream().filter(name -> !wanted.contains(name)).toList();
+      takeDown(removed);
+      some(delete(removed)).forEach(this::recreate);
     }
-    pause();
   }
 
-  /// Restarts the servers one by one, as lasting ones.
-  private void markServers() {
-    for (Machine server : shuffled(inventory.servers())) {
-      settle();
-      for (Verb verb : List.of(Verb.STOP, Verb.MARK, Verb.START)) {
-        wish(verb, List.of(server));
-      }
+  private void replaceVotersAtOnce() {
+    List<String> old = inventory.voters();
+    List<String> successors = new ArrayList<>();
+    for (int left = oneOf(1, 3, 3); left > 0; left--) {
+      successors.add(add(oneOf(Kind.LASTING, Kind.UNMARKED)));
     }
+    wish(Verb.READY, successors);
+    wish(Verb.VOTERS, successors);
+    takeDown(old);
+    wish(Verb.DELETE, old);
   }
 
   private void partition() {
-    if (!wish(Verb.CUT, group())) {
-      return;
+    if (wish(Verb.CUT, group())) {
+      sleep(oneOf(0, 2, 20));
+      oneOf(List.<Runnable>of(this::jumble, this::changeVoters, this::takeOver, () -> {})).run();
+      sleep(random.nextInt(LONG_PARTITION_ODDS) == 0 ? 3_900 : oneOf(5, 30, 30, 100));
+      wish(Verb.CHECK);
+      wish(Verb.HEAL);
     }
-    if (random.nextInt(4) == 0) {
-      jumble();
-    }
-    boolean isLong = random.nextInt(LONG_PARTITION_ODDS) == 0;
-    sleep(isLong ? oneOf(3_900, 3_900, 7_500) : oneOf(5, 30, 100, 400));
-    wish(Step.of(Verb.HEAL));
   }
 
-  private void replaceZone() {
-    String zone = oneOf(Layout.ZONES);
-    List<Machine> old = inventory.machines(each -> each.zone().equals(zone));
+  private void loseMajority() {
+    if (learners().isEmpty()) {
+      add(oneOf(Kind.LASTING, Kind.UNMARKED));
+    }
     settle();
-    takeDown(old);
-    wish(Verb.DELETE, old);
-    sleep(oneOf(5, 60));
-    old.forEach(this::recreate);
-    settle();
-    loseEachZone();
+    cutSometimes();
+    List<String> voters = shuffled(inventory.voters());
+    takeDown(voters.subList(random.nextInt(voters.size() / 2 + 1), voters.size()));
+    sleep(oneOf(0, 20));
+    if (random.nextBoolean()) {
+      takeOver();
+    }
+    if (wish(Verb.DESTROY)) {
+      sleep(oneOf(0, 20));
+      takeOver();
+    }
+    wish(Verb.HEAL);
+    if (inventory.hasLostMajority()) {
+      takeOver();
+    }
   }
 
-  private void loseEachZone() {
-    if (layout.zones() && inventory.servers().size() >= Layout.ZONES.size()) {
-      sleep(Inventory.RECOVERY_SECONDS);
-      shuffled(Layout.ZONES).forEach(zone -> wish(Step.of(Verb.OUTAGE, zone)));
-    }
+  private void takeOver() {
+    var _ = shuffled(all()).stream().anyMatch(name -> wish(Verb.TAKE_OVER, List.of(name)));
   }
 
   private void restore() {
     settle();
-    wish(Step.of(Verb.BACKUP));
-    oneOf(List.<Runnable>of(this::pause, this::deploy, this::replaceInTurn)).run();
+    wish(Verb.BACKUP);
+    oneOf(List.<Runnable>of(this::pause, this::scaleDown, this::changeVoters, this::replaceDisk))
+        .run();
     settle();
-    wish(Step.of(Verb.RESTORE));
+    cutSometimes();
+    wish(Verb.RESTORE);
+    sleep(oneOf(0, 5, 45));
     settle();
   }
 
   /// Steps that follow no procedure.
   private void jumble() {
     for (int left = random.nextInt(3, 9); left > 0; left--) {
-      Verb verb = oneOf(Verb.STOP, Verb.STOP, Verb.CRASH, Verb.START, Verb.DELETE, Verb.ADD);
-      if (verb != Verb.ADD) {
-        wish(verb, List.of(oneOf(inventory.machines(_ -> true))));
-      } else if (hasRoom()) {
-        add(fresh(oneOf(serverKind(), oneOf(kinds)), oneOf(agents), oneOf(Layout.ZONES)));
+      List<String> one = List.of(oneOf(all()));
+      switch (random.nextInt(6)) {
+        case 0, 1 -> takeDown(one);
+        case 2 -> wish(Verb.START, one);
+        case 3 -> wish(Verb.READY, one);
+        case 4 -> delete(all()).forEach(this::recreate);
+        default -> scaleUp();
       }
-      sleep(oneOf(0, 0, 2, 10, 40));
+      sleep(oneOf(0, 0, 1, 10));
     }
   }
 
   // ----------------------------------------------------------------------------------------- Steps
 
-  /// Starts what is stopped, and checks the cluster.
+  /// Brings the voters back, and checks the cluster.
   private void settle() {
-    bringUp(inventory.servers());
-    if (steps.isEmpty() || steps.getLast().verb() != Verb.CHECK) {
-      wish(Step.of(Verb.CHECK));
+    wish(Verb.HEAL);
+    inSomeOrder(Verb.START, inventory.voters());
+    inSomeOrder(Verb.START, inventory.proposed());
+    wish(Verb.CHECK);
+  }
+
+  private void cutSometimes() {
+    if (random.nextBoolean() && wish(Verb.CUT, group())) {
+      sleep(oneOf(0, 2, 20));
     }
   }
 
-  private void takeDown(List<Machine> group) {
+  private void writeOffSometimes() {
+    if (random.nextInt(4) == 0) {
+      wish(Verb.WRITE_OFF);
+    }
+  }
+
+  private void takeDown(List<String> group) {
     inSomeOrder(oneOf(Verb.STOP, Verb.STOP, Verb.CRASH), group);
   }
 
-  private void bringUp(List<Machine> group) {
-    inSomeOrder(Verb.START, group);
-  }
-
-  private void inSomeOrder(Verb verb, List<Machine> group) {
+  private void inSomeOrder(Verb verb, List<String> group) {
     if (random.nextBoolean()) {
       wish(verb, shuffled(group));
       return;
     }
-    int gapSeconds = oneOf(0, 2, 15);
-    for (Machine machine : shuffled(group)) {
-      if (wish(verb, List.of(machine))) {
+    int gapSeconds = oneOf(0, 3, 3, 15);
+    for (String name : shuffled(group)) {
+      if (wish(verb, List.of(name))) {
         sleep(gapSeconds);
       }
     }
   }
 
-  /// Replaces a deleted machine. The new one may get its name, and its address.
+  /// Returns the machines that it could delete.
+  private List<Machine> delete(List<String> names) {
+    List<Machine> old = inventory.names(names::contains).stream().map(inventory::machine).toList();
+    wish(Verb.DELETE, names);
+    return old.stream().filter(each -> !all().contains(each.name())).toList();
+  }
+
   private void recreate(Machine old) {
-    if (inventory.machines(old::equals).isEmpty()) {
-      Machine next = successor(old);
-      String name = oneOf(old.name(), next.name());
-      int address = oneOf(old.address(), old.address(), next.address());
-      add(new Machine(name, next.kind(), old.agent(), old.zone(), address));
-    }
+    int address = random.nextInt(3) == 0 ? ++lastNumber : old.address();
+    add(new Machine(old.name(), old.kind(), address, old.seedsOnly()));
   }
 
-  private Machine successor(Machine old) {
-    return fresh(old.isServer() ? serverKind() : old.kind(), old.agent(), old.zone());
-  }
-
-  private Machine fresh(Kind kind, boolean agent, String zone) {
+  private String add(Kind kind) {
     lastNumber++;
-    String prefix = kind == Kind.SERVER || kind == Kind.LASTING ? "s" : "m";
-    return new Machine(prefix + lastNumber, kind, agent, zone, lastNumber);
+    add(new Machine("m" + lastNumber, kind, lastNumber, random.nextBoolean()));
+    return "m" + lastNumber;
   }
 
   private void add(Machine machine) {
-    wish(new Step(Verb.ADD, machine.words()));
+    wish(Verb.ADD, machine.words());
   }
 
-  /// Waits for a moment, or for longer than a promotion or the replacement of a voter takes.
+  /// Waits for a moment, or until temporary members are written off, or for over five minutes.
   private void pause() {
-    sleep(oneOf(0, 3, 10, 10, 45, 45, 45, 45, 90, Inventory.RECOVERY_SECONDS));
+    sleep(oneOf(0, 0, 3, 3, 10, 10, 10, 45, 45, 45, 100, 360));
   }
 
   private void sleep(int seconds) {
-    wish(Step.of(Verb.WAIT, String.valueOf(seconds)));
+    wish(Verb.WAIT, List.of(String.valueOf(seconds)));
   }
 
-  private boolean wish(Verb verb, List<Machine> machines) {
-    return wish(new Step(verb, machines.stream().map(Machine::name).toList()));
+  private boolean wish(Verb verb) {
+    return wish(verb, List.of());
   }
 
-  private boolean wish(Step step) {
-    return inventory.take(step).map(steps::add).isPresent();
+  private boolean wish(Verb verb, List<String> words) {
+    return rehearsal.attempt(new Step(verb, words));
   }
 
   // --------------------------------------------------------------------------------------- Choices
 
-  private Kind serverKind() {
-    return inventory.needsMarks() ? Kind.LASTING : Kind.SERVER;
-  }
-
   private boolean hasRoom() {
-    return inventory.machines(inventory::runs).size() < MEMBERS_MAX;
+    return inventory.names(inventory::runs).size() < MEMBERS_MAX;
   }
 
-  private List<Machine> others() {
-    return inventory.machines(Predicate.not(Machine::isServer));
+  private List<String> all() {
+    return inventory.names(_ -> true);
   }
 
-  /// Returns machines that share a fate: a role, a zone, or nothing.
-  private List<Machine> group() {
-    String zone = oneOf(Layout.ZONES);
-    return oneOf(
-        inventory.servers(),
-        others(),
-        inventory.machines(each -> each.zone().equals(zone)),
-        some(inventory.machines(_ -> true)));
+  private List<String> learners() {
+    return inventory.names(name -> !inventory.voters().contains(name));
   }
 
-  private List<Machine> some(List<Machine> all) {
+  /// Returns machines that share a fate: a role, or nothing.
+  private List<String> group() {
+    return oneOf(inventory.voters(), some(inventory.voters()), some(all()), some(all()));
+  }
+
+  private <T> List<T> some(List<T> all) {
     return all.isEmpty() ? all : shuffled(all).subList(0, random.nextInt(all.size()) + 1);
   }
 

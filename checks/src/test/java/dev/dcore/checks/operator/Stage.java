@@ -2,56 +2,62 @@ package dev.dcore.checks.operator;
 
 import static dev.dcore.kernel.testing.Patience.BUILD_PATIENCE;
 
-import dev.dcore.checks.released.Release;
 import dev.dcore.kernel.testing.Soak;
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.io.File;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.function.Consumer;
 
-/// A JVM that rehearses plans on one release. It serves many plans, so that the JIT compiler's work
-/// pays off.
+/// A JVM that rehearses plans on this build or on a mutant. It serves many plans, so that the JIT
+/// compiler's work pays off.
 final class Stage implements AutoCloseable {
-  static final String THIS_BUILD = "this-build";
+  private static final String CLASS_PATH = System.getProperty("java.class.path");
+  private static final String PASSED = "passed";
 
   private final Child child;
 
-  /// @param version a release, or [#THIS_BUILD]
-  Stage(String version) throws IOException, TestbedFailed, URISyntaxException {
-    this(version, classPathOf(version));
+  Stage() throws IOException, TestbedFailed {
+    this("this-build", CLASS_PATH, Soak.ON);
   }
 
-  private Stage(String version, String classPath) throws IOException, TestbedFailed {
+  /// @param mutant a directory with classes that replace those of this build
+  Stage(Path mutant) throws IOException, TestbedFailed {
+    this("mutant", mutant + File.pathSeparator + CLASS_PATH, false);
+  }
+
+  private Stage(String name, String classPath, boolean runsLong) throws IOException, TestbedFailed {
     List<String> command = new ArrayList<>(List.of(Child.ofJdk("java")));
     command.addAll(List.of("-XX:+UseSerialGC", "-Xmn200m", "-Xmx2g", "-Ddcore.races=off"));
-    if (!Soak.ON || !version.equals(THIS_BUILD)) {
+    if (!runsLong) {
       command.add("-XX:TieredStopAtLevel=1"); // The optimizing compiler needs minutes to pay off.
     }
     command.addAll(
         List.of("-XX:FreqInlineSize=100", "-XX:InlineSmallCode=600", "-XX:MaxInlineLevel=6"));
     command.addAll(List.of("-XX:+EnableDynamicAgentLoading", "-Djdk.attach.allowAttachSelf=true"));
     command.addAll(List.of("-cp", classPath, Server.class.getName()));
-    child =
-        Child.start(
-            version, command, Path.of("target", "operator-" + version + ".log"), IO::println);
+    child = Child.start(name, command, Path.of("target", "operator-" + name + ".log"), IO::println);
   }
 
-  /// Returns a stage for this build, with some of its classes replaced by those in a directory.
-  static Stage ofMutant(Path classes) throws IOException, TestbedFailed, URISyntaxException {
-    return new Stage("mutant", classes + File.pathSeparator + classPathOf(THIS_BUILD));
+  /// Lets the [Planner] operate a cluster.
+  Optional<Complaint> rehearse(long seed) throws TestbedFailed, InterruptedException {
+    return ask(String.valueOf(seed));
   }
 
   /// @param verbose whether to print the steps and the members' events
-  List<Complaint> rehearse(Plan plan, long schedule, boolean verbose)
+  Optional<Complaint> rehearse(Plan plan, long schedule, boolean verbose)
       throws TestbedFailed, InterruptedException {
-    String answer = child.ask(schedule + " " + verbose + " " + plan, BUILD_PATIENCE);
-    return Stream.of(answer.split("\t")).skip(1).map(Complaint::parse).toList();
+    return ask(schedule + " " + verbose + " " + plan);
+  }
+
+  private Optional<Complaint> ask(String request) throws TestbedFailed, InterruptedException {
+    return Optional.of(child.ask(request, BUILD_PATIENCE))
+        .filter(answer -> !answer.equals(PASSED))
+        .map(Complaint::parse);
   }
 
   @Override
@@ -59,40 +65,27 @@ final class Stage implements AutoCloseable {
     child.close();
   }
 
-  private static String classPathOf(String version)
-      throws IOException, TestbedFailed, URISyntaxException {
-    return version.equals(THIS_BUILD)
-        ? System.getProperty("java.class.path")
-        : String.join(
-            File.pathSeparator,
-            Release.of(version).root().resolve("cli/target/lib/*").toString(),
-            locationOf(Stage.class),
-            locationOf(Child.class));
-  }
-
-  private static String locationOf(Class<?> type) throws URISyntaxException {
-    return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString();
-  }
-
   /// The program of that JVM.
   static final class Server {
     private Server() {}
 
     public static void main(String[] arguments) {
-      Child.serve(Server::answer);
+      Child.serve(request -> rehearse(request.split(" ", 3)).map(Complaint::line).orElse(PASSED));
     }
 
-    private static String answer(String request) {
-      String[] words = request.split(" ", 3);
+    private static Optional<Complaint> rehearse(String[] words) {
+      long seed = Long.parseLong(words[0]);
+      if (words.length == 1) {
+        return Rehearsal.run(Planner.layout(seed), seed, it -> Planner.operate(seed, it), null);
+      }
+      Plan plan = Plan.parse(words[2]);
       List<String> diary = new ArrayList<>();
-      List<Complaint> complaints =
+      Consumer<Rehearsal> replay = it -> it.replay(plan.steps());
+      Optional<Complaint> complaint =
           Rehearsal.run(
-              Plan.parse(words[2]),
-              Long.parseLong(words[0]),
-              Boolean.parseBoolean(words[1]) ? diary::add : null);
+              plan.layout(), seed, replay, Boolean.parseBoolean(words[1]) ? diary::add : null);
       diary.forEach(IO::println);
-      return "done"
-          + complaints.stream().map(each -> "\t" + each.line()).collect(Collectors.joining());
+      return complaint;
     }
   }
 }

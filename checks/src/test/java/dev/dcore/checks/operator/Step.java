@@ -3,7 +3,7 @@ package dev.dcore.checks.operator;
 import java.util.List;
 import java.util.Locale;
 
-/// One action of the operator, such as `stop s1 s2`.
+/// One action of the operator, such as `stop m1 m2`.
 record Step(Verb verb, List<String> words) {
   enum Verb {
     /// Starts a new [Machine] with an empty disk.
@@ -13,23 +13,29 @@ record Step(Verb verb, List<String> words) {
     /// Stops the named machines gracefully, all at once.
     STOP,
     CRASH,
-    /// Deletes the named machines with their disks.
+    /// Deletes the named machines with their disks, as long as a majority of the voters' remains.
     DELETE,
-    /// Marks the named servers as lasting, from their next start.
+    /// Deletes all stopped voters, although they are a majority.
+    DESTROY,
+    /// Marks the named machines as lasting from their next start, or removes that mark.
     MARK,
     /// Partitions the named machines from all others.
     CUT,
     HEAL,
     /// Lets that many seconds pass.
     WAIT,
-    /// Waits until every running member is ready, and looks for all that was acknowledged.
+    /// Waits until the named machines pass the readiness probe, as a rolling update does.
+    READY,
+    /// Requires that the store works and is complete wherever a majority of the voters is in reach.
     CHECK,
-    /// Cuts off the named zone until a write has succeeded without it.
-    OUTAGE,
-    /// Lets the survivors take over, unless the store still works.
+    /// Makes the named machines the voters, with one command.
+    VOTERS,
+    /// Writes off the deleted members.
+    WRITE_OFF,
+    /// Asks the named machine to take the store over, whether or not that is safe.
     TAKE_OVER,
     BACKUP,
-    /// Restores the last backup, as the manual describes it.
+    /// Stops the voters, restores the last backup and starts them, while the others keep running.
     RESTORE
   }
 
@@ -53,14 +59,6 @@ record Step(Verb verb, List<String> words) {
 
   Machine machine() {
     return Machine.parse(words);
-  }
-
-  /// Returns whether the words are the names of machines.
-  boolean namesMachines() {
-    return switch (verb) {
-      case START, STOP, CRASH, DELETE, MARK, CUT -> true;
-      case ADD, HEAL, WAIT, CHECK, OUTAGE, TAKE_OVER, BACKUP, RESTORE -> false;
-    };
   }
 
   @Override

@@ -34,8 +34,14 @@ final class Users {
   private final Map<Node, Grant> grants = new LinkedHashMap<>();
   private int calls;
   private long revision;
+  private long token;
 
-  /// A restore has discarded the writes before this call, except for those in its backup.
+  /// What every running member had at the last check.
+  private List<String> checkedWrites = List.of();
+
+  private List<String> checkedUpdates = List.of();
+
+  /// The writes before this call went to a store that has been replaced.
   private int firstKept;
 
   Users(BiConsumer<Kind, String> complain) {
@@ -97,17 +103,23 @@ final class Users {
     return List.copyOf(added);
   }
 
-  List<String> missingWrites(Node node) throws Exception {
-    return without(written(), node.keyValues().list(KEYS).keySet());
+  static List<String> missingWrites(Node node, List<String> expected) throws Exception {
+    return without(expected, node.keyValues().list(KEYS).keySet());
   }
 
   static List<String> missingUpdates(Node node, List<String> expected) throws Exception {
     return without(expected, node.crdts().set(SET).elements());
   }
 
-  /// Stops expecting updates whose loss has been reported.
-  void forget(List<String> updates) {
-    updates.forEach(added::remove);
+  void onChecked(List<String> writes, List<String> updates) {
+    checkedWrites = writes;
+    checkedUpdates = updates;
+  }
+
+  /// A majority of the voters is gone, and took what it had not passed on to the survivors.
+  void onMajorityLost() {
+    onRestore(checkedWrites);
+    added.retainAll(checkedUpdates);
   }
 
   /// The old store has stopped. Whatever is acknowledged from now on must survive the restore.
@@ -137,6 +149,10 @@ final class Users {
               Kind.TWO_HOLDERS, node.name() + " gets the lock that " + other.name() + " holds");
         }
       }
+      if (grant.held() && grant.fencingToken() <= token) {
+        complain.accept(Kind.TWO_HOLDERS, node.name() + " gets a fencing token that is too low");
+      }
+      token = Math.max(token, grant.fencingToken());
       grants.put(node, grant);
       Thread.sleep(TURN);
     } catch (InterruptedException e) {
