@@ -185,6 +185,25 @@ class BackupCommandTest {
   }
 
   @Test
+  void keepSparesTheBackupsOfALostStoreUntilItIsRestored() throws Exception {
+    Path kept = Files.createDirectory(directory.resolve("after-a-loss"));
+    Path good = Files.copy(backup, kept.resolve("dcore-20010101T000000Z.dcb"));
+    Path data = directory.resolve("recreated");
+    Path ofEmpty = kept.resolve("dcore-20010102T000000Z.dcb");
+    try (var _ = start(data, data.resolve(Credentials.DIRECTORY))) {
+      String said = run(data, "backup", kept.toString(), "--keep", "1", "--json").succeeded().out();
+      Files.move(Path.of(JsonObject.parse(said).text("file")), ofEmpty);
+    }
+    assertTrue(Files.exists(good));
+
+    CommandLineTest.run("restore", good.toString(), data.toString()).succeeded();
+    try (var _ = start(data, data.resolve(Credentials.DIRECTORY))) {
+      run(data, "backup", kept.toString(), "--keep", "1").succeeded();
+    }
+    assertEquals(List.of(false, true), List.of(Files.exists(good), Files.exists(ofEmpty)));
+  }
+
+  @Test
   void theMetricCountsABackupOnlyOnceItIsSaved() throws Exception {
     Path data = directory.resolve("monitored");
     try (Agent monitored = start(data, data.resolve(Credentials.DIRECTORY))) {

@@ -83,7 +83,7 @@ public final class BackupCommand extends AskingCommand {
       paramLabel = "N",
       description =
           "Writes a backup with a UTC timestamp in its name to the directory, and then "
-              + "deletes all but the newest N backups.")
+              + "deletes all but the newest N backups of this store.")
   private @Nullable Integer keep;
 
   @Option(

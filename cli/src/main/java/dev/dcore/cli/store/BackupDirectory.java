@@ -35,15 +35,17 @@ record BackupDirectory(Path path) {
     return path.resolve(NAME.format(time));
   }
 
-  /// Deletes the oldest backups. A wrong clock can produce files that are dated after `newest`.
-  /// Those are neither counted nor deleted.
+  /// Deletes the oldest backups of the store that `newest` was taken from. Those of other stores
+  /// stay, because a store that has lost its disks begins again empty. A wrong clock can produce
+  /// files that are dated after `newest`. Those are neither counted nor deleted.
   ///
   /// @param keep the number of backups to keep, including `newest`
   /// @return the deleted backups
   List<Path> prune(Path newest, int keep) throws IOException {
+    long store = BackupFormat.storeId(newest);
     List<Path> older = new ArrayList<>();
     for (Path file : files(BACKUP_NAME)) {
-      if (file.getFileName().compareTo(newest.getFileName()) < 0 && isBackup(file)) {
+      if (file.getFileName().compareTo(newest.getFileName()) < 0 && isBackupOf(store, file)) {
         older.add(file);
       }
     }
@@ -73,9 +75,9 @@ record BackupDirectory(Path path) {
     }
   }
 
-  private static boolean isBackup(Path file) {
+  private static boolean isBackupOf(long store, Path file) {
     try {
-      return BackupFormat.version(file) > 0;
+      return BackupFormat.storeId(file) == store;
     } catch (IOException _) {
       return false;
     }

@@ -5,6 +5,7 @@ import dev.dcore.kernel.persistence.state.ByteWrites;
 import dev.dcore.kernel.persistence.state.OrderedView.Cursor;
 import dev.dcore.kernel.persistence.state.StateFailed;
 import dev.dcore.kernel.persistence.state.StateView;
+import dev.dcore.kernel.replica.StoredState;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -20,6 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// The format of a backup: one portable file that is not tied to any node.
 ///
@@ -109,6 +112,26 @@ public final class BackupFormat {
       return header(in).version();
     } catch (EOFException e) {
       throw incomplete(e);
+    }
+  }
+
+  /// Returns the [id][StoredState.Reader#storeId] of the store that a backup was taken from. Reads
+  /// only the beginning of the file.
+  ///
+  /// @throws IOException if the file is not a backup, or its beginning is damaged
+  public static long storeId(Path file) throws IOException {
+    try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
+      boolean guarded = header(in).version() != STORE_ONLY;
+      Reader reader = new Reader(in, guarded);
+      while (guarded && reader.next(Section.EXTRAS) != null) {
+        // The extras come first, and say nothing about the store.
+      }
+      StoredState.Reader store = new StoredState.Reader();
+      Optional.ofNullable(reader.next(Section.STORE)).ifPresent(store);
+      return store.storeId();
+    } catch (RuntimeException e) {
+      // A valid checksum does not guarantee well-formed content.
+      throw new IOException("the backup's store is not valid", e);
     }
   }
 
@@ -243,26 +266,32 @@ public final class BackupFormat {
     }
 
     void section(Section section, Chunks to) throws IOException, MalformedFrame {
-      while (true) {
-        int length = in.readInt();
-        int count = in.readInt();
-        int checksum = in.readInt();
-        boolean validLength =
-            guarded
-                ? in.readInt() == guard(section, length)
-                : length <= CHUNK_BYTES_MAX || length <= in.available();
-        if (!validLength || length < 0) {
+      for (ByteWrites chunk = next(section); chunk != null; chunk = next(section)) {
+        to.take(section, chunk);
+      }
+    }
+
+    /// Returns the section's next chunk, or null at its end.
+    @Nullable ByteWrites next(Section section) throws IOException {
+      int length = in.readInt();
+      int count = in.readInt();
+      int checksum = in.readInt();
+      boolean validLength =
+          guarded
+              ? in.readInt() == guard(section, length)
+              : length <= CHUNK_BYTES_MAX || length <= in.available();
+      if (!validLength || length < 0) {
+        throw damaged();
+      }
+      if (length == END) {
+        if (count != chunks || checksum != ChunkFormat.checksum(END, count, EMPTY)) {
           throw damaged();
         }
-        if (length == END) {
-          if (count != chunks || checksum != ChunkFormat.checksum(END, count, EMPTY)) {
-            throw damaged();
-          }
-          return;
-        }
-        to.take(section, chunk(length, count, checksum));
-        chunks++;
+        return null;
       }
+      ByteWrites chunk = chunk(length, count, checksum);
+      chunks++;
+      return chunk;
     }
 
     private ByteWrites chunk(int length, int count, int checksum) throws IOException {

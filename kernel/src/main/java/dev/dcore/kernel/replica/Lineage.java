@@ -1,6 +1,7 @@
 package dev.dcore.kernel.replica;
 
 import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.base.Mix;
 import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
@@ -62,10 +63,27 @@ final class Lineage {
   ///
   /// @param records the system records that the restore will write, to which the voters are added
   static void recordFormerVoters(StateView backup, SortedMap<String, byte[]> records) {
-    List<NodeId> voters = GroupState.boundary(backup, List.of()).configuration().voters();
+    List<NodeId> voters = voters(backup);
     if (!voters.isEmpty() && ReplicatedState.system(backup, RECORD) == null) {
       records.put(FORMER_VOTERS, Configuration.of(voters).encode());
     }
+  }
+
+  /// Returns a number that is the same in all backups of one store, also after a restore. A store
+  /// without a lineage, such as a standalone one, is identified by its voters before the restore.
+  static long storeId(StateView backup) {
+    long id = of(backup, UNKNOWN);
+    if (id == UNKNOWN) {
+      List<NodeId> voters = formerVoters(backup);
+      for (NodeId voter : voters.isEmpty() ? voters(backup) : voters) {
+        id = Mix.combine(Mix.combine(id, voter.high()), voter.low());
+      }
+    }
+    return id;
+  }
+
+  private static List<NodeId> voters(StateView state) {
+    return GroupState.boundary(state, List.of()).configuration().voters();
   }
 
   static List<NodeId> formerVoters(StateView state) {

@@ -40,6 +40,7 @@ public record StoredState(long position, boolean confirmed, boolean replicated, 
   public static final class Reader implements Consumer<ByteWrites> {
     private StoredState summary = new StoredState(0, true, false, 0);
     private Boundary boundary = GroupRestore.NOTHING;
+    private long storeId;
     private boolean firstPartRead;
     private boolean groupFormat;
 
@@ -53,6 +54,7 @@ public record StoredState(long position, boolean confirmed, boolean replicated, 
         groupFormat = GroupState.isGroupFormat(state);
         summary = of(state, groupFormat);
         boundary = groupFormat ? GroupState.boundary(state, List.of()) : boundary;
+        storeId = groupFormat ? Lineage.storeId(state) : Lineage.UNKNOWN;
       } else if (groupFormat) {
         // The count from the first part covers the whole state, and still includes the internal
         // keys of the later parts. For a later part, KvMachine.keys returns minus the number of its
@@ -65,6 +67,11 @@ public record StoredState(long position, boolean confirmed, boolean replicated, 
     /// Returns the summary of the whole state. Call it after the last part.
     public StoredState whole() {
       return summary;
+    }
+
+    /// Returns the number that all backups of this store share, also after a restore or a takeover.
+    public long storeId() {
+      return storeId;
     }
 
     /// Returns the term of the last entry. To find the newer of two states, compare terms first and
