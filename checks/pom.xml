@@ -12,7 +12,7 @@
 
   <artifactId>dcore-checks</artifactId>
   <name>checks</name>
-  <description>Tests of the whole product: structure, manual, released promise, real clusters.</description>
+  <description>Tests of the whole product: structure, manual, earlier releases, real clusters.</description>
 
   <properties>
     <forkCount>${dcore.test.forks}</forkCount>

@@ -29,23 +29,28 @@
     </copy>
     <!-- Where releases up to 0.3 have the unit. -->
     <copy file="${root}/deploy/systemd/dcore.service" todir="${content}/systemd"/>
-    <!-- The archive has no sources, so links to them become plain text. Links to `deploy` stay. -->
+    <!-- The archive has no sources, so links to them become plain text. Links to its files stay. -->
+    <copy file="${root}/CHANGELOG.md" todir="${content}" encoding="UTF-8">
+      <filterchain>
+        <replaceregex pattern="\[([^\]\[]+)\]\((?!docs|deploy|#)[^)]*\)" replace="\1" flags="g"/>
+      </filterchain>
+    </copy>
     <copy todir="${content}/docs" encoding="UTF-8">
       <fileset dir="${root}/docs" includes="*.md"/>
       <filterchain>
-        <replaceregex pattern="\[([^\]\[]+)\]\(\.\./(?!deploy)[^)]*\)" replace="\1" flags="g"/>
+        <replaceregex pattern="\[([^\]\[]+)\]\(\.\./(?!deploy|CHANGELOG)[^)]*\)" replace="\1" flags="g"/>
       </filterchain>
     </copy>
     <copy todir="${content}/docs" encoding="UTF-8">
       <fileset dir="${root}/docs" includes="*/*.md"/>
       <filterchain>
-        <replaceregex pattern="\[([^\]\[]+)\]\(\.\./\.\./(?!deploy)[^)]*\)" replace="\1" flags="g"/>
+        <replaceregex pattern="\[([^\]\[]+)\]\(\.\./\.\./(?!deploy|CHANGELOG)[^)]*\)" replace="\1" flags="g"/>
       </filterchain>
     </copy>
     <copy todir="${content}/docs" encoding="UTF-8">
       <fileset dir="${root}/docs" includes="*/*/*.md"/>
       <filterchain>
-        <replaceregex pattern="\[([^\]\[]+)\]\((\.\./){3}(?!deploy)[^)]*\)" replace="\1" flags="g"/>
+        <replaceregex pattern="\[([^\]\[]+)\]\((\.\./){3}(?!deploy|CHANGELOG)[^)]*\)" replace="\1" flags="g"/>
       </filterchain>
     </copy>
   </target>

@@ -17,7 +17,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /// Times a burst of each kind of call that has a fallback for older releases. It runs in a
-/// simulated process, on the jars of 0.3 or later.
+/// simulated process, on the jars of any tested release.
 final class Bursts {
   private static final int CALLS = 100;
 

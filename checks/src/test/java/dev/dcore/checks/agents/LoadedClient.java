@@ -3,7 +3,7 @@ package dev.dcore.checks.agents;
 import dev.dcore.node.client.DcoreClient;
 import java.nio.file.Path;
 
-/// A simulated client of the agent n3 that runs on the jars of 0.3 or later.
+/// A simulated client of the agent n3 that runs on the jars of any tested release.
 final class LoadedClient {
   private LoadedClient() {}
 

@@ -14,15 +14,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// A simulated member that runs on the jars of 0.3 or later, and does its task when its turn comes.
+/// A simulated member that runs on the jars of any tested release, and does its task when its turn
+/// comes.
 final class LoadedMember {
   static final String TOKEN_FILE = "/data/granted";
 
   private static final Path DATA = Path.of("/data");
 
   enum Task {
-    CALLS_OF_03,
-    CALLS_OF_04,
+    CALLS,
     GOSSIP,
     GRANT_ROLE,
     GRANT_PREFIX
@@ -41,14 +41,10 @@ final class LoadedMember {
     }
     Bursts bursts = new Bursts(name);
     switch (task) {
-      case CALLS_OF_03 -> {
-        bursts.ofMember(node);
-        bursts.additions(node.crdts().set(name));
-        bursts.failingJobs(node);
-      }
-      case CALLS_OF_04 -> {
+      case CALLS -> {
         bursts.ofMember(node);
         bursts.additions(node.crdts().set(name).expiringAfter(Duration.ofMinutes(1)));
+        bursts.failingJobs(node);
       }
       case GOSSIP -> bursts.underGossip(node);
       case GRANT_ROLE -> grant("role", "operate");
@@ -65,7 +61,7 @@ final class LoadedMember {
     NodeBuilder builder =
         Node.builder().name(name).bind(name + ":7000").dataDirectory(DATA).seeds("n1:7000");
     return switch (task) {
-      case CALLS_OF_03, CALLS_OF_04 -> builder.insecure(true).admin().expect(3);
+      case CALLS -> builder.insecure(true).admin().expect(3);
       case GOSSIP -> builder.insecure(true).coordinator(Coordinators.gossip()).sharedKeys(true);
       case GRANT_ROLE, GRANT_PREFIX -> {
         Path own = DATA.resolve(Credentials.DIRECTORY);

@@ -19,10 +19,10 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/// Compares, in virtual time, clusters that mix a release and this build with a cluster of that
-/// release. `CommandOrderTest` is the form for `check`.
+/// Compares, in virtual time, clusters that mix the latest release and this build with a cluster of
+/// that release. `CommandOrderTest` is the form for `check`.
 @Tag("slow")
 @Tag("soak")
 @Tag("soak-only")
@@ -40,27 +40,21 @@ class MixedLoadIT {
 
   @Test
   @Needs("git")
-  void noFallbackFor04SlowsAMember() throws Exception {
-    compareMembers("0.4", Task.CALLS_OF_04, "n4", "n3", "n1 n2 n3");
+  void aMixedClusterSlowsNoMember() throws Exception {
+    compareMembers(Task.CALLS, "n4", "n3", "n1 n2 n3");
   }
 
   @Test
   @Needs("git")
-  void noFallbackFor03SlowsAMember() throws Exception {
-    compareMembers("0.3", Task.CALLS_OF_03, "n1 n2 n3");
-  }
-
-  @Test
-  @Needs("git")
-  void noFallbackSlowsGossip() throws Exception {
-    compareMembers("0.4", Task.GOSSIP, "n1 n3");
+  void aMixedClusterDoesNotSlowGossip() throws Exception {
+    compareMembers(Task.GOSSIP, "n1 n3");
   }
 
   @ParameterizedTest
-  @CsvSource({"0.3, GRANT_ROLE", "0.4, GRANT_PREFIX"})
+  @EnumSource(names = {"GRANT_ROLE", "GRANT_PREFIX"})
   @Needs("git")
-  void noFallbackSlowsAClientWithAToken(String version, Task grant) throws Exception {
-    String oldJars = Seeded.jarsOf(Release.of(version).root());
+  void aMixedClusterSlowsNoClientWithAToken(Task grant) throws Exception {
+    String oldJars = Seeded.jarsOf(Release.latest().root());
     Simulated.run(
         1,
         () -> {
@@ -81,8 +75,8 @@ class MixedLoadIT {
   }
 
   /// @param mixes for each mixed cluster, the names of its old members
-  private void compareMembers(String version, Task task, String... mixes) throws Exception {
-    String oldJars = Seeded.jarsOf(Release.of(version).root());
+  private void compareMembers(Task task, String... mixes) throws Exception {
+    String oldJars = Seeded.jarsOf(Release.latest().root());
     Map<String, Long> before = timeMembers(oldJars, task, MEMBERS);
     for (String old : mixes) {
       compare("old " + old, before, timeMembers(oldJars, task, List.of(old.split(" "))));

@@ -50,19 +50,27 @@ class ManualCommandsTest {
         files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
       }
     }
-    for (String page : List.of("README.md", "ARCHITECTURE.md", "CONTRIBUTING.md")) {
+    for (String page : List.of("README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md")) {
       pages.add(ROOT.resolve(page));
     }
     List<String> wrong = new ArrayList<>();
     for (Path page : pages) {
-      for (MatchResult named : NAMED.matcher(Files.readString(page)).results().toList()) {
-        String complaint = complaint(named.group(1).replaceFirst("\\s#\\s.*", "").strip());
-        if (!complaint.isEmpty()) {
-          wrong.add(ROOT.relativize(page) + ": ./dcore " + named.group(1) + ": " + complaint);
-        }
-      }
+      complaints(Files.readString(page))
+          .forEach(it -> wrong.add(ROOT.relativize(page) + ": " + it));
     }
     assertEquals(List.of(), wrong);
+  }
+
+  /// Returns the command lines in a text that name an unknown command or option.
+  static List<String> complaints(String text) throws IOException {
+    List<String> wrong = new ArrayList<>();
+    for (MatchResult named : NAMED.matcher(text).results().toList()) {
+      String complaint = complaint(named.group(1).replaceFirst("\\s#\\s.*", "").strip());
+      if (!complaint.isEmpty()) {
+        wrong.add("./dcore " + named.group(1) + ": " + complaint);
+      }
+    }
+    return wrong;
   }
 
   private static String complaint(String arguments) throws IOException {

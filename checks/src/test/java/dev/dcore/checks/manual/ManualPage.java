@@ -79,11 +79,17 @@ record ManualPage(String name, String text, List<Block> blocks) {
 
   /// Returns the README, followed by the pages in `docs` and `examples`.
   static List<ManualPage> all() throws IOException {
-    List<ManualPage> pages = new ArrayList<>(List.of(readme()));
-    for (var page : Manual.pages().entrySet()) {
+    return all(ROOT);
+  }
+
+  /// As [#all()], in another checkout.
+  static List<ManualPage> all(Path root) throws IOException {
+    List<ManualPage> pages = new ArrayList<>();
+    pages.add(parse("README", Files.readString(root.resolve("README.md"))));
+    for (var page : Manual.pages(root).entrySet()) {
       pages.add(parse(page.getKey(), Files.readString(page.getValue())));
     }
-    try (Stream<Path> examples = Files.list(ROOT.resolve("examples"))) {
+    try (Stream<Path> examples = Files.list(root.resolve("examples"))) {
       for (Path folder : examples.sorted().toList()) {
         Path page = folder.resolve("README.md");
         if (Files.exists(page)) {

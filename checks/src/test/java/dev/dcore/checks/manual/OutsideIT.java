@@ -79,12 +79,13 @@ class OutsideIT {
   @Test
   void theManualOfTheArchiveLinksOnlyToItsFiles() throws Exception {
     List<String> links =
-        run("grep -roE --include='*.md' '\\]\\([a-z.-]+/[^)#]*' docs", archive)
+        run("grep -roE --include='*.md' '\\]\\([a-z.-]+/[^)#]*' docs CHANGELOG.md", archive)
             .lines()
             .map(line -> line.replaceFirst("[^/]*:]\\(", ""))
             .toList();
 
     assertTrue(links.contains("docs/operation/../../deploy/Dockerfile"), links.toString());
+    assertTrue(links.contains("docs/operation/../../CHANGELOG.md"), links.toString());
     for (String link : links) {
       assertTrue(Files.exists(archive.resolve(link)), link);
     }

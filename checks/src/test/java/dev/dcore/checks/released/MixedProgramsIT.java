@@ -17,13 +17,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/// A member on the jars of a release runs beside one on today's jars. Members of 0.2 and 0.3 wait
-/// for a lock in a different way, and do not batch their requests.
+/// A member on the jars of the latest release runs beside one on today's jars.
 @Tag("real-time")
 @Tag("soak")
 @Needs("git")
@@ -35,10 +33,9 @@ class MixedProgramsIT {
 
   @TempDir private Path directory;
 
-  @ParameterizedTest
-  @MethodSource("dev.dcore.checks.released.Release#versions")
-  void theyExcludeEachOtherOnALockAndAnswerEachOthersRequests(String version) throws Exception {
-    Path released = Release.of(version).lib();
+  @Test
+  void theyExcludeEachOtherOnALockAndAnswerEachOthersRequests() throws Exception {
+    Path released = Release.latest().lib();
     Javac.compile(SOURCES, directory.resolve("classes"));
     try (Node store =
             Node.builder()

@@ -3,7 +3,6 @@ package dev.dcore.checks.released;
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
 
 import dev.dcore.kernel.testing.Programs;
-import dev.dcore.kernel.testing.Soak;
 import dev.dcore.testbed.maven.OutsideProject;
 import dev.dcore.testbed.maven.ReleasedCheckout;
 import dev.dcore.testbed.process.Child;
@@ -14,31 +13,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /// A released commit, built from the git history and cached in `target/releases`.
 ///
 /// @param root the root directory of its checkout
 public record Release(Path root) {
-  /// The commit of each release that can run in one cluster with this build, oldest first.
-  private static final SortedMap<String, String> COMMITS =
-      new TreeMap<>(
-          Map.of(
-              "0.2",
-              "140ee2b6",
-              "0.3",
-              "56d26a76",
-              "0.4",
-              "c7e1ce69",
-              "0.5",
-              "85863692",
-              "0.6",
-              "6228418b"));
+  /// The release whose manual must still work, and whose agents can be replaced one at a time.
+  public static final String LATEST = "0.7";
 
-  /// The versions that tests build: all in `soak`, and otherwise only the latest.
+  /// The commit of each release that a test runs.
+  private static final Map<String, String> COMMITS =
+      Map.of("0.4", "c7e1ce69", "0.5", "85863692", "0.6", "6228418b", "0.7", "6a329db35");
+
+  /// The releases that can run in one cluster with this build.
   public static List<String> versions() {
-    return Soak.ON ? List.copyOf(COMMITS.keySet()) : List.of(COMMITS.lastKey());
+    return List.of(LATEST);
+  }
+
+  public static Release latest() throws IOException, TestbedFailed {
+    return of(LATEST);
   }
 
   public static Release of(String version) throws IOException, TestbedFailed {

@@ -20,27 +20,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// Upgrades agents to the current build one at a time under client load, following
 /// `docs/operation/upgrades.md`. No call may fail and no data may be lost.
 @Tag("real-time")
 @Tag("soak")
 class RollingUpgradeIT {
-  /// The manual's wait between `drain` and `leave`.
-  private static final Duration DRAINING = Duration.ofSeconds(5);
-
   private static final Duration PAUSE = Duration.ofMillis(Soak.size("dcore.pauseMillis", 40, 2));
 
   /// Outside `soak`, clients slow down while an agent starts, so that their calls are concentrated
   /// on the time when an agent leaves.
   private static final Duration STARTING_PAUSE = Soak.ON ? PAUSE : Duration.ofMillis(500);
-
-  @FunctionalInterface
-  private interface Stop {
-    void stop(String agent) throws Exception;
-  }
 
   @TempDir private Path directory;
   private Dcore dcore;
@@ -55,43 +45,27 @@ class RollingUpgradeIT {
     dcore.run("down");
   }
 
-  /// Current agents finish in-flight requests when they leave, so they need no `drain`.
   @Test
   @Tag("soak-only")
   void agentsOfThisBuildAreReplaced() throws Exception {
     dcore.run("up", "--detach").succeeded();
-    replaceAll(this::leave, /* withCrdts= */ true);
+    replaceAll();
   }
 
-  @ParameterizedTest
-  @MethodSource("dev.dcore.checks.released.Release#versions")
+  @Test
   @Needs("git")
   @Timeout(value = 15, unit = TimeUnit.MINUTES) // It first builds the release.
-  void agentsOfAReleaseAreReplaced(String version) throws Exception {
-    Release release = Release.of(version);
+  void agentsOfAReleaseAreReplaced() throws Exception {
+    Release release = Release.latest();
     release.run(directory, "up", "--detach");
     assertEquals(List.of("n1", "n2", "n3"), agentsOf(release));
-    if (version.equals("0.2")) {
-      replaceAll(this::drainAndLeave, /* withCrdts= */ false);
-    } else {
-      replaceAll(this::leave, /* withCrdts= */ true);
-    }
+    replaceAll();
     assertEquals(List.of(), agentsOf(release));
-  }
-
-  private void leave(String agent) throws Exception {
-    dcore.run("leave", "--agent", agent).succeeded();
-  }
-
-  private void drainAndLeave(String agent) throws Exception {
-    dcore.run("drain", agent, "--wait").succeeded();
-    Thread.sleep(DRAINING);
-    leave(agent);
   }
 
   /// Every agent has clients when it is replaced, and at least one is replaced while it is the
   /// leader.
-  private void replaceAll(Stop stop, boolean withCrdts) throws Exception {
+  private void replaceAll() throws Exception {
     ClusterFile cluster = dcore.cluster();
     Path data = directory.resolve(".dcore");
     try (Node member =
@@ -104,12 +78,9 @@ class RollingUpgradeIT {
                 .awaitUp(PATIENCE);
         UpgradeLoad load = new UpgradeLoad(data, member.queue("jobs", Integer.class), PAUSE)) {
       load.start();
-      if (withCrdts) {
-        load.startCrdts();
-      }
       load.awaitProgress();
       for (RecordedNode agent : cluster.nodes()) {
-        stop.stop(agent.name());
+        dcore.run("leave", "--agent", agent.name()).succeeded();
         load.pause(STARTING_PAUSE);
         dcore.run("up", "--detach").succeeded();
         load.pause(PAUSE);

@@ -39,7 +39,7 @@ class SameResultsIT {
   private static final String FIRST = "0.4";
   private static final String CURRENT = "current";
   private static final List<String> VERSIONS =
-      Soak.ON ? List.of(FIRST, "0.5", "0.6", CURRENT) : List.of(FIRST, "0.6", CURRENT);
+      Soak.ON ? List.of(FIRST, "0.5", "0.6", "0.7", CURRENT) : List.of(FIRST, "0.7", CURRENT);
   private static final Path SOURCES = Path.of("src/test/resources/released/differential");
   private static final int ROUNDS = Soak.size("dcore.results.rounds", 1, 6);
   private static final int CALLS_PER_ROUND = 150;
@@ -74,7 +74,7 @@ class SameResultsIT {
     }
   }
 
-  /// An intended difference from 0.4, which the upgrade page names.
+  /// An intended difference from 0.4, which the changelog names.
   ///
   /// @param where a pattern for the steps and the kinds of samples
   /// @param right what the result must be instead

@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 /// messages. They never retry a call, and each stops at its first failure. Keys, locks and messages
 /// go through the admin API, each with its own [DcoreClient]. Jobs go through a member without a
 /// replica.
-@SuppressWarnings("deprecation") // Programs of release 0.2 make these calls.
+@SuppressWarnings("deprecation") // Unlike a topic's handle, these calls block.
 final class UpgradeLoad implements AutoCloseable {
   /// The number of calls that each client must complete between two upgrade steps.
   private static final int PROGRESS = 5;
@@ -88,10 +88,11 @@ final class UpgradeLoad implements AutoCloseable {
     DcoreClient publisher = connect("n1");
     client("publisher", number -> assertEquals(number + 1, publisher.publishKept("news", number)));
     subscription = connect("n2").subscribeKept("news", "reader", Integer.class, messagesRead::add);
+    startCrdts();
   }
 
   /// Adds a client that writes a replicated map through one agent, and reads it through another.
-  void startCrdts() throws IOException {
+  private void startCrdts() throws IOException {
     CrdtMap<Integer> written = connect("n1").crdts().map("map", Integer.class);
     CrdtMap<Integer> read = connect("n3").crdts().map("map", Integer.class);
     client(
@@ -213,9 +214,7 @@ final class UpgradeLoad implements AutoCloseable {
       Dcore.await("all messages are kept", PATIENCE, () -> kept.contains(last));
     }
     assertEquals(numbers("publisher"), kept);
-    if (acknowledged.containsKey("crdt-writer")) {
-      assertEveryAgentGetsTheMap();
-    }
+    assertEveryAgentGetsTheMap();
     System.out.println("acknowledged calls: " + acknowledged);
   }
 

@@ -1,5 +1,5 @@
-/// Backward compatibility tests: the programs, commands and stored data of a released commit work
-/// with the current code. Start with [ReleasedDataIT].
+/// Compatibility tests: the stored data of every release opens, and agents of the latest release
+/// can be replaced one at a time. Start with [ReleasedDataIT].
 ///
 /// Invariant: every recording was written by the released commit and is never regenerated.
 @NullMarked

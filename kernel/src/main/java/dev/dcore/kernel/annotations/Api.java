@@ -6,8 +6,8 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// Marks a type as part of the public API. Later releases keep its existing members, but may add
-/// methods, enum constants and subtypes of a sealed type.
+/// Marks a type as part of the public API. Later releases keep what the manual shows of it, unless
+/// the changelog names a step, and may add methods, enum constants and subtypes of a sealed type.
 ///
 /// The annotation also applies to the type's nested types and members, except those marked
 /// [Internal].

@@ -6,9 +6,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// Marks a type that users of the library implement. Such a type is as stable as an [Api] type. In
-/// addition, any method added in a later release has a default implementation, so existing
-/// implementations keep working.
+/// Marks a type that users of the library implement. Such a type is as stable as an [Api] type.
 ///
 /// The annotation also applies to nested types and members, except those marked [Internal].
 @Api

@@ -7,9 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /// Marks a type or member that is public only because other packages of this project use it. Do not
-/// use such an element in new code: it is left out of the Javadoc, and it may expose details of the
-/// implementation. Existing programs that use an internal element of a released version will keep
-/// working.
+/// use such an element: it is left out of the Javadoc, and any release may change or remove it.
 ///
 /// On a type, the annotation also covers the nested types and members.
 @Api

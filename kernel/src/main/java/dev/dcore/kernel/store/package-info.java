@@ -1,8 +1,8 @@
 /// Replicated state machines, which execute the commands in the Raft log.
 ///
 /// Start with [StateMachine], which users implement, and [ReplicatedState], which applies log
-/// entries to it. The four areas below share one package because released types cannot be moved.
-/// The key layout and the compaction of history are in `dev.dcore.kernel.store.mvcc`.
+/// entries to it. The key layout and the compaction of history are in
+/// `dev.dcore.kernel.store.mvcc`.
 ///
 /// ## Applying the log
 ///

@@ -9,11 +9,10 @@ import org.jspecify.annotations.NullMarked;
 
 // Design decisions of the API
 //
-// - Handles are abstract classes. They were released as classes, and compiled callers would break
-//   on interfaces.
+// - Handles are abstract classes, because the manual's fakes extend them.
 // - Each exported package finds the assembly through its own provider interface. A single interface
 //   would close a cycle among these packages.
-// - Annotations, not packages, mark the API. Released types cannot move.
+// - Annotations, not packages, mark the API.
 // - `keyValues()` also serves a standalone store. A second accessor would make code depend on the
 //   deployment.
 // - `DcoreClient` sends its calls as one endless request, unless a proxy buffers it. Complete

@@ -11,18 +11,25 @@ import java.util.stream.Stream;
 /// Finds the pages of the manual by name: `store` is `docs/guides/store.md`. Names are unique
 /// across folders, so moving a page breaks no test.
 public final class Manual {
+  private static final String INDEX = "docs/README.md";
+
   private Manual() {}
 
   /// Returns the page that lists all others.
   public static Path index() {
-    return OutsideProject.checkout().resolve("docs/README.md");
+    return OutsideProject.checkout().resolve(INDEX);
   }
 
   /// Returns all pages except the index, by name.
   ///
   /// @throws IllegalStateException if two pages have the same name
   public static SortedMap<String, Path> pages() {
-    Path index = index();
+    return pages(OutsideProject.checkout());
+  }
+
+  /// As [#pages()], in another checkout.
+  public static SortedMap<String, Path> pages(Path checkout) {
+    Path index = checkout.resolve(INDEX);
     SortedMap<String, Path> pages = new TreeMap<>();
     try (Stream<Path> files = Files.walk(index.getParent())) {
       for (Path file :
