@@ -39,7 +39,8 @@ class Boot {
     try (var context =
         new SpringApplicationBuilder(Boot.class)
             .properties("spring.main.banner-mode=off", "logging.level.root=error")
-            .run("--dcore.codec=jackson", "--spring.main.lazy-initialization=true")) {
+            .run(
+                "--dcore.expect=1", "--dcore.codec=jackson", "--spring.main.lazy-initialization=true")) {
       Dcore dcore = context.getBean(Dcore.class);
       dcore.queue("orders", Object.class).put(List.of(new Order(1))).get();
       dcore.durableTopic("orders", Order.class).publish(new Order(2)).get();

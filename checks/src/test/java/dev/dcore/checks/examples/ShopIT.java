@@ -106,6 +106,7 @@ class ShopIT {
         port,
         "--shop.bank=http://127.0.0.1:" + bankPort,
         "--spring.datasource.url=jdbc:h2:file:" + scratch.resolve("orders"),
+        "--dcore.expect=1",
         "--dcore.bind=127.0.0.1:" + nodePort,
         "--dcore.data-directory=" + scratch.resolve("node"),
         "--dcore.start-timeout=" + PATIENCE.toSeconds() + "s");

@@ -10,7 +10,6 @@ import dev.dcore.node.client.DcoreClient;
 import dev.dcore.node.properties.ClientStart;
 import dev.dcore.node.properties.MemberStart;
 import dev.dcore.node.properties.Misconfigured;
-import dev.dcore.node.properties.TemporaryDirectory;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Executor;
@@ -103,10 +102,10 @@ public final class DcoreAutoConfiguration {
           };
       Node node =
           new MemberStart(
-                  properties.start(context.getEnvironment()),
+                  properties.start(),
                   context.getEnvironment()::getProperty,
                   configure,
-                  temporary)
+                  context.containsBean(TestContexts.MARK) ? temporary::path : null)
               .start();
       LOG.info(
           "The member {} listens on {}, with its data in {}",
@@ -140,8 +139,7 @@ public final class DcoreAutoConfiguration {
             "remove either dcore.client or the beans of that type");
       }
       Codec codec = Codecs.configured(context);
-      DcoreClient client =
-          ClientStart.start(properties.start(context.getEnvironment())).withCodec(codec);
+      DcoreClient client = ClientStart.start(properties.start()).withCodec(codec);
       return Readiness.await(client, properties.startTimeout());
     }
   }

@@ -14,25 +14,31 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.core.env.Environment;
 
 /// The `dcore.*` configuration properties. IDEs show the descriptions as plain text.
 ///
 /// @param enabled Whether to start a member or a client, and to take part in elections.
-/// @param name Name of this instance, unique in the cluster. A member's default is the host name
-///   and its port; a client's is random.
+/// @param name Name of this instance, unique in the cluster. A member keeps the name that its data
+///   directory has. A new member's default is the host name if that is one of the voters, or else
+///   the host name and the port. A client's default is random.
 /// @param seeds HOST:PORT of members to join through. The list may include this instance, and a
 ///   host name stands for all of its addresses.
-/// @param expect Number of instances that bootstrap the replicated store. Required with seeds,
-///   unless another coordinator is set. 0 leaves the choice of voters to a NodeCustomizer.
+/// @param voters Names of the instances that vote when the store is bootstrapped. All others are
+///   learners.
+/// @param expect Instead of voters: the number of voters that the instances choose, once, when they
+///   bootstrap the store. 1 suits a sole instance. 0 leaves the choice to a NodeCustomizer.
+/// @param lasting Whether expect prefers this member when it chooses the voters.
+/// @param temporary Whether this member is replaced rather than restarted. It then never votes, and
+///   is written off an hour after it has gone. A time such as 10m in place of true sets that delay.
+/// @param noReplica Whether this member uses the replicated store through other members, without
+///   holding a copy. It then never votes.
 /// @param bind HOST:PORT to listen on. The default is the local address that routes to the seeds,
 ///   with the same port as the seeds.
 /// @param advertise HOST:PORT at which other members reach this one, if it differs from the bind
 ///   address.
 /// @param dataDirectory Directory for the member's identity and data, which must persist. The
-///   default is .dcore/NAME.
+///   default is .dcore/NAME, which is found again under a new host name.
 /// @param cluster Label of the cluster. Members with different labels do not join each other.
 /// @param transport Transport between members. All members must use the same one.
 /// @param storageEngine Storage engine of the replica: memory, or rocksdb with dcore-adapters. The
@@ -48,6 +54,8 @@ import org.springframework.core.env.Environment;
 ///   network can then read and forge messages.
 /// @param coordinator System that stores keys and locks. etcd and zookeeper need dcore-adapters.
 /// @param endpoints HOST:PORT of each etcd or ZooKeeper server, if that is the coordinator.
+/// @param sharedKeys Whether the coordinator gossip replicates keys too, as it does by default.
+///   They are eventually consistent.
 /// @param startTimeout How long startup waits for the cluster to be ready. The application then
 ///   starts anyway, so that instances can start one after another.
 /// @param stopTimeout How long a member waits at shutdown for running handlers before it interrupts
@@ -58,7 +66,11 @@ public record DcoreProperties(
     @DefaultValue("true") boolean enabled,
     @Nullable String name,
     @DefaultValue List<String> seeds,
+    @DefaultValue List<String> voters,
     @Nullable Integer expect,
+    @DefaultValue("false") boolean lasting,
+    @DefaultValue("false") String temporary,
+    @DefaultValue("false") boolean noReplica,
     @Nullable String bind,
     @Nullable String advertise,
     @Nullable String dataDirectory,
@@ -72,19 +84,17 @@ public record DcoreProperties(
     @DefaultValue("false") boolean insecure,
     @DefaultValue("raft") String coordinator,
     @DefaultValue List<String> endpoints,
+    @Nullable Boolean sharedKeys,
     @DefaultValue("10s") Duration startTimeout,
     @DefaultValue("15s") Duration stopTimeout,
     @DefaultValue Client client,
     @DefaultValue Leader leader) {
-  /// The properties that are bound separately from this record. Adding them as record components
-  /// would change a constructor that has already been released.
-  static final List<String> SEPARATE = List.of("lasting", "no-replica", "shared-keys", "temporary");
-
   /// Treats empty values as unset. A Spring profile cannot remove a property, so overriding it with
   /// an empty value is the only way to unset it.
   public DcoreProperties {
     name = blankToNull(name);
     seeds = withoutBlanks(seeds);
+    voters = withoutBlanks(voters);
     bind = blankToNull(bind);
     advertise = blankToNull(advertise);
     dataDirectory = blankToNull(dataDirectory);
@@ -98,11 +108,15 @@ public record DcoreProperties(
   }
 
   /// Converts these properties to the form that is used to start a member or a client.
-  StartProperties start(Environment environment) {
+  StartProperties start() {
     Map<String, @Nullable Object> values = new HashMap<>();
     values.put("name", name);
     values.put("seeds", String.join(",", seeds));
+    values.put("voters", String.join(",", voters));
     values.put("expect", expect);
+    values.put("lasting", lasting);
+    values.put("temporary", temporary);
+    values.put("no-replica", noReplica);
     values.put("bind", bind);
     values.put("advertise", advertise);
     values.put("data-directory", dataDirectory);
@@ -116,9 +130,7 @@ public record DcoreProperties(
     values.put("insecure", insecure);
     values.put("coordinator", coordinator);
     values.put("endpoints", String.join(",", endpoints));
-    for (String each : SEPARATE) {
-      values.put(each, Binder.get(environment).bind("dcore." + each, String.class).orElse(""));
-    }
+    values.put("shared-keys", sharedKeys);
     values.put("stop-timeout", stopTimeout);
     values.put("client.agents", String.join(",", client.agents()));
     values.put("client.token", client.token());

@@ -60,8 +60,8 @@ final class TypedValues extends AbstractBindHandler {
         : ApplicationConversionService.getSharedInstance().convert(text, type);
   }
 
-  /// Binds the properties that are not components of [DcoreProperties], so that Spring does not
-  /// reject them as unknown.
+  /// Binds the codec's property, which is not a component of [DcoreProperties], so that Spring does
+  /// not reject it as unknown.
   @Override
   public void onFinish(
       ConfigurationPropertyName name,
@@ -71,9 +71,6 @@ final class TypedValues extends AbstractBindHandler {
       throws Exception {
     if (name.equals(PREFIX)) {
       var _ = context.getBinder().bind(Codecs.PROPERTY, Bindable.of(String.class), this);
-      for (String each : DcoreProperties.SEPARATE) {
-        var _ = context.getBinder().bind(PREFIX.append(each), Bindable.of(String.class), this);
-      }
     }
     super.onFinish(name, target, context, result);
   }

@@ -36,6 +36,9 @@ final class Apps implements AfterEachCallback {
   interface Beans extends Consumer<AnnotationConfigApplicationContext> {
     Beans NONE = _ -> {};
 
+    /// Makes the context that of a deployed application instead of a test.
+    Beans DEPLOYED = it -> it.getDefaultListableBeanFactory().destroySingleton(TestContexts.MARK);
+
     static Beans of(Class<?>... classes) {
       return context -> context.register(classes);
     }
@@ -67,10 +70,12 @@ final class Apps implements AfterEachCallback {
     return start(Beans.NONE, properties);
   }
 
+  /// Starts a context as Spring's test framework does, unless `beans` include [Beans#DEPLOYED].
   AnnotationConfigApplicationContext start(Beans beans, String... properties) {
     var context = new AnnotationConfigApplicationContext();
     context.setAllowBeanDefinitionOverriding(false); // As Spring Boot does.
     TestPropertyValues.of("dcore.start-timeout=" + PATIENCE).and(properties).applyTo(context);
+    context.getBeanFactory().registerSingleton(TestContexts.MARK, new Object());
     beans.accept(context);
     context.register(STARTER);
     context.refresh();

@@ -50,6 +50,7 @@ class RacesInSimulatorTest {
               Host.class,
               "--spring.application.name=orders",
               "--spring.task.scheduling.pool.size=4",
+              "--dcore.expect=1",
               "--dcore.codec=jackson",
               "--dcore.leader.roles=poller")) {
         Dcore dcore = app.getBean(Dcore.class);

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -48,17 +49,26 @@ import org.springframework.boot.health.contributor.CompositeHealthContributor;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
+import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.test.context.TestContext;
+import org.springframework.test.context.TestContextManager;
 
 /// Checks the starter's properties, lifecycle, health indicators and metrics.
 @Tag("real-time")
 class StartTest {
   @TempDir static Path directory;
   @RegisterExtension final Apps apps = new Apps();
+
+  /// A member refuses to begin beside the data that an interrupted run has left.
+  @BeforeAll
+  static void clearTheDefaultDirectories() throws Exception {
+    PrivateFiles.deleteTree(Files.createDirectories(Path.of(".dcore")));
+  }
 
   @Test
   void instancesWithTheSameTwoPropertiesStartOneAfterAnotherAndKeepTheirIdentity()
@@ -95,15 +105,45 @@ class StartTest {
     }
   }
 
-  @Test
-  void contextsWithoutSeedsShareNothingAndLeaveNothing() throws Exception {
-    var context = apps.start("dcore.seeds=", "dcore.expect=1", "dcore.name=");
-    Node one = context.getBean(Node.class);
-    one.keyValues().put("owner", "one");
-    assertThat(apps.start().getBean(Dcore.class).keyValues().get("owner")).isEmpty();
+  @SpringBootTest(
+      classes = DcoreAutoConfiguration.class,
+      properties = {"dcore.seeds=", "dcore.expect=1", "dcore.name="})
+  static class AsInTheGuide {}
 
-    context.close();
+  @Test
+  void aSpringBootTestSharesNothingAndLeavesNothing() throws Exception {
+    TestContext test = new TestContextManager(AsInTheGuide.class).getTestContext();
+    Node one = test.getApplicationContext().getBean(Node.class);
+    try {
+      one.keyValues().put("owner", "one");
+      assertThat(apps.start().getBean(Dcore.class).keyValues().get("owner")).isEmpty();
+    } finally {
+      test.markApplicationContextDirty(null);
+    }
     assertThat(one.dataDirectory()).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"seeds=", "name=a", "bind=127.0.0.1:0", "data-directory=unused"})
+  void anApplicationIsNotAloneByAccident(String property) {
+    assertThat(apps.refusal(Beans.DEPLOYED, "dcore." + property))
+        .contains("Set dcore.seeds", "dcore.expect=1");
+  }
+
+  @Test
+  void aSoleInstanceKeepsItsData() throws Exception {
+    String[] properties = {"dcore.seeds=", "dcore.expect=1"};
+    Node first = apps.start(Beans.DEPLOYED, properties).getBean(Node.class);
+    try {
+      first.keyValues().put("order", "paid");
+      apps.closeAll();
+
+      Node again = apps.start(Beans.DEPLOYED, properties).getBean(Node.class);
+      assertThat(again.keyValues().get("order")).contains("paid");
+    } finally {
+      apps.closeAll();
+      PrivateFiles.deleteTree(first.dataDirectory());
+    }
   }
 
   @Test
@@ -127,7 +167,7 @@ class StartTest {
       delimiter = '|',
       textBlock =
           """
-          seeds=127.0.0.1:PORT                           | dcore.expect is not
+          voters=a,b,c                                   | dcore.voters asks for 3 instances
           expect=3                                       | Set dcore.seeds
           expect=99 seeds=127.0.0.1:PORT data-directory=DIR | dcore.expect is invalid
           seeds=127.0.0.1:port expect=3                  | dcore.seeds is invalid

@@ -5,24 +5,15 @@ import dev.dcore.node.Dcore;
 import dev.dcore.node.properties.ClientStart;
 import dev.dcore.node.properties.MemberStart;
 import dev.dcore.node.properties.StartProperties;
-import dev.dcore.node.properties.TemporaryDirectory;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The dcore member or client that a [DcoreClusterManager] uses, and the manager's settings.
 ///
 /// @param keys the layout of this Vert.x cluster's keys in the store
 /// @param lease how long a Vert.x instance stays in the cluster after it stops responding
-/// @param ownedDirectory the temporary directory to delete on release. It is null if the
-///   application supplied `dcore`, in which case the application must close `dcore` itself
-record Backing(
-    Dcore dcore, Keys keys, Duration lease, @Nullable TemporaryDirectory ownedDirectory) {
-  private static final Logger LOG = LoggerFactory.getLogger(Backing.class);
-
+/// @param owned whether the manager has started `dcore`, and so must close it
+record Backing(Dcore dcore, Keys keys, Duration lease, boolean owned) {
   static final String DEFAULT_CLUSTER = "default";
 
   /// The minimum lease. A shorter lease would expire while the store elects a leader.
@@ -34,7 +25,7 @@ record Backing(
 
   /// Wraps a member or client that the application supplied and still owns.
   static Backing wrap(Dcore dcore, String cluster, Duration lease) {
-    return new Backing(dcore, new Keys(cluster), requireValidLease(lease), null);
+    return new Backing(dcore, new Keys(cluster), requireValidLease(lease), false);
   }
 
   /// Starts a member or client that the manager owns.
@@ -44,18 +35,13 @@ record Backing(
     Duration lease =
         properties.get(
             PropertySources.LEASE, text -> requireValidLease(StartProperties.duration(text)));
-    TemporaryDirectory temporary = new TemporaryDirectory();
-    try {
-      Dcore dcore =
-          properties.isClient()
-              ? ClientStart.start(properties)
-              : new MemberStart(properties, System::getenv, _ -> {}, temporary).start();
-      return new Backing(
-          dcore, keys, Objects.requireNonNullElse(lease, LinearizableStore.LEASE), temporary);
-    } catch (InterruptedException | RuntimeException e) {
-      delete(temporary);
-      throw e;
-    }
+    Dcore dcore =
+        properties.isClient()
+            ? ClientStart.start(properties)
+            : new MemberStart(properties, System::getenv, _ -> {}, /* testDirectory= */ null)
+                .start();
+    return new Backing(
+        dcore, keys, Objects.requireNonNullElse(lease, LinearizableStore.LEASE), true);
   }
 
   private static Duration requireValidLease(Duration lease) {
@@ -68,20 +54,8 @@ record Backing(
 
   /// Closes the member or client, if the manager has started it.
   void release() {
-    if (ownedDirectory != null) {
-      try {
-        dcore.close();
-      } finally {
-        delete(ownedDirectory);
-      }
-    }
-  }
-
-  private static void delete(TemporaryDirectory temporary) {
-    try {
-      temporary.close();
-    } catch (IOException e) {
-      LOG.warn("The member's temporary directory cannot be deleted", e);
+    if (owned) {
+      dcore.close();
     }
   }
 }

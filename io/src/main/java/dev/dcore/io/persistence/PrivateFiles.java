@@ -33,7 +33,7 @@ public final class PrivateFiles {
   private static final Pattern DCORE_FILE_NAMES =
       Pattern.compile(
           "(identity|ballot|members)\\.\\d|lock|port|token|credentials|state-machine|state|wal|checkpoint"
-              + "|cluster-secrets|agent\\.(json|out|log(\\.\\d)?)|audit\\.log(\\.\\d)?|cluster\\.(json|lock)");
+              + "|name|cluster-secrets|agent\\.(json|out|log(\\.\\d)?)|audit\\.log(\\.\\d)?|cluster\\.(json|lock)");
 
   private PrivateFiles() {}
 

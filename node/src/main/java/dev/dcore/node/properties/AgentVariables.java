@@ -38,8 +38,7 @@ final class AgentVariables {
           "DCORE_HISTORY_SIZE",
           "DCORE_JOIN_FILE",
           "DCORE_MEMORY",
-          "DCORE_PROTECTION",
-          "DCORE_VOTERS");
+          "DCORE_PROTECTION");
 
   private AgentVariables() {}
 
@@ -81,8 +80,7 @@ final class AgentVariables {
             .anyMatch(
                 each ->
                     name == null
-                        ? each.replaceFirst("-\\d+$", "").equals(ThisMachine.hostName())
-                            || each.equals(ThisMachine.hostName())
+                        ? each.matches(".+-\\d+") || each.equals(ThisMachine.hostName())
                         : each.equals(name));
   }
 

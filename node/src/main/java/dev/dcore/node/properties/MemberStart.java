@@ -12,6 +12,7 @@ import dev.dcore.node.Coordinators;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.NodeFailed;
+import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -21,33 +22,27 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Starts a cluster member from its `dcore.*` configuration properties, and reports startup
 /// failures in terms of these properties.
 public final class MemberStart {
-  private static final Logger LOG = LoggerFactory.getLogger(MemberStart.class);
-
   private static final String ANY_LOOPBACK_PORT = "127.0.0.1:0";
 
   /// The parent of the default data directories.
   static final Path DIRECTORIES = Path.of(".dcore");
 
-  /// Advice appended to errors about a port or directory in use. Tests often hit these, because
-  /// Spring keeps several test contexts open at once.
+  /// Advice appended to errors about a port or directory in use. Spring's tests often hit these,
+  /// because Spring keeps several test contexts open at once.
   private static final String IN_TESTS =
-      "; in tests, leave dcore.seeds, dcore.name, dcore.bind and dcore.data-directory empty";
-
-  /// The settings that must be unique to each instance, even if all instances have the same
-  /// properties.
-  private record InstanceSettings(String bind, String name, Path directory) {}
+      "; in tests, leave dcore.seeds, voters, name, bind and data-directory empty";
 
   private final StartProperties properties;
   private final Consumer<NodeBuilder> customizer;
-  private final TemporaryDirectory temporary;
+  private final boolean inTest;
+  private final List<String> voters;
   private final List<String> seeds;
   private final @Nullable Integer expect;
   private final @Nullable Path directory;
@@ -57,43 +52,112 @@ public final class MemberStart {
   ///
   /// @param environment a function that returns the value of an environment variable, or null if it
   ///   is not set
+  /// @param testDirectory creates a directory that is deleted after the test, or null outside tests
   public MemberStart(
       StartProperties configured,
       Function<String, @Nullable String> environment,
       Consumer<NodeBuilder> customizer,
-      TemporaryDirectory temporary) {
-    this.properties = AgentVariables.fill(configured, environment);
+      @Nullable Supplier<Path> testDirectory) {
+    StartProperties filled = AgentVariables.fill(configured, environment);
+    this.properties = testDirectory == null ? filled : forTest(filled, testDirectory);
     this.customizer = customizer;
-    this.temporary = temporary;
+    this.inTest = testDirectory != null;
+    this.voters = properties.addresses("voters");
     this.seeds = properties.addresses("seeds");
     this.expect = properties.get("expect", Integer::valueOf);
     this.directory = properties.path("data-directory");
     this.credentials = properties.path("credentials");
   }
 
+  /// Gives a test without seeds a cluster of its own, whose data is temporary unless the test says
+  /// which member it wants.
+  private static StartProperties forTest(StartProperties given, Supplier<Path> directory) {
+    if (!given.addresses("seeds").isEmpty()) {
+      return given;
+    }
+    StartProperties alone =
+        Stream.of("expect", "voters", "coordinator").anyMatch(given::isSet)
+            ? given
+            : given.with("expect", "1");
+    return Stream.of("name", "bind", "data-directory", "voters").anyMatch(given::isSet)
+        ? alone
+        : alone
+            .with("name", "local-" + UUID.randomUUID().toString().substring(0, 8))
+            .with("data-directory", directory.get().toString());
+  }
+
   public Node start() throws InterruptedException {
     requireConsistent();
-    if (seeds.isEmpty() && expect == null && usesRaft()) {
-      LOG.warn(
-          "dcore.seeds and dcore.expect are not set, so this instance is a cluster of its own");
+    requireMembership();
+    try {
+      return startOnFreePort(listenAddresses());
+    } catch (IOException e) {
+      throw new Misconfigured(
+          "The member's directory cannot be used (" + e + ")", "check dcore.data-directory", e);
     }
-    for (Iterator<String> binds = listenAddresses().iterator(); ; ) {
-      InstanceSettings settings = settingsFor(binds.next());
+  }
+
+  private Node startOnFreePort(List<String> addresses) throws IOException, InterruptedException {
+    String name = properties.get("name", it -> MemberName.require("a name", it));
+    List<Integer> ports = addresses.stream().map(MemberStart::port).toList();
+    var choice = new MemberDirectory.Choice(DIRECTORIES, name, voters, ports);
+    for (Iterator<String> binds = addresses.iterator(); ; ) {
+      String bind = binds.next();
+      MemberDirectory home =
+          directory == null ? choice.byDefault(port(bind)) : choice.given(directory, port(bind));
       try {
-        return builder(settings).start();
+        return start(bind, home);
       } catch (NodeFailed e) {
         // If the port, or the default directory named after it, is in use, try the next port.
         // Checking in advance would race with instances that start concurrently.
-        boolean usesDefaultDirectory = properties.text("name") == null && directory == null;
         boolean inUse =
             causedBy(e, BindException.class)
-                || (usesDefaultDirectory && causedBy(e, DirectoryInUse.class));
+                || (name == null && directory == null && causedBy(e, DirectoryInUse.class));
         if (!inUse || !binds.hasNext()) {
-          throw withAdvice(e, settings);
+          throw withAdvice(e, bind, home.path());
         }
       } catch (IllegalArgumentException e) {
         throw cannotStart(e, "correct the dcore properties, or the code that customizes the node");
       }
+    }
+  }
+
+  private Node start(String bind, MemberDirectory home)
+      throws NodeFailed, IOException, InterruptedException {
+    Node node = builder(bind, home).start();
+    try {
+      home.saveName();
+      return node;
+    } catch (IOException e) {
+      node.close();
+      throw e;
+    }
+  }
+
+  private static int port(String bind) {
+    return check("dcore.bind", () -> NodeBuilder.listenAddress(bind)).getPort();
+  }
+
+  /// An application usually has several instances, so it is alone only if its properties say so.
+  /// Otherwise each instance would grant every lock.
+  private void requireMembership() {
+    if (!seeds.isEmpty()) {
+      return;
+    }
+    if (expect == null && voters.isEmpty() && usesRaft()) {
+      throw new Misconfigured(
+          "dcore.seeds is not set, so this instance would share nothing with others",
+          "set dcore.seeds, with dcore.voters or dcore.expect for a new cluster; or dcore.expect=1"
+              + " if this is the only instance");
+    }
+    int count = Math.max(voters.size(), Objects.requireNonNullElse(expect, 0));
+    if (count > 1 && properties.text("bind") == null) {
+      throw new Misconfigured(
+          (voters.size() > 1 ? "dcore.voters" : "dcore.expect")
+              + " asks for "
+              + count
+              + " instances, but they cannot find each other",
+          "set dcore.seeds");
     }
   }
 
@@ -105,16 +169,6 @@ public final class MemberStart {
           "dcore.no-replica is set, but "
               + (seeded ? "gossip has no replicated store" : "dcore.seeds is not"),
           "join a cluster that has a replicated store, or remove dcore.no-replica");
-    }
-    if (seeded && expect == null && usesRaft() && !noReplica) {
-      throw new Misconfigured(
-          "dcore.seeds is set, but dcore.expect is not",
-          "set dcore.expect to the number of instances that bootstrap the cluster");
-    }
-    if (!seeded && expect != null && expect > 1 && properties.text("bind") == null) {
-      throw new Misconfigured(
-          "dcore.expect is " + expect + ", but the instances cannot find each other",
-          "set dcore.seeds");
     }
     boolean external =
         Stream.of("etcd", "zookeeper").anyMatch(it -> it.equals(properties.keyword("coordinator")));
@@ -151,30 +205,12 @@ public final class MemberStart {
     return ThisMachine.listenAddresses(parsed, ThisMachine::sourceFor);
   }
 
-  private InstanceSettings settingsFor(String bind) {
-    String configured = properties.text("name");
-    if (configured == null
-        && directory == null
-        && properties.text("bind") == null
-        && seeds.isEmpty()) {
-      LOG.warn("dcore.data-directory is not set, so the data is deleted at shutdown");
-      String unique = UUID.randomUUID().toString().substring(0, 8);
-      return new InstanceSettings(bind, "local-" + unique, temporary.path());
-    }
-    int port = check("dcore.bind", () -> NodeBuilder.listenAddress(bind)).getPort();
-    String name =
-        configured != null ? configured : ThisMachine.hostName() + (port == 0 ? "" : "-" + port);
-    check("dcore.name", () -> MemberName.require("a name", name));
-    return new InstanceSettings(
-        bind, name, directory == null ? DIRECTORIES.resolve(name) : directory);
-  }
-
-  private NodeBuilder builder(InstanceSettings settings) {
+  private NodeBuilder builder(String bind, MemberDirectory home) {
     NodeBuilder node =
         Node.builder()
-            .name(settings.name())
-            .bind(settings.bind())
-            .dataDirectory(settings.directory())
+            .name(home.name())
+            .bind(bind)
+            .dataDirectory(home.path())
             .insecure(properties.flag("insecure"));
     set("transport", properties.keyword("transport"), it -> node.transport(transport(it)));
     set(
@@ -198,14 +234,16 @@ public final class MemberStart {
         "stop-timeout",
         properties.get("stop-timeout", StartProperties::duration),
         node::stopTimeout);
-    int voters = Objects.requireNonNullElse(expect, usesRaft() ? 1 : 0);
-    set("expect", voters == 0 ? null : voters, node::expect);
+    set("expect", expect == null || expect == 0 ? null : expect, node::expect);
+    set("voters", voters.isEmpty() ? null : voters.toArray(String[]::new), node::voters);
     String[] endpoints = properties.addresses("endpoints").toArray(String[]::new);
     set(
         "coordinator",
         usesRaft() ? null : properties.keyword("coordinator"),
         it -> node.coordinator(Coordinators.named(it, endpoints)));
-    set("shared-keys", properties.flag("shared-keys"), node::sharedKeys);
+    if (properties.isSet("shared-keys")) {
+      node.sharedKeys(properties.flag("shared-keys"));
+    }
     if (properties.flag("lasting")) {
       node.lasting();
     }
@@ -234,18 +272,19 @@ public final class MemberStart {
 
   /// Wraps a startup failure with advice on which properties to change. The node's own error
   /// message does not mention properties.
-  private Misconfigured withAdvice(NodeFailed failure, InstanceSettings settings) {
+  private Misconfigured withAdvice(NodeFailed failure, String address, Path home) {
+    String inTests = inTest ? IN_TESTS : "";
     if (causedBy(failure, DirectoryInUse.class)) {
       return new Misconfigured(
-          "Another instance or test context uses the directory " + settings.directory(),
-          "give each its own dcore.data-directory" + IN_TESTS,
+          "Another instance or test context uses the directory " + home,
+          "give each its own dcore.data-directory" + inTests,
           failure);
     }
     if (causedBy(failure, BindException.class)) {
       return cannotStart(
-          failure, "give each instance its own dcore.bind and dcore.admin" + IN_TESTS);
+          failure, "give each instance its own dcore.bind and dcore.admin" + inTests);
     }
-    InetSocketAddress bind = NodeBuilder.listenAddress(settings.bind());
+    InetSocketAddress bind = NodeBuilder.listenAddress(address);
     if (bind.isUnresolved()) {
       return cannotStart(failure, "correct dcore.bind");
     }
@@ -261,22 +300,21 @@ public final class MemberStart {
       return cannotStart(
           failure, "set dcore.credentials to the path of a directory with PEM files");
     }
-    if (!bind.getAddress().isLoopbackAddress() && lacksCertificate(settings)) {
+    if (!bind.getAddress().isLoopbackAddress() && lacksCertificate(home)) {
       return new Misconfigured(
-          settings.bind() + " is not a loopback address, and this instance has no certificate",
+          address + " is not a loopback address, and this instance has no certificate",
           "set dcore.credentials or dcore.join-token, or dcore.insecure=true on a trusted network",
           failure);
     }
-    return cannotStart(
-        failure, "check the dcore properties and the directory " + settings.directory());
+    return cannotStart(failure, "check the dcore properties and the directory " + home);
   }
 
-  private boolean lacksCertificate(InstanceSettings settings) {
+  private boolean lacksCertificate(Path home) {
     return !properties.flag("insecure")
         && !seeds.isEmpty()
         && credentials == null
         && properties.text("join-token") == null
-        && !Credentials.areIn(settings.directory().resolve(Credentials.DIRECTORY));
+        && !Credentials.areIn(home.resolve(Credentials.DIRECTORY));
   }
 
   private static Misconfigured cannotStart(Exception failure, String remedy) {

@@ -64,7 +64,8 @@ public final class StartProperties {
           "storage-engine",
           "tags",
           "temporary",
-          "transport");
+          "transport",
+          "voters");
 
   private static final List<String> CLIENT_PROPERTIES =
       List.of("client.agents", "client.authority", "client.directory", "client.token");
@@ -84,8 +85,6 @@ public final class StartProperties {
           "lasting",
           "false",
           "no-replica",
-          "false",
-          "shared-keys",
           "false",
           "temporary",
           "false",

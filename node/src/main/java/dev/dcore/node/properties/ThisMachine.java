@@ -97,8 +97,7 @@ final class ThisMachine {
     }
   }
 
-  /// Returns the host name without its domain. Members are named after the host because, unlike the
-  /// IP address, the host name survives a container's restart.
+  /// Returns the host name without its domain. A new member is named after it.
   static String hostName() {
     try {
       String name = InetAddress.getLocalHost().getHostName().replaceFirst("\\..*", "");

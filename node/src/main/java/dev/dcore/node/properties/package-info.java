@@ -2,8 +2,8 @@
 /// integrations share this code, so the properties mean the same in both. Start with
 /// [StartProperties].
 ///
-/// Invariant: this package never switches to a new data directory if an earlier run has left data
-/// in the old one.
+/// Invariant: this package never deletes a data directory, and never begins a default directory
+/// while this instance may have data in another.
 @NullMarked
 package dev.dcore.node.properties;
 

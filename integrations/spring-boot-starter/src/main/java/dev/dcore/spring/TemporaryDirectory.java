@@ -1,15 +1,15 @@
-package dev.dcore.node.properties;
+package dev.dcore.spring;
 
 import dev.dcore.io.persistence.PrivateFiles;
+import dev.dcore.node.properties.Misconfigured;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// A temporary data directory for a standalone member that was configured without one. The
-/// directory is created on first use, and deleted by [#close]. Stop the member before calling that
-/// method.
-public final class TemporaryDirectory implements AutoCloseable {
+/// The data directory of a test's member. It is created on first use, and deleted by [#close]. Stop
+/// the member before calling that method.
+final class TemporaryDirectory implements AutoCloseable {
   private @Nullable Path path;
 
   synchronized Path path() {
