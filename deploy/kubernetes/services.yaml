@@ -1,4 +1,5 @@
-# The agents find each other through this name, even before they are ready.
+# The agents find each other through this name. It must list those that are not ready, because an
+# agent becomes ready only after it has joined the others.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,4 @@
-# Three agents. They need the secret dcore-authority: see docs/operation/install.md.
+# Three voters; further replicas are learners. They need the secret dcore-authority: see docs/operation/install.md.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -8,7 +8,8 @@ metadata:
 spec:
   replicas: 3
   serviceName: dcore-peers
-  # No agent is ready without a majority, so all start at once.
+  # No agent is ready without a majority, so all start at once. In order, a first pod that has lost
+  # its volume would also wait forever for its vote.
   podManagementPolicy: Parallel
   # With Parallel, a rolling update would stop a second agent while one is down. To apply a change,
   # evict the pods: see docs/operation/install.md#upgrade-or-change-the-agents.
@@ -73,9 +74,8 @@ spec:
             - {name: DCORE_ADMIN, value: "0.0.0.0:7100"}
             - {name: DCORE_ETCD, value: "0.0.0.0:2379"}
             - {name: DCORE_JOIN_DNS, value: "dcore-peers:7000"}
-            - {name: DCORE_EXPECT, value: "3"}
-            # Each pod keeps its volume.
-            - {name: DCORE_LASTING, value: "true"}
+            # The first voters. Once the store exists, only `dcore voters` changes them.
+            - {name: DCORE_VOTERS, value: "dcore-0,dcore-1,dcore-2"}
             - {name: DCORE_AUTHORITY_DIR, value: /authority}
             - name: DCORE_CERTIFICATE_HOST
               value: |-

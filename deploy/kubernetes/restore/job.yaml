@@ -31,6 +31,7 @@ spec:
             - restore
             - /backups/FILE
             - --data-dir=/data/agent
+            # The voters of the restored store, as in DCORE_VOTERS.
             - --members=dcore-0,dcore-1,dcore-2
           resources:
             # As much as an agent has.

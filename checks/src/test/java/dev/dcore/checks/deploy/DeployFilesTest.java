@@ -29,13 +29,22 @@ class DeployFilesTest {
     assertFalse(said.contains("agent.conf"), said);
   }
 
-  /// An upgrade replaces the unit but keeps the operator's configuration, which may contradict the
-  /// mark.
   @Test
-  void theConfigurationsMarkTheAgentsAsLastingButTheUnitDoesNot() throws IOException {
-    assertEquals(1, all("(?m)^(lasting)$", Manifest.DEPLOY.resolve("systemd/agent.conf")).size());
-    assertTrue(Manifest.ofKind("StatefulSet").yaml().contains("DCORE_LASTING, value: \"true\""));
-    assertEquals(List.of(), all("(?i)(lasting)", Manifest.DEPLOY.resolve("systemd/dcore.service")));
+  void theFirstThreePodsVoteAndARestoreNamesTheSame() throws IOException {
+    String voters = "dcore-0,dcore-1,dcore-2";
+    Path manifests = Manifest.DEPLOY.resolve("kubernetes");
+
+    assertEquals(
+        List.of(voters),
+        all("DCORE_VOTERS, value: \"(.*)\"", manifests.resolve("statefulset.yaml")));
+    assertEquals(List.of(voters), all("--members=(.*)", manifests.resolve("restore/job.yaml")));
+  }
+
+  /// A voter is ready only after it has met the others, so no pod may wait for another's readiness.
+  @Test
+  void podsStartAndFindEachOtherBeforeTheyAreReady() throws IOException {
+    assertTrue(Manifest.ofKind("StatefulSet").yaml().contains("podManagementPolicy: Parallel\n"));
+    assertTrue(Manifest.ofKind("Service").yaml().contains("publishNotReadyAddresses: true\n"));
   }
 
   /// [PodUpgradeIT] shows why, with the real controllers.

@@ -3,6 +3,7 @@ package dev.dcore.checks.deploy;
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.checks.etcd.ApiServer;
@@ -14,6 +15,8 @@ import dev.dcore.testbed.process.Child;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -33,35 +36,36 @@ import org.junit.jupiter.api.io.TempDir;
 class PodUpgradeIT {
   private static final List<String> AGENTS = List.of("dcore-0", "dcore-1", "dcore-2");
   private static final String OLD_IMAGE = "dcore:old";
+  private static final Instant LONG_AGO = Instant.parse("2020-01-01T00:00:00Z");
   private static final String FINISHED = "the procedure has finished";
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path directory;
 
   @Test
-  void anUpgradeNeverStopsASecondAgentWhileOneIsDown() throws Exception {
+  void anUpgradeNeverStopsASecondAgentUntilTheOthersAreAvailable() throws Exception {
     try (RealEtcd etcd = RealEtcd.start(directory);
         ApiServer server = new ApiServer(directory, List.of(etcd.endpoint()));
         Child _ = startControllers(server)) {
       installThePreviousRelease();
-      report("dcore-1", /* ready= */ false);
+      report("dcore-1", /* ready= */ false, Instant.now());
       awaitAllowedDisruptions(0);
 
       try (Child procedure = startProcedure()) {
-        awaitRefusals(procedure);
-        assertEquals(AGENTS, oldPods(), "while dcore-1 is down");
-        report("dcore-1", /* ready= */ true);
-
+        String down = "dcore-1";
         for (int i = 0; i < AGENTS.size(); i++) {
           String agent = AGENTS.get(i);
-          List<String> later = AGENTS.subList(i + 1, AGENTS.size());
+          awaitTwoPolls(procedure);
+          assertEquals(AGENTS.subList(i, AGENTS.size()), oldPods(), "while " + down + " is down");
+
+          Instant ready = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+          report(down, /* ready= */ true, ready);
           Dcore.await(agent + " is evicted", PATIENCE, () -> !oldPods().contains(agent));
-          if (!later.isEmpty()) {
-            awaitRefusals(procedure);
-          }
-          assertEquals(later, oldPods(), "while " + agent + " starts");
-          report(agent, /* ready= */ true);
+          Instant available = ready.plusSeconds(minReadySeconds());
+          assertFalse(Instant.now().isBefore(available), down + " was not yet available");
+          down = agent;
         }
+        report(down, /* ready= */ true, LONG_AGO);
         Dcore.await("the end", PATIENCE, () -> Files.readString(output()).contains(FINISHED));
       }
     }
@@ -88,7 +92,7 @@ class PodUpgradeIT {
             .replaceFirst("  updateStrategy:\n(    .*\n)+", "");
     kubectl("apply", "-f", Files.writeString(directory.resolve("old.yaml"), old).toString());
     for (String agent : AGENTS) {
-      report(agent, /* ready= */ true);
+      report(agent, /* ready= */ true, LONG_AGO);
     }
     awaitAllowedDisruptions(1);
   }
@@ -101,24 +105,29 @@ class PodUpgradeIT {
     assertTrue(block.find(), "the manual has the procedure");
     String script = "cd '%s'\n%secho '%s'".formatted(root, block.group(1), FINISHED);
     return Child.start(
-        "the procedure", withKubeconfig("bash", "-ec", script), Files.createFile(output()));
+        "the procedure", withKubeconfig("bash", "-exc", script), Files.createFile(output()));
   }
 
-  /// Waits for two more refused evictions. The controller could have acted in the pause between
-  /// them.
-  private void awaitRefusals(Child procedure) throws Exception {
-    long before = refusals();
+  private int minReadySeconds() throws Exception {
+    return Integer.parseInt(
+        kubectl("get", "statefulset/dcore", "-o", "jsonpath={.spec.minReadySeconds}").strip());
+  }
+
+  /// Waits until the shell's trace shows two more pauses. The procedure could have evicted a pod in
+  /// between.
+  private void awaitTwoPolls(Child procedure) throws Exception {
+    long before = pauses();
     Dcore.await(
-        "the budget refuses an eviction",
+        "the procedure waits",
         PATIENCE,
         () -> {
           procedure.requireRunning();
-          return refusals() >= before + 2;
+          return pauses() >= before + 2;
         });
   }
 
-  private long refusals() throws IOException {
-    return Files.readString(output()).lines().filter(it -> it.contains("TooManyRequests")).count();
+  private long pauses() throws IOException {
+    return Files.readString(output()).lines().filter(it -> it.startsWith("+ sleep")).count();
   }
 
   private Path output() {
@@ -137,15 +146,14 @@ class PodUpgradeIT {
     return AGENTS.stream().filter(found::contains).toList();
   }
 
-  /// The early time of the transition spares the wait for `minReadySeconds`.
-  private void report(String pod, boolean ready) throws Exception {
+  private void report(String pod, boolean ready, Instant since) throws Exception {
     Dcore.await(pod + " exists", PATIENCE, () -> kubectl("get", "pods").contains(pod));
     String status =
         """
         {"status": {"phase": "Running", "conditions":
-          [{"type": "Ready", "status": "%s", "lastTransitionTime": "2020-01-01T00:00:00Z"}]}}
+          [{"type": "Ready", "status": "%s", "lastTransitionTime": "%s"}]}}
         """
-            .formatted(ready ? "True" : "False");
+            .formatted(ready ? "True" : "False", since.truncatedTo(ChronoUnit.SECONDS));
     kubectl("patch", "pod", pod, "--subresource=status", "--type=merge", "-p", status);
   }
 

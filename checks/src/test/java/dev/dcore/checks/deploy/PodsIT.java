@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dcore.checks.cluster.Namespaces;
 import dev.dcore.cli.Dcore;
+import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.testing.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,6 +79,34 @@ class PodsIT {
     Dcore.Ended verified = new Dcore(directory).run("backup", "--verify", backUp().toString());
     assertEquals(0, verified.exitCode(), verified::err);
     assertTrue(verified.out().contains("1 key"), verified::out);
+  }
+
+  @Test
+  void scalingUpToZeroAndBackKeepsTheStore() throws Exception {
+    List<String> learners = List.of("dcore-3", "dcore-4");
+    start(learners);
+    dcore("dcore-4", "kv", "put", "greeting", "hello");
+
+    for (String agent : agents) {
+      kubelet.delete(List.of(agent));
+    }
+    kubelet.delete(learners);
+    start(agents);
+
+    assertEquals("hello", dcore("dcore-0", "kv", "get", "greeting").strip());
+  }
+
+  @Test
+  void aPodWithANewVolumeVotesOnceItIsReady() throws Exception {
+    dcore("dcore-1", "kv", "put", "greeting", "hello");
+    kubelet.delete(List.of("dcore-0"));
+    PrivateFiles.deleteTree(volumes.claim("data-dcore-0"));
+    start(List.of("dcore-0"));
+
+    kubelet.delete(List.of("dcore-1"));
+
+    dcore("dcore-0", "kv", "put", "farewell", "goodbye");
+    assertEquals("hello", dcore("dcore-0", "kv", "get", "greeting").strip());
   }
 
   @Test
