@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// selected explicitly:
 ///
 /// ```sh
-/// ./dcore test -pl checks -Dtest=RecordRelease -Ddcore.release=0.6 -Ddcore.commit=6228418b
+/// ./dcore test -pl checks -Dtest=RecordRelease -Ddcore.release=0.7 -Ddcore.commit=6a329db35
 /// ```
 ///
 /// A recording consists of `NAME.zip`, the data directory, and `NAME.json`, the agents' responses
@@ -181,12 +181,12 @@ class RecordRelease {
     Child.run(PATIENCE, release.command("certs", "init", authority, "--cluster=members"));
     String seed = "127.0.0.1:" + FreePorts.find(1, Set.of()).getFirst();
     var members = new RecordedMembers(calls, facts);
-    start("n1", seed, "--bind=" + seed);
-    start("n2", seed);
+    start("n1", seed, "--lasting", "--bind=" + seed);
+    start("n2", seed, "--lasting");
     start(RecordedMembers.REPLACED, seed);
     awaitStore("n1", "n2", RecordedMembers.REPLACED);
     members.grantLease();
-    start("n3", seed);
+    start("n3", seed, "--lasting");
     awaitStore("n3");
     leave(RecordedMembers.REPLACED);
     Calls.await("n3 has the vote", () -> members.voters().equals(RecordedMembers.VOTERS));

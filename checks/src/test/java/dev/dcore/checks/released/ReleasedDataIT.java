@@ -49,11 +49,12 @@ class ReleasedDataIT {
     running.forEach(Recording::close);
   }
 
-  /// Only `soak` opens the recordings of 0.5, because those of 0.6 hold the same kinds of data.
+  /// Only `soak` opens the recordings of 0.5 and 0.6, because those of 0.7 hold the same kinds of
+  /// data.
   static List<String> versions() {
     return Soak.ON
-        ? List.of("0.2", "0.3", "0.4", "0.5", "0.6")
-        : List.of("0.2", "0.3", "0.4", "0.6");
+        ? List.of("0.2", "0.3", "0.4", "0.5", "0.6", "0.7")
+        : List.of("0.2", "0.3", "0.4", "0.7");
   }
 
   static List<String> shared() {
@@ -230,7 +231,7 @@ class ReleasedDataIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = "0.6/members")
+  @ValueSource(strings = {"0.6/members", "0.7/members"})
   void aClusterKeepsItsVotersWriteOffsAndFormerHolders(String name) throws Exception {
     Recording recording = recording().startMembers(name);
     var members = new RecordedMembers(recording.calls(), Recording.facts(name));
@@ -244,7 +245,7 @@ class ReleasedDataIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = "0.6/members")
+  @ValueSource(strings = {"0.6/members", "0.7/members"})
   void aBackupKeepsTheFormerHolders(String name) throws Exception {
     Recording recording = recording();
     recording.restore(name + ".dcb", "memory", recording.withAuthorityOf(name));
