@@ -61,6 +61,12 @@ record Calls(Path data) {
     await(request + " at " + agent + " is " + answer, () -> shop(agent, request).equals(answer));
   }
 
+  /// Returns the sorted names of the voters.
+  List<String> voters() throws IOException {
+    List<?> voters = (List<?>) get("/v1/group").get("voters");
+    return voters.stream().map(String::valueOf).sorted().toList();
+  }
+
   /// Takes up to `max` jobs that are due.
   List<JsonObject> take(String queue, int max) throws IOException {
     return post("/v1/queue/take", "queue", queue, "max", max, "time", MONTH_MILLIS).list("jobs");

@@ -189,7 +189,7 @@ class RecordRelease {
     start("n3", seed, "--lasting");
     awaitStore("n3");
     leave(RecordedMembers.REPLACED);
-    Calls.await("n3 has the vote", () -> members.voters().equals(RecordedMembers.VOTERS));
+    Calls.await("n3 has the vote", () -> calls.voters().equals(RecordedMembers.VOTERS));
     calls.post("/v1/write-off", "member", RecordedMembers.REPLACED);
     members.foldFormerHolders();
 

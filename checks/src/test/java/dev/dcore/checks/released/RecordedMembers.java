@@ -82,12 +82,6 @@ record RecordedMembers(Calls calls, JsonObject facts) {
     assertEquals(ErrorCode.STORE_FULL, assertThrows(AdminClient.Refused.class, call).code());
   }
 
-  /// Returns the sorted names of the voters.
-  List<String> voters() throws IOException {
-    List<?> voters = (List<?>) calls.get("/v1/group").get("voters");
-    return voters.stream().map(String::valueOf).sorted().toList();
-  }
-
   String state(String member) throws IOException {
     return Caller.of(calls.agent("n1")).call(MembersApi.MEMBERS).stream()
         .filter(each -> each.name().equals(member))

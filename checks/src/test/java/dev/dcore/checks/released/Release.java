@@ -19,16 +19,11 @@ import java.util.Objects;
 /// @param root the root directory of its checkout
 public record Release(Path root) {
   /// The release whose manual must still work, and whose agents can be replaced one at a time.
-  public static final String LATEST = "0.7";
+  private static final String LATEST = "0.7";
 
   /// The commit of each release that a test runs.
   private static final Map<String, String> COMMITS =
       Map.of("0.4", "c7e1ce69", "0.5", "85863692", "0.6", "6228418b", "0.7", "6a329db35");
-
-  /// The releases that can run in one cluster with this build.
-  public static List<String> versions() {
-    return List.of(LATEST);
-  }
 
   public static Release latest() throws IOException, TestbedFailed {
     return of(LATEST);

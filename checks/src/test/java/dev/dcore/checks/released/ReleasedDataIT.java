@@ -237,7 +237,7 @@ class ReleasedDataIT {
     var members = new RecordedMembers(recording.calls(), Recording.facts(name));
 
     RecordedContents.of(recording, name).sameAnswers(/* fromBackup= */ false);
-    assertEquals(RecordedMembers.VOTERS, members.voters());
+    assertEquals(RecordedMembers.VOTERS, recording.calls().voters());
     members.dataIsKept(RecordedMembers.WITHOUT_REPLICA);
     members.renewLease();
     members.theWriteOffHolds();
