@@ -19,13 +19,14 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Stops and replaces the processes and disks of three agents with SIGTERM, while a client writes.
-/// `HandOverTest` is the short form.
+/// Scales a cluster of real agents, and replaces a disk and then all machines, while a client
+/// writes. `NamedVotersTest` is the short form.
 @Tag("real-time")
 @Tag("soak")
 @Tag("soak-only")
@@ -36,7 +37,6 @@ class ReplacementIT {
   private final Map<String, Dcore.Running> agents = new LinkedHashMap<>();
   private final List<String> acknowledged = new CopyOnWriteArrayList<>();
   private final Map<String, String> addresses = new LinkedHashMap<>();
-  private final List<String> options = new ArrayList<>(List.of("--expect=3", "--memory=256m"));
 
   /// The agent that gets the writes.
   private volatile String target = "a3";
@@ -56,22 +56,22 @@ class ReplacementIT {
     Thread.startVirtualThread(writer);
     awaitWrites();
 
-    stopForTheNight("a1", "a2", "a3");
-    for (int i = 1; i <= 3; i++) {
-      start("b" + i);
-      stop("a" + i);
-      awaitWrites();
-    }
-    start("c1", "c2", "c3");
-    assertTrue(stop("b1", "b2", "b3").contains("--lasting"));
-    new Dcore(directory).run("voters", "--take-over", "--data-dir=c2").succeeded();
+    start("a4", "a5");
+    Stream.of("a1", "a2", "a3", "a4", "a5").forEach(this::stop);
+    start("a1", "a2", "a3");
     awaitWrites();
-    options.add("--lasting");
-    start("d1", "d2", "d3");
-    stop("c1", "c2", "c3");
+
+    replaceDisk("a1");
+    stop("a2");
     awaitWrites();
+    String advice = "`dcore voters --remove a2 --add ";
+    assertTrue(new Dcore(directory).run("doctor", "--data-dir=a1").out().contains(advice));
+
     start("e1", "e2", "e3");
-    stop("d1", "d2", "d3");
+    new Dcore(directory)
+        .run("voters", "--remove=a1,a2,a3", "--add=e1,e2,e3", "--data-dir=e1")
+        .succeeded();
+    Stream.of("a1", "a3").forEach(this::stop);
     awaitWrites();
     writing = false;
     writer.get();
@@ -81,18 +81,13 @@ class ReplacementIT {
         assertEquals(Optional.of(key), client.keyValues().get(key));
       }
     }
-    // A script that still moves the votes itself finds its work done.
-    new Dcore(directory).run("voters", "--remove=d1", "--add=e1", "--data-dir=e1").succeeded();
   }
 
-  /// The servers stop before three workers, which never return.
-  private void stopForTheNight(String... servers) throws Exception {
-    start("w1", "w2", "w3");
-    awaitWrites();
-    stop(servers);
-    stop("w1", "w2", "w3");
-    start(servers);
-    awaitWrites();
+  private void replaceDisk(String name) throws Exception {
+    Objects.requireNonNull(agents.remove(name)).process().destroyForcibly().onExit().join();
+    Files.move(directory.resolve(name), directory.resolve("lost"));
+    start(name);
+    new Dcore(directory).look(it -> it.exitCode() == 0, "doctor", "--data-dir", name);
   }
 
   private boolean write() throws InterruptedException {
@@ -124,7 +119,7 @@ class ReplacementIT {
       List<String> command = new ArrayList<>(List.of("agent", "--name", name, "--data-dir", name));
       command.add("--bind=" + addresses.computeIfAbsent(name, _ -> "127.0.0.1:" + Ports.free()));
       command.add("--admin=127.0.0.1:0");
-      command.addAll(options);
+      command.addAll(List.of("--voters=a1,a2,a3", "--memory=256m"));
       agents.keySet().forEach(seed -> command.add("--join=" + addresses.get(seed)));
       Dcore.Running agent = dcore.start(command.toArray(String[]::new));
       agents.put(name, agent);
@@ -136,19 +131,9 @@ class ReplacementIT {
     }
   }
 
-  /// Stops the agents together, and returns their logs.
-  private String stop(String... names) throws Exception {
-    List<Dcore.Running> stopped = new ArrayList<>();
-    for (String name : names) {
-      stopped.add(Objects.requireNonNull(agents.get(name)));
-      stopped.getLast().process().destroy();
-    }
-    StringBuilder logs = new StringBuilder();
-    for (String name : names) {
-      var _ = stopped.removeFirst().await();
-      agents.remove(name);
-      logs.append(Files.readString(directory.resolve(name).resolve("agent.log")));
-    }
-    return logs.toString();
+  private void stop(String name) {
+    Process process = Objects.requireNonNull(agents.remove(name)).process();
+    process.destroy();
+    process.onExit().join();
   }
 }

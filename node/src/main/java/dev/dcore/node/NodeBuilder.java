@@ -89,10 +89,9 @@ public abstract class NodeBuilder {
   /// Sets the tags that the node publishes to all members.
   public abstract NodeBuilder tags(Map<String, String> values);
 
-  /// Marks the node as lasting: its data directory outlasts any stop, and it will be started again
-  /// unless it has been replaced. Once as many members are lasting as [#expect] says, only they
-  /// vote and count in quorums, and they replace each other in any order. [#start] throws
-  /// `IllegalArgumentException` if the node is also temporary, or has no replica.
+  /// Marks the node as lasting: its data directory outlasts any stop. [#expect] chooses such nodes
+  /// first. [#start] throws `IllegalArgumentException` if the node is also temporary, or has no
+  /// replica.
   public NodeBuilder lasting() {
     throw new UnsupportedOperationException("this builder cannot start lasting members");
   }
@@ -125,26 +124,24 @@ public abstract class NodeBuilder {
   /// Makes the node a replica in a Raft group with the given initial voters. A write through
   /// [Node#group] is acknowledged once it is durable on a majority.
   ///
-  /// The initial voters are saved with the node's data. A later start without this call uses the
-  /// saved voters, and a start with different ones is refused. To change the voters, use
-  /// [Group#changeVoters].
+  /// The store begins once all named members have met. From then on only [Group#changeVoters]
+  /// changes who votes, and a later start needs no list. A member that returns under a voter's name
+  /// with an empty directory catches up, and takes that vote.
   ///
-  /// @param voters the IDs of the initial voters, the same on every node; with none, this node is
-  ///   the only voter. [Node#identity] assigns IDs before the first start. A node that is not
-  ///   listed becomes a learner, which replicates but does not vote.
+  /// @param voters the names of the initial voters, the same on every node; with none, this node is
+  ///   the only voter. A node that is not listed becomes a learner, which replicates but does not
+  ///   vote. The list may instead have IDs from [Node#identity]. A majority of them can then begin
+  ///   the store, and a later start with other IDs is refused.
+  /// @throws IllegalArgumentException if the list mixes names and IDs, repeats one, or has more
+  ///   than 15
   public abstract NodeBuilder voters(String... voters);
 
-  /// Makes the node part of a Raft group that bootstraps once this many nodes have found each
-  /// other. Those nodes become the initial voters. Use it instead of [#voters], with the same
-  /// number on every node.
+  /// Like [#voters], but lets the nodes choose this many initial voters once that many have found
+  /// each other: [lasting][#lasting] ones first, then the seeds, then by name, and never a
+  /// temporary one. Nodes that join later are learners.
   ///
   /// If a group already exists, the node becomes a replica of it. To avoid creating a second group,
   /// the nodes do not bootstrap until all seeds and members have responded.
-  ///
-  /// The group manages its own voters, up to five. Nodes that join later are promoted to voters in
-  /// pairs, once they have kept up with the log for 30 seconds. If one promoted voter leaves, it
-  /// keeps its vote. If two leave, both are demoted until they return. A voter that is gone for
-  /// five minutes is replaced.
   ///
   /// @throws IllegalArgumentException if the number is not between 1 and 15
   public abstract NodeBuilder expect(int nodes);
@@ -303,13 +300,5 @@ public abstract class NodeBuilder {
       Address _ = Address.parse(text); // Fails too, but quotes the user's original text.
       throw e;
     }
-  }
-
-  /// Marks the node as an agent, which hands its vote only to other agents.
-  ///
-  /// @hidden
-  @Internal
-  public NodeBuilder asAgent() {
-    return this;
   }
 }

@@ -2,7 +2,7 @@ package dev.dcore.cli.agents;
 
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.cli.command.NaturalOrder;
+import dev.dcore.kernel.cluster.NaturalOrder;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.admin.AdminClient;

@@ -195,31 +195,27 @@ public final class AgentCommand implements Callable<Integer> {
 
   @Option(
       names = "--voters",
-      paramLabel = "ID,…",
+      paramLabel = "NAME,…",
       hideParamSyntax = true,
       split = ",",
       converter = Word.class,
       description =
-          "IDs of the replicated store's initial voters. Give every agent the same list, "
-              + "including agents that are not on it. The agent remembers the list across "
-              + "restarts; an agent that never had one runs a standalone store. To change the "
-              + "voters later, use `dcore voters`.")
+          "Names or IDs of the replicated store's initial voters. The store begins once they have "
+              + "all met. Other agents are learners. To change the voters later, use `dcore voters`.")
   private List<String> voters = List.of();
 
   @Option(
       names = "--expect",
       paramLabel = "N",
       description =
-          "Bootstraps the replicated store once N agents with this option have found each "
-              + "other; all N become voters. If the store already exists, the agent joins it. An "
-              + "alternative to --voters.")
+          "Like --voters, but chooses N voters once N agents with this option have met: lasting "
+              + "ones first, then the seeds, then by name. Agents that join later are learners.")
   private @Nullable Integer expected;
 
   @Option(
       names = "--lasting",
       description =
-          "Marks an agent whose data directory outlasts any stop. Lasting agents hold the votes, "
-              + "and replace each other in any order.")
+          "Marks an agent whose data directory outlasts any stop. --expect prefers it as a voter.")
   private boolean lasting;
 
   @Option(

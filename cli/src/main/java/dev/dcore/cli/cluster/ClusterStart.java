@@ -246,7 +246,7 @@ final class ClusterStart {
         obstacle = readiness.whyNotReady(cluster.nodes());
       }
       if (obstacle == null && !cluster.voters().isEmpty()) {
-        obstacle = readiness.whyNoLeader(cluster.nodes());
+        obstacle = readiness.whyNoStore(cluster.nodes());
       }
       if (obstacle == null) {
         return;

@@ -6,6 +6,7 @@ import dev.dcore.node.endpoints.Caller;
 import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.members.MembersApi.MemberInfo;
 import dev.dcore.node.store.GroupApi;
+import dev.dcore.node.store.GroupApi.GroupStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,19 +27,30 @@ public final class Readiness {
     this.dataDirectory = dataDirectory;
   }
 
-  /// Returns why the replicated store is not usable yet, or null once any node reports a leader.
-  @Nullable String whyNoLeader(List<RecordedNode> nodes) {
+  /// Returns why the replicated store is not usable yet, or null once any node reports a leader,
+  /// and each node that has replaced a voter has its vote.
+  @Nullable String whyNoStore(List<RecordedNode> nodes) {
     String reason = "the store has no leader yet";
     for (RecordedNode node : nodes) {
       try {
-        if (caller(node).call(GroupApi.STATUS).leader() != null) {
-          return null;
+        GroupStatus group = caller(node).call(GroupApi.STATUS);
+        if (group.leader() != null) {
+          return whyVoteIsPending(group, nodes);
         }
       } catch (IOException _) {
         reason = node.name() + " does not answer yet";
       }
     }
     return reason;
+  }
+
+  private static @Nullable String whyVoteIsPending(GroupStatus group, List<RecordedNode> nodes) {
+    return group.missingVoterIds().stream()
+        .map(id -> group.voters().get(group.voterIds().indexOf(id)))
+        .filter(name -> nodes.stream().anyMatch(node -> node.name().equals(name)))
+        .map(name -> name + " does not have its vote yet")
+        .findFirst()
+        .orElse(null);
   }
 
   /// Returns why the cluster is not ready, or null if it is ready.

@@ -199,20 +199,21 @@ final class AgentChecks {
     // the chosen replica lacks. A replica on a replaced disk has no data at all.
     String newest = "the backup with the highest term (on a tie, the highest revision)";
     if (startedByHand) {
-      return "start it; "
-          + (majority
-              ? "if its disk is lost, start an agent with an empty directory, and `dcore voters`"
-                  + " prints the command that makes it a voter"
-              : "if a majority has stopped for good, run `dcore voters --take-over`, or back up"
-                  + " each surviving agent with `backup FILE --read local`, stop all agents, and"
-                  + " on all of them restore "
-                  + newest);
+      return majority
+          ? store.replacement(id)
+          : "start it; if a majority has stopped for good, run `dcore voters --take-over`, or back"
+              + " up each surviving agent with `backup FILE --read local`, stop all agents, and on"
+              + " all of them restore "
+              + newest;
     }
     String lost = "its directory is lost: ";
     if (majority) {
       return lost
           + (allRunning ? "" : "run `dcore up --detach` first, then ")
-          + "`dcore voters` prints the command that replaces it";
+          + "the new agent with its name takes the vote; if there is none, run `dcore voters"
+          + " --remove "
+          + id
+          + "`";
     }
     if (!allRunning) {
       return lost + "run `dcore up --detach` first, since the other voters may be a majority";

@@ -3,7 +3,7 @@ package dev.dcore.cli.doctor;
 import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.DataDirectory;
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.cli.command.NaturalOrder;
+import dev.dcore.kernel.cluster.NaturalOrder;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.Node;
 import dev.dcore.node.admin.AgentFacts;

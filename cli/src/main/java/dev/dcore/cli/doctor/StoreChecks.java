@@ -7,6 +7,7 @@ import dev.dcore.node.store.GroupApi.GroupStatus;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +81,7 @@ final class StoreChecks {
       findings.add(Finding.wrong(check, label + " sees that " + conflict));
     }
     for (String risk : group.risks()) {
-      explained.addAll(List.of(Alert.ZONE_HOLDS_MAJORITY, Alert.NO_SUCCESSOR));
+      explained.add(Alert.ZONE_HOLDS_MAJORITY);
       Finding finding = Finding.note("store", risk);
       if (!findings.contains(finding)) {
         findings.add(finding);
@@ -88,7 +89,10 @@ final class StoreChecks {
     }
     hasLeader |= stopped == null && group.leader() != null;
     GroupStatus known = newest;
-    if (stopped == null && (known == null || group.commit() > known.commit())) {
+    if (stopped == null
+        && (known == null
+            || group.commit() > known.commit()
+            || (group.leads() && group.commit() == known.commit()))) {
       newest = group;
     }
   }
@@ -111,6 +115,11 @@ final class StoreChecks {
                   + "few seconds, check that a majority of its voters is running and connected "
                   + "(`dcore voters`, `dcore reachability`)"));
     }
+  }
+
+  /// Says how to replace a voter that is not running, while a majority is.
+  String replacement(String id) {
+    return StoreView.missingVoterRemedy(Objects.requireNonNull(newest), id);
   }
 
   /// Reports every voter that is not alive. If all are alive, reports how many can vote.
@@ -143,7 +152,7 @@ final class StoreChecks {
     for (int i = 0; i < ids.size(); i++) {
       String id = ids.get(i);
       if (!alive.contains(id)) {
-        explained.add(Alert.REPLICA_SILENT);
+        explained.addAll(List.of(Alert.REPLICA_SILENT, Alert.VOTER_MISSING));
         String label = names.get(i).equals(id) ? id : names.get(i) + " (" + id + ")";
         findings.add(
             Finding.wrong(

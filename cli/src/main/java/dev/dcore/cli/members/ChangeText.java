@@ -1,7 +1,7 @@
 package dev.dcore.cli.members;
 
-import dev.dcore.cli.command.NaturalOrder;
 import dev.dcore.cli.command.Output;
+import dev.dcore.kernel.cluster.NaturalOrder;
 import dev.dcore.node.members.MembersApi.Change;
 import dev.dcore.node.members.MembersApi.Changed;
 import dev.dcore.node.members.MembersApi.EventInfo;

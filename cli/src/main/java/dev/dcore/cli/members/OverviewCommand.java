@@ -2,8 +2,8 @@ package dev.dcore.cli.members;
 
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.cli.command.NaturalOrder;
 import dev.dcore.cli.command.Output;
+import dev.dcore.kernel.cluster.NaturalOrder;
 import dev.dcore.node.MemberReport;
 import dev.dcore.node.Overview;
 import dev.dcore.node.members.MembersApi;

@@ -1,8 +1,8 @@
 package dev.dcore.cli.members;
 
-import dev.dcore.cli.command.NaturalOrder;
 import dev.dcore.cli.command.Output;
 import dev.dcore.io.retry.Backoff;
+import dev.dcore.kernel.cluster.NaturalOrder;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.endpoints.Caller;

@@ -1,7 +1,7 @@
 package dev.dcore.cli.store;
 
-import dev.dcore.cli.command.NaturalOrder;
 import dev.dcore.cli.command.Output;
+import dev.dcore.kernel.cluster.NaturalOrder;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.admin.AdminClient;
@@ -315,5 +315,26 @@ public record StoreView(
             conflict,
             lags,
             replicas));
+  }
+
+  /// Says what to do about a voter that is not running.
+  public static String missingVoterRemedy(GroupStatus group, String id) {
+    String name = group.voters().get(group.voterIds().indexOf(id));
+    List<String> learners =
+        group.followers().stream()
+            .filter(each -> !each.votes() && each.lag() != null && !each.name().equals(each.id()))
+            .map(Follower::name)
+            .toList();
+    if (learners.contains(name)) {
+      return "the new " + name + " takes its vote as soon as it has caught up";
+    }
+    // Two missing voters get different learners.
+    List<String> free = learners.stream().filter(each -> !group.voters().contains(each)).toList();
+    int index = Math.max(0, group.missingVoterIds().indexOf(id));
+    return "start it%s, or move its vote with `dcore voters --remove %s --add %s`"
+        .formatted(
+            name.equals(id) ? "" : " (on an empty directory if its disk is lost)",
+            name,
+            index < free.size() ? free.get(index) : "OTHER");
   }
 }

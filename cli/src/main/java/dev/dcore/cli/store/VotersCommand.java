@@ -18,10 +18,10 @@ import dev.dcore.node.store.GroupApi.GroupStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -37,8 +37,9 @@ import picocli.CommandLine.Option;
     description = {
       "Shows or changes the voters of the replicated store.",
       "A write must be durable on a majority of the voters.",
-      "An agent that loses its data directory gets a new ID. Use --add and --remove to "
-          + "replace the old voter with it."
+      "Only this command changes who votes. One call can replace all voters: --add d,e,f "
+          + "--remove a,b,c. An agent that returns under a voter's name with an empty directory "
+          + "takes that vote by itself."
     })
 public final class VotersCommand extends AskingCommand {
   private static final long NOTE_SECONDS = 15;
@@ -85,7 +86,7 @@ public final class VotersCommand extends AskingCommand {
 
   /// One replica that the leader knows.
   ///
-  /// @param name null if no member has this id any more
+  /// @param name null if no agent remembers it
   /// @param lag how many entries it is behind the leader, or null if unknown
   record Replica(@Nullable String name, String id, boolean votes, @Nullable Long lag) {}
 
@@ -112,11 +113,10 @@ public final class VotersCommand extends AskingCommand {
       GroupStatus group = status(agent);
       String leader = group.leader();
       List<Replica> replicas = replicas(group);
-      boolean isLeader = group.leads();
       System.out.print(
           output.json()
               ? Output.prettyJson(new Replicas(leader, replicas)) + "\n"
-              : DataDirectory.inCommands(agents.directory(), text(leader, isLeader, replicas)));
+              : DataDirectory.inCommands(agents.directory(), text(group, replicas)));
       return 0;
     } catch (AdminClient.Refused e) {
       throw new CommandFailed(String.valueOf(e.getMessage()), e);
@@ -288,9 +288,8 @@ public final class VotersCommand extends AskingCommand {
   }
 
   /// Formats the replicas as a table, followed by any warnings.
-  ///
-  /// @param isLeader whether the contacted agent is the leader. Only the leader knows all replicas
-  static String text(@Nullable String leader, boolean isLeader, List<Replica> replicas) {
+  static String text(GroupStatus group, List<Replica> replicas) {
+    String leader = group.leader();
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("NAME", "VOTES", "LAG", "ID"));
     for (Replica each : replicas) {
@@ -303,37 +302,18 @@ public final class VotersCommand extends AskingCommand {
               each.id()));
     }
     return Output.table(rows)
-        + lostVoterAdvice(leader, isLeader, replicas)
+        + missingVoterAdvice(group, replicas)
         + faultToleranceWarning(replicas);
   }
 
-  /// Returns a line of advice for each voter that is no longer a cluster member. The advice is a
-  /// command that replaces the voter with a learner (a non-voting replica), or that removes the
-  /// voter if there is no learner.
-  private static String lostVoterAdvice(
-      @Nullable String leader, boolean isLeader, List<Replica> replicas) {
-    Iterator<Replica> learners = replicas.stream().filter(each -> !each.votes()).iterator();
+  /// Returns a line of advice for each voter that is not running.
+  private static String missingVoterAdvice(GroupStatus group, List<Replica> replicas) {
     StringBuilder advice = new StringBuilder();
     for (Replica each : replicas) {
-      if (each.name() != null) {
-        continue;
-      }
-      String remove = "`dcore voters --remove " + each.id();
-      if (!isLeader) {
-        advice.append("the voter " + each.id() + " is not a member: ");
-        advice.append(
-            leader == null
-                ? "it can be replaced when the store has a leader\n"
-                : "for advice, run this command with the --data-dir of the leader, "
-                    + leader
-                    + "\n");
-      } else if (learners.hasNext()) {
-        advice.append("the voter " + each.id() + " no longer exists: replace it with ");
-        advice.append(remove + " --add " + learners.next().name() + "`\n");
-      } else {
-        advice.append(
-            "the voter " + each.id() + " is not a member: start its agent, or, if it is gone ");
-        advice.append("for good, remove it with " + remove + "`\n");
+      if (each.name() == null || group.missingVoterIds().contains(each.id())) {
+        String voter = Objects.requireNonNullElse(each.name(), each.id());
+        advice.append("the voter " + voter + " is not running: ");
+        advice.append(StoreView.missingVoterRemedy(group, each.id()) + "\n");
       }
     }
     return advice.toString();

@@ -3,6 +3,7 @@ package dev.dcore.cli.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.cli.StandardStreams;
+import dev.dcore.kernel.cluster.NaturalOrder;
 import dev.dcore.kernel.errors.ErrorCode;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;

@@ -169,7 +169,7 @@ class DoctorTest {
     assertEquals("start it with `dcore up --detach`", checks.remedy(n1, true, false));
     assertTrue(checks.remedy(n3, true, true).contains("`dcore voters --remove " + n3 + "`"));
     assertTrue(checks.remedy("0c", true, false).contains("run `dcore up --detach` first"));
-    assertTrue(checks.remedy("0c", true, true).contains("lost: `dcore voters` prints"));
+    assertTrue(checks.remedy("0c", true, true).contains("lost: the new agent with its name"));
     assertTrue(checks.remedy("0c", false, true).contains("dcore restore"));
     assertTrue(checks.remedy("0c", false, true).contains("highest term"));
     assertFalse(checks.remedy("0c", false, false).contains("restore"), "a stopped voter may do");

@@ -465,6 +465,11 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
     return replica.log.configuration();
   }
 
+  /// Whether the latest configuration is committed, and not joint.
+  public boolean isSettled() {
+    return !configuration().joint() && replica.log.configurationIndex() <= replica.commit();
+  }
+
   /// The leader, or null when none is known.
   public @Nullable NodeId leader() {
     return replica.leaderOrNull();

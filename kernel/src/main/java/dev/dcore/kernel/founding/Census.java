@@ -45,8 +45,16 @@ final class Census {
   ///   node of release 0.3 would ignore the restore and start an empty store
   /// @param leads whether the node is the leader of a store. It reports this only if the asking
   ///   node was restored from a backup.
+  /// @param voters the names that the node was given for the first voters, while it waits for them
+  /// @param seeds the members that the node knows as seeds. It reports them only in phase 1
   record View(
-      long digest, List<Holder> holders, List<Offer> offer, boolean knowsRestores, boolean leads) {}
+      long digest,
+      List<Holder> holders,
+      List<Offer> offer,
+      boolean knowsRestores,
+      boolean leads,
+      String voters,
+      List<Holder> seeds) {}
 
   private static final RecordCodec<View> VIEW =
       RecordCodec.<View>of("view")
@@ -55,6 +63,8 @@ final class Census {
           .list(12, Offer.CODEC, View::offer)
           .flag(13, View::knowsRestores)
           .flag(14, View::leads)
+          .text(15, View::voters)
+          .list(16, Holder.CODEC, View::seeds)
           .build(
               in ->
                   new View(
@@ -62,7 +72,9 @@ final class Census {
                       in.list(10, Holder.CODEC),
                       in.list(12, Offer.CODEC),
                       in.flag(13),
-                      in.flag(14)));
+                      in.flag(14),
+                      in.text(15),
+                      in.list(16, Holder.CODEC)));
 
   /// The nodes that are bootstrapping, or belong to a store that the asking node may join.
   private final Map<NodeId, AcceptorState> acceptors = new LinkedHashMap<>();
@@ -79,7 +91,8 @@ final class Census {
   /// Encodes the response of a member that has no replica.
   static byte[] encodeResponse(List<Holder> holders) {
     return encodeResponse(
-        AcceptorState.waiting(0), new View(ABSENT, holders, List.of(), false, false));
+        AcceptorState.waiting(0),
+        new View(ABSENT, holders, List.of(), false, false, "", List.of()));
   }
 
   static byte[] encodeResponse(AcceptorState acceptor, View view) {
@@ -147,6 +160,21 @@ final class Census {
   /// Returns the staged backup of each node that has one.
   Map<NodeId, Offer> offers() {
     return offers;
+  }
+
+  /// Returns the names of the first voters, for each waiting node that was given any.
+  Map<NodeId, String> namedVoters() {
+    Map<NodeId, String> named = new TreeMap<>();
+    views.forEach((node, view) -> named.put(node, view.voters()));
+    named.values().removeIf(String::isEmpty);
+    return named;
+  }
+
+  /// Returns every member that some respondent knows as a seed.
+  Set<NodeId> seeds() {
+    Set<NodeId> seeds = new TreeSet<>();
+    views.values().forEach(view -> view.seeds().forEach(each -> seeds.add(each.id())));
+    return seeds;
   }
 
   boolean knowsRestores(NodeId node) {

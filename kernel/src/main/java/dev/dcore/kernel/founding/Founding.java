@@ -6,7 +6,7 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
-import dev.dcore.kernel.cluster.marks.Mark;
+import dev.dcore.kernel.cluster.NaturalOrder;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.founding.KnownHolders.Holder;
@@ -26,17 +26,18 @@ import dev.dcore.kernel.transport.MalformedFrame;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Bootstraps a replicated store, or finds the one that already exists. The nodes know only N, the
-/// number of initial voters, and run single-decree Paxos to agree on the list of those voters. Each
-/// node is an acceptor, a learner and a potential proposer.
+/// number of initial voters, and perhaps their names ([FirstVoters]). They run single-decree Paxos
+/// to agree on the voters' ids. Each node is an acceptor, a learner and a potential proposer.
 ///
 /// ```text
 ///   QUERY     every undecided node polls a few members (Polling) for their acceptor state
@@ -88,7 +89,11 @@ public final class Founding implements Service {
   /// for a node to restart causes no warning.
   private static final long BLOCKED_WARNING_NANOS = Duration.ofMinutes(1).toNanos();
 
+  /// The most seeds that a node reports. A DNS name may list every member.
+  private static final int SEEDS_MAX = 64;
+
   private final Host host;
+  private final FirstVoters firstVoters;
   private final Timers<Step> timers;
 
   /// Stores the acceptor state. Null on a node that was started as a member of a known store.
@@ -137,8 +142,10 @@ public final class Founding implements Service {
       AcceptorState state,
       boolean persists,
       boolean reportsVoters,
-      @Nullable RestoreRules restoring) {
+      @Nullable RestoreRules restoring,
+      List<String> names) {
     this.host = host;
+    this.firstVoters = new FirstVoters(host, names);
     this.restoring = restoring;
     this.state = state;
     this.saved = state;
@@ -162,7 +169,16 @@ public final class Founding implements Service {
 
   /// Creates the service for a node that bootstraps a store once `expected` nodes are present.
   public static Service.Factory of(int expected) {
-    return host -> new Founding(host, AcceptorState.waiting(expected), true, true, null);
+    return host -> new Founding(host, AcceptorState.waiting(expected), true, true, null, List.of());
+  }
+
+  /// Creates the service for a node that was given the names of the initial voters. If its own name
+  /// is not among them, it only learns the decision.
+  public static Service.Factory named(List<String> voters) {
+    return host -> {
+      int expected = voters.contains(host.name()) ? voters.size() : 0;
+      return new Founding(host, AcceptorState.waiting(expected), true, true, null, voters);
+    };
   }
 
   /// Creates the service for a node that already belongs to a store. The service tells other nodes
@@ -170,7 +186,8 @@ public final class Founding implements Service {
   ///
   /// @param bootstrapped whether the voters came from a bootstrap rather than from the operator
   public static Service.Factory of(List<NodeId> voters, boolean bootstrapped) {
-    return host -> new Founding(host, AcceptorState.memberOf(voters), false, bootstrapped, null);
+    return host ->
+        new Founding(host, AcceptorState.memberOf(voters), false, bootstrapped, null, List.of());
   }
 
   /// Creates the service for a node whose directory was restored from a backup. It is used both
@@ -188,7 +205,7 @@ public final class Founding implements Service {
           initialVoters.isEmpty()
               ? AcceptorState.waiting(rules.founders())
               : AcceptorState.memberOf(initialVoters);
-      return new Founding(host, state, true, expected > 0, rules);
+      return new Founding(host, state, true, expected > 0, rules, List.of());
     };
   }
 
@@ -326,7 +343,17 @@ public final class Founding implements Service {
     List<Offer> offer =
         restoring == null || saved.decided() ? List.of() : List.of(restoring.offer());
     boolean leads = request.restoring() && !node().ledVoters().isEmpty();
-    return new Census.View(digest, holders, offer, request.restoring(), leads);
+    List<Holder> seeds =
+        (request.step() == Step.PREPARE ? node().seeds() : List.<NodeId>of())
+            .stream()
+                .map(host::member)
+                .filter(Objects::nonNull)
+                .sorted(Comparator.comparing(Member::name, NaturalOrder.BY_NAME))
+                .limit(SEEDS_MAX)
+                .map(Holder::of)
+                .toList();
+    String voters = saved.decided() ? "" : firstVoters.text();
+    return new Census.View(digest, holders, offer, request.restoring(), leads, voters, seeds);
   }
 
   /// Updates the acceptor state and writes it to disk.
@@ -436,7 +463,7 @@ public final class Founding implements Service {
     } else if (!isLeftToVoters(committed, states)
         && census.offers().isEmpty()
         && state.expected() > 0) {
-      Set<NodeId> candidates = candidates(states);
+      List<NodeId> candidates = candidates(states);
       if (candidates.size() >= state.expected()) {
         proposeIfFirst(candidates.stream().limit(state.expected()).toList(), states);
       }
@@ -461,7 +488,7 @@ public final class Founding implements Service {
 
   /// Returns the candidates for the initial voters: the nodes that expect the same N as this node,
   /// sorted by id.
-  private Set<NodeId> candidates(Map<NodeId, AcceptorState> states) {
+  private List<NodeId> candidates(Map<NodeId, AcceptorState> states) {
     Set<NodeId> candidates = new TreeSet<>();
     states.forEach(
         (id, acceptor) -> {
@@ -477,7 +504,7 @@ public final class Founding implements Service {
       candidatesTraced = candidates.size();
       host.trace(new FoundingTrace.Waits(candidatesTraced, state.expected()));
     }
-    return candidates;
+    return firstVoters.eligible(candidates);
   }
 
   /// Whether so many of these voters are dismissed that the rest can never be a majority.
@@ -538,7 +565,7 @@ public final class Founding implements Service {
   }
 
   private Refusal conflict(Census census) {
-    return restoring == null ? Refusal.NONE : restoring.conflict(census);
+    return restoring == null ? firstVoters.conflict(census) : restoring.conflict(census);
   }
 
   /// Returns the names of the remembered holders that are no longer members and have not been
@@ -578,7 +605,10 @@ public final class Founding implements Service {
     obstacle = latest;
     Refusal reason = latest.or(absentVoters());
     if (reason.isEmpty()) {
-      reason = restoring == null ? RestoreRules.pending(host, census) : restoring.missing(census);
+      reason =
+          restoring == null
+              ? RestoreRules.pending(host, census).or(firstVoters.missing(census))
+              : restoring.missing(census);
     }
     node().blocked(reason.sentence());
     boolean overdue = host.nowNanos() - unblockedNanos > BLOCKED_WARNING_NANOS;
@@ -645,7 +675,10 @@ public final class Founding implements Service {
   private void onPrepared(Round round, List<NodeId> proposed, Census census) {
     noteObjections(census);
     Map<NodeId, AcceptorState> states = census.acceptors();
-    List<NodeId> voters = restoring == null ? preferLasting(proposed, states) : proposed;
+    List<NodeId> voters =
+        restoring == null && proposed.size() == state.expected()
+            ? firstVoters.choose(candidates(states), proposed.size(), census.seeds())
+            : proposed;
     // An earlier value is binding if it is or may be committed: the proposer must adopt it.
     List<AcceptorState> binding =
         states.values().stream()
@@ -666,6 +699,7 @@ public final class Founding implements Service {
         chosen.stream().filter(id -> !committed || !node().isDismissed(id)).toList();
     if (learnDecision(states.values())
         || displacesRestore
+        || (binding.isEmpty() && voters.size() < proposed.size())
         || !isComplete(census)
         || acceptors.size() <= chosen.size() / 2
         || !states.keySet().containsAll(acceptors)
@@ -675,22 +709,6 @@ public final class Founding implements Service {
     }
     Proposal accept = new Proposal(Step.ACCEPT, round, chosen, era, restoring != null);
     broadcast(acceptors, accept, accepted -> onAccepted(accept, acceptors, accepted.acceptors()));
-  }
-
-  /// Replaces proposed voters with candidates whose disks last. The lowest id still proposes, as in
-  /// earlier releases, and any value is safe that phase 1 leaves free.
-  private List<NodeId> preferLasting(List<NodeId> proposed, Map<NodeId, AcceptorState> states) {
-    Stream<NodeId> lasting = candidates(states).stream().filter(this::isLasting);
-    return Stream.concat(lasting, proposed.stream())
-        .distinct()
-        .limit(proposed.size())
-        .sorted()
-        .toList();
-  }
-
-  private boolean isLasting(NodeId id) {
-    Member member = host.member(id);
-    return member != null && Mark.of(member) == Mark.LASTING;
   }
 
   /// Whether all members have responded, and none of them knows a node that was not asked.

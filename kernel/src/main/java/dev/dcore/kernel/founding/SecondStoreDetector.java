@@ -10,7 +10,11 @@ import dev.dcore.kernel.founding.KnownHolders.Holder;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.kernel.transport.RecordCodec;
+import dev.dcore.kernel.voters.VoterList;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -32,7 +36,7 @@ import java.util.function.Consumer;
 /// conflict itself, but raises no alarm on other nodes.
 ///
 /// ```text
-///   request:  the sender's store number (8 bytes, 0 if unknown), then its voters
+///   request:  the sender's store number (8 bytes, 0 if unknown), then an Announcement
 ///   reply:    the receiver's store number; empty from a member without a replica
 /// ```
 final class SecondStoreDetector {
@@ -51,6 +55,31 @@ final class SecondStoreDetector {
   /// An answer within this time shows that the leader has CPU to spare.
   private static final long QUICK_NANOS = PERIOD.toNanos() / 5;
 
+  /// @param holders the voters that are listed as members
+  /// @param named the committed voters, as a list of at most one element
+  private record Announcement(List<Holder> holders, List<VoterList> named) {
+    static final Announcement NONE = new Announcement(List.of(), List.of());
+    static final RecordCodec<Announcement> CODEC =
+        RecordCodec.plain("announcement", Announcement.class);
+
+    static Announcement in(byte[] body) {
+      try {
+        return CODEC.decode(
+            Arrays.copyOfRange(body, Math.min(Long.BYTES, body.length), body.length));
+      } catch (MalformedFrame _) {
+        return NONE;
+      }
+    }
+
+    VoterList list() {
+      return named.isEmpty() ? VoterList.NONE : named.getFirst();
+    }
+
+    boolean hasSameVoters(Announcement other) {
+      return holders.equals(other.holders) && list().voters().equals(other.list().voters());
+    }
+  }
+
   private record Leader(long store, long heardNanos) {}
 
   private final Host host;
@@ -67,7 +96,7 @@ final class SecondStoreDetector {
   private final Set<NodeId> inFlight = new TreeSet<>();
 
   /// The voters being announced; empty unless this node is the leader.
-  private List<Holder> announced = List.of();
+  private Announcement announced = Announcement.NONE;
 
   /// When each member that has not confirmed was last asked. Asking it again opens no connection.
   private final Map<NodeId, Long> askedNanos = new TreeMap<>();
@@ -85,14 +114,16 @@ final class SecondStoreDetector {
   /// Handles announcements on a member that has no replica. The member saves the announced voters
   /// in `knownHolders`, and sends an empty reply.
   static void listen(Host host, KnownHolders knownHolders) {
+    List<Surroundings> attached = new ArrayList<>();
+    host.answer(Surroundings.Attach.class, (attach, _) -> attached.add(attach.surroundings()));
     host.serve(
         SUBJECT,
         (_, body, answer) -> {
-          int from = Math.min(Long.BYTES, body.length);
-          List<Holder> voters = KnownHolders.decode(Arrays.copyOfRange(body, from, body.length));
-          if (!voters.isEmpty()) {
-            knownHolders.replace(voters);
+          Announcement announcement = Announcement.in(body);
+          if (!announcement.holders().isEmpty()) {
+            knownHolders.replace(announcement.holders());
           }
+          attached.forEach(node -> node.onAnnounced(announcement.list()));
           answer.accept(new Outcome.Ok(new byte[0]));
         });
   }
@@ -140,6 +171,8 @@ final class SecondStoreDetector {
       if (!alreadyReported && !conflict().isEmpty()) {
         host.trace(new FoundingTrace.TwoStores(conflict().sentence()));
       }
+    } else {
+      node.onAnnounced(Announcement.in(body).list());
     }
     answer.accept(new Outcome.Ok(Bytes.ofLong(node.store())));
   }
@@ -151,11 +184,12 @@ final class SecondStoreDetector {
             .filter(Objects::nonNull)
             .map(Holder::of)
             .toList();
-    if (!voters.equals(announced)) {
-      announced = voters;
+    Announcement next = new Announcement(voters, List.of(node.announcement()));
+    if (!next.hasSameVoters(announced)) {
       confirmed.clear();
       askedNanos.clear();
     }
+    announced = next;
     if (voters.isEmpty()) {
       return;
     }
@@ -184,18 +218,18 @@ final class SecondStoreDetector {
     inFlight.add(member);
     long sentNanos = host.nowNanos();
     boolean isFirst = askedNanos.put(member, sentNanos) == null;
-    List<Holder> voters = announced;
+    Announcement sent = announced;
     host.call(
         member,
         SUBJECT,
-        Bytes.joined(Bytes.ofLong(node.store()), KnownHolders.encode(voters)),
+        Bytes.joined(Bytes.ofLong(node.store()), Announcement.CODEC.encode(sent)),
         Math.max(PERIOD.toNanos(), node.electionNanos()),
         outcome -> {
           inFlight.remove(member);
           if (isFirst && host.nowNanos() - sentNanos < QUICK_NANOS) {
             quota = Math.min(QUOTA_MAX, quota + 2);
           }
-          if (voters.equals(announced) && agrees(outcome)) {
+          if (sent.hasSameVoters(announced) && agrees(outcome)) {
             confirmed.add(member);
             askedNanos.remove(member);
           }

@@ -5,6 +5,7 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.consensus.RaftConfig;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.service.Question;
+import dev.dcore.kernel.voters.VoterList;
 import java.util.List;
 
 /// The callbacks through which [Founding], the service that bootstraps a replicated store, queries
@@ -53,6 +54,19 @@ public interface Surroundings {
 
   /// Returns the store's voters if this node is the leader, and otherwise an empty list.
   List<NodeId> ledVoters();
+
+  /// Returns the list of voters that this node should announce as the leader.
+  default VoterList announcement() {
+    return VoterList.NONE;
+  }
+
+  /// Reports the list of voters that the leader has announced.
+  default void onAnnounced(VoterList voters) {}
+
+  /// Returns the members that this node knows to be seeds.
+  default List<NodeId> seeds() {
+    return List.of();
+  }
 
   /// Returns the store's election timeout. It is long enough for a round trip between any two
   /// voters, plus a disk sync.

@@ -1,6 +1,5 @@
-/// Chooses the voters of a replicated store, so that no operator has to type their ids. [Founding]
-/// bootstraps the first voters among nodes that know only how many they should be; start there.
-/// `kernel.voters` proposes later changes.
+/// Finds the first voters of a replicated store, so that no operator has to type their ids.
+/// [Founding] bootstraps them among nodes that know only their names or their number; start there.
 ///
 /// The bootstrap is single-decree Paxos (Lamport, *Paxos Made Simple*, 2001), whose value is the
 /// list of voters:

@@ -52,6 +52,8 @@ import dev.dcore.kernel.transport.Frame;
 import dev.dcore.kernel.upstream.CallRelay;
 import dev.dcore.kernel.upstream.Downstreams;
 import dev.dcore.kernel.upstream.Upstream;
+import dev.dcore.kernel.voters.NamedVoters;
+import dev.dcore.kernel.voters.VoterList;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -72,7 +74,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Invariant: every group has an identifying number, and calls and replies with another group's
 /// number have no effect. They are turned into redirects, so that the client tries another node.
-final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.Outputs {
+final class GroupPart
+    implements Part, GroupReplica.Outputs, LeaderExitDetector.Outputs, NamedVoters.Replica {
   /// A client without a replica ignores other Raft groups for this long after the last successful
   /// reply from its own group. After that it may switch groups. This is necessary because a store
   /// gets a new group number when it is restored from a backup.
@@ -113,6 +116,14 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   private @Nullable EraExchange eras;
   private @Nullable StoreClients client;
   private @Nullable Upstream upstream;
+
+  /// Null on a node that runs no such service.
+  private @Nullable NamedVoters namedVoters;
+
+  /// The state of the replica when [#namedVoters] last reviewed it.
+  private @Nullable Reviewed reviewed;
+
+  private record Reviewed(long group, List<NodeId> voters, boolean settled, boolean leads) {}
 
   // Null until a member without a replica asks to use this node's.
   private @Nullable Downstreams downstreams;
@@ -182,6 +193,19 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   /// once, before the node starts.
   void useEraExchange(EraExchange exchange) {
     eras = exchange;
+  }
+
+  void use(NamedVoters service) {
+    namedVoters = service;
+  }
+
+  /// Returns the name of a member or of a voter, or else its id.
+  String labelOf(NodeId id) {
+    if (namedVoters != null) {
+      return namedVoters.labelOf(id);
+    }
+    Member member = swim.member(id);
+    return member == null ? id.toString() : member.name();
   }
 
   /// Lets this node use another's replica, or offer its own. Called once, before the node starts.
@@ -300,6 +324,23 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
       @Override
       public List<NodeId> ledVoters() {
         return isLeader && replica != null ? replica.voters() : List.of();
+      }
+
+      @Override
+      public VoterList announcement() {
+        return namedVoters == null ? VoterList.NONE : namedVoters.announcement();
+      }
+
+      @Override
+      public void onAnnounced(VoterList voters) {
+        if (namedVoters != null) {
+          namedVoters.onAnnounced(voters);
+        }
+      }
+
+      @Override
+      public List<NodeId> seeds() {
+        return seeds.seedIds();
       }
     };
   }
@@ -450,7 +491,8 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
 
   /// Returns the status of this node's replica of the shared store, or null if it has none or the
   /// replica has stopped.
-  @Nullable RaftStatus runningRaft() {
+  @Override
+  public @Nullable RaftStatus runningRaft() {
     List<GroupAnswer> answers = new ArrayList<>();
     if (replica != null && isShared()) {
       replica.request(now(), new GroupRequest.AskStatus(), answers::add); // Answered at once.
@@ -465,6 +507,18 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   /// Whether this node replicates the group with this number, or may be about to.
   boolean mayReplicate(long group) {
     return awaitsBootstrap() || (runningRaft() != null && !isOtherGroup(group));
+  }
+
+  @Override
+  public boolean hasSettledVoters() {
+    return replica != null && replica.hasSettledVoters();
+  }
+
+  @Override
+  public void changeVoters(NodeId add, NodeId remove, Consumer<Boolean> done) {
+    toReplica(
+        new GroupRequest.ChangeVoters(List.of(add), List.of(remove)),
+        answer -> done.accept(answer instanceof GroupAnswer.Done));
   }
 
   boolean isVoter(NodeId id) {
@@ -512,7 +566,8 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
 
   /// Returns the number of the replica's group. Without a replica, returns the number of the group
   /// that serves this node's client.
-  long group() {
+  @Override
+  public long group() {
     return replica == null ? servingGroup : replica.group();
   }
 
@@ -860,6 +915,15 @@ final class GroupPart implements Part, GroupReplica.Outputs, LeaderExitDetector.
   void onTurnEnded() {
     if (replica != null) {
       replica.onTurnEnded(now());
+      reviewVotersIfChanged(replica);
+    }
+  }
+
+  private void reviewVotersIfChanged(GroupReplica local) {
+    Reviewed state = new Reviewed(local.group(), local.voters(), hasSettledVoters(), isLeader);
+    if (namedVoters != null && !state.equals(reviewed)) {
+      reviewed = state;
+      namedVoters.review();
     }
   }
 

@@ -43,7 +43,7 @@ import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.TransportEvent;
-import dev.dcore.kernel.voters.MemberKind;
+import dev.dcore.kernel.voters.NamedVoters;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -88,7 +88,6 @@ public final class NodeRuntime implements Loop {
   private final Surveys surveys;
   private final GroupChanges changes;
   private final Resignations resignations;
-  private final AutomaticVoters voters;
 
   /// The components ("parts") that build on membership, in the order in which they receive events.
   private final List<Part> parts;
@@ -183,8 +182,7 @@ public final class NodeRuntime implements Loop {
     this.surveys = new Surveys(services.host("peers"), swim, this);
     this.changes =
         new GroupChanges(services.host("changes"), group::toReplica, group.electionNanos());
-    this.resignations = new Resignations(services.host("departures"), group);
-    this.voters = new AutomaticVoters(services.host("voters"), group, disk, resignations);
+    this.resignations = new Resignations(services.host("departures"), group, group::labelOf);
     answerMonitoring(services.host("transfers"));
     group.useEraExchange(
         new EraExchange(services.host("eras"), seeds::wasForcedToLeave, this::onSuperseded));
@@ -435,7 +433,7 @@ public final class NodeRuntime implements Loop {
       former.start();
       services.ask(new Questions.AskWhoCounts(this::lacksVoters), former::countBy);
       services.ask(new TakeOver.Attach(former::hasLeft), _ -> {});
-      services.ask(new MemberKind.Ask(), resignations.kinds()::declare);
+      services.ask(new NamedVoters.Attach(group), group::use);
       seeds.remember(snapshot);
       services.ask(
           new Questions.SetUnreachableNodes(seeds::unreachedSeeds, seeds::formerMembers), _ -> {});
@@ -447,7 +445,6 @@ public final class NodeRuntime implements Loop {
           first -> {
             membership.onStoreBootstrapped();
             group.useVoters(first);
-            voters.start(first);
           });
       router.open(() -> halted);
     }
@@ -479,7 +476,6 @@ public final class NodeRuntime implements Loop {
     deliver(new Delivery.MemberChanged(event));
     parts.forEach(part -> part.onMember(event));
     resignations.onMember(event);
-    voters.onMember(event);
   }
 
   private boolean isWrittenOff(NodeId id) {
@@ -504,7 +500,6 @@ public final class NodeRuntime implements Loop {
       if (member != null) {
         MemberEvent event = new MemberEvent(MemberEvent.Kind.UPDATED, member);
         services.onMember(event);
-        voters.onMember(event);
         if (byOperator) {
           services.ask(new Surroundings.GiveUp(member), _ -> {});
         }

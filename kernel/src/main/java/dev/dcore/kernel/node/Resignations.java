@@ -4,8 +4,6 @@ import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.marks.Flag;
-import dev.dcore.kernel.cluster.marks.Mark;
-import dev.dcore.kernel.consensus.Configuration;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.consensus.Role;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -13,71 +11,51 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Timers;
-import dev.dcore.kernel.voters.AnnounceStop;
-import dev.dcore.kernel.voters.Autopilot;
-import dev.dcore.kernel.voters.MemberKind;
-import dev.dcore.kernel.voters.Observation;
-import dev.dcore.kernel.voters.Risk;
 import dev.dcore.kernel.voters.VotersTrace;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
-/// Lets a replica *resign* before it leaves, tracks which other replicas are leaving, and logs
-/// departures that end the majority. [AutomaticVoters] is the leader's side.
+/// Lets a voter ask the leader before it leaves. It keeps its vote. But if the majority ends with
+/// it, the replicas that stay first get the whole log. They can then take over without loss, in
+/// case the voters never return.
 ///
 /// ```text
-///   STOPPING   to the voters       do not give this node a vote; carries its kind
-///   STANDBY    to other members    do you replicate the store? The leader may not know you yet
-///   RESIGN     to the leader       repeated until the node may leave, with or without its vote
-///   LEAVING    to the voters       do not count on this node
+///   RESIGN    voter to leader     repeated until the voter may leave
+///   STANDBY   leader to member    do you replicate the store? A new leader may not know you yet
+///   LEAVING   voter to voters     do not count on this node, whichever of you leads next
 /// ```
 ///
-/// Invariants: a leaving node waits at most [#HAND_OVER_NANOS]. While the majority is leaving and
-/// other members stay, no voter accepts a write, so that those members can get the whole log.
+/// Invariants: a leaving node waits at most [#CATCH_UP_NANOS]. While the majority is leaving, no
+/// voter accepts a write, so the log stops growing.
 final class Resignations {
-  /// The request lists the ids of the standbys that the leader should wait for. In release 0.6, a
-  /// voter sends one byte instead, and a leader only tests whether the body is empty.
-  static final String RESIGN = "resign";
-
-  /// The answer to a node that may leave, although the majority ends with it.
-  static final Outcome MAJORITY_ENDS = new Outcome.Ok(new byte[1]);
-
-  /// The answer to a node that must wait until the replicas that stay have the whole log.
-  static final Outcome CATCHING_UP = new Outcome.Rejected(ErrorCode.CONFLICT, "ask again");
-
-  private static final int ID_BYTES = 16;
-
-  private static final String STOPPING = "dcore-stopping";
+  private static final String RESIGN = "resign";
   private static final String STANDBY = "dcore-standby";
   private static final String LEAVING = "resign-kept";
 
-  /// How long a node without a successor waits to be demoted: enough for an election and for
-  /// concurrent resignations.
+  private static final Outcome MAY_LEAVE = new Outcome.Ok(new byte[0]);
+  private static final Outcome MAJORITY_ENDS = new Outcome.Ok(new byte[1]);
+  private static final Outcome CATCHING_UP = new Outcome.Rejected(ErrorCode.CONFLICT, "ask again");
+  private static final Outcome NOT_LEADER =
+      new Outcome.Rejected(ErrorCode.UNAVAILABLE, "ask again");
+
+  /// How long a voter waits for a leader's answer: enough for an election.
   private static final long RESIGN_NANOS = Duration.ofSeconds(3).toNanos();
 
-  /// How long a node waits for other replicas to catch up. Kubernetes kills it after 30 seconds.
-  private static final long HAND_OVER_NANOS = Duration.ofSeconds(20).toNanos();
-
-  /// The pause before a vote is handed over. If the whole cluster is being stopped, the successor
-  /// says so meanwhile, and the votes stay where they are.
-  private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
-
-  private static final String TAKE_OVER =
-      ", or, if they are gone for good, run `dcore voters --take-over` on a remaining member";
+  /// How long a voter waits for other replicas to catch up. Kubernetes kills it after 30 seconds.
+  private static final long CATCH_UP_NANOS = Duration.ofSeconds(20).toNanos();
 
   private static final long RETRY_NANOS = Duration.ofMillis(40).toNanos();
 
   /// A node warns if it still runs this long after the majority has left.
   private static final long WARNING_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /// The most members that are asked to stand by. The leader may still choose any other.
+  /// The most members unknown to Raft that the leader asks, since each may cost a handshake.
   private static final int ASKED_MAX = 64;
 
   private enum Timer {
@@ -86,83 +64,43 @@ final class Resignations {
     WARN
   }
 
-  private enum Ending {
-    PLAIN,
-    /// The leader has said that the majority ends. This node may not have noticed yet.
-    ENDS_MAJORITY,
-    TIMED_OUT
-  }
-
   private final Host host;
   private final GroupPart group;
-  private final MemberKinds kinds;
+  private final Function<NodeId, String> labels;
   private final Timers<Timer> timers;
-  private final Set<NodeId> stopping = new TreeSet<>();
   private final Set<NodeId> leaving = new TreeSet<>();
 
-  /// The learners that have answered that they will keep running.
-  private final Set<NodeId> standbys = new TreeSet<>();
-
-  /// Null unless the cluster manages its voters.
-  private @Nullable Autopilot autopilot;
+  /// For each member that was asked to stand by, whether it may have a replica.
+  private final Map<NodeId, Boolean> standbys = new TreeMap<>();
 
   private NodeId self = NodeId.NONE;
   private boolean resigning;
-
-  /// Whether the majority was running when this node began to resign.
   private boolean hadMajority;
-
-  /// The term of the leader that was last asked, and by when that leader should know the standbys.
-  private long askedTerm;
-
-  private long expectsUntilNanos;
   private long beganNanos;
 
-  Resignations(Host host, GroupPart group) {
+  /// @param labels returns a voter's name, or else its id
+  Resignations(Host host, GroupPart group, Function<NodeId, String> labels) {
     this.host = host;
     this.group = group;
-    this.kinds = new MemberKinds(host, group::isVoter);
+    this.labels = labels;
     this.timers = host.timers(this::onTimer);
-    host.serve(
-        STOPPING,
-        (from, kind, _) -> {
-          kinds.onTold(from, kind);
-          onStopping(from);
-        });
+    host.serve(RESIGN, (from, _, answer) -> answer.accept(onResign(from)));
     host.serve(LEAVING, (from, _, _) -> onLeaving(from));
-    host.serve(STANDBY, (_, body, answer) -> answer.accept(standBy(body)));
-    host.answer(
-        AnnounceStop.class,
-        (_, answer) -> {
-          announceStop();
-          answer.accept(true);
-        });
+    host.serve(STANDBY, (_, store, answer) -> answer.accept(onStandby(store)));
   }
 
   void start(NodeId id) {
     self = id;
   }
 
-  MemberKinds kinds() {
-    return kinds;
-  }
-
-  void use(Autopilot pilot) {
-    autopilot = pilot;
-  }
-
   // ----------------------------------------------------------------------------------- other nodes
 
   void onMember(MemberEvent event) {
-    kinds.onMember(event);
-    if (autopilot != null) {
-      autopilot.onMember(host.nowNanos(), event);
-    }
     NodeId id = event.member().id();
     switch (event.kind()) {
       case JOINED, DIED, LEFT, RESTARTED, REAPED, REPLACED -> {
-        stopping.remove(id);
         leaving.remove(id);
+        standbys.remove(id);
       }
       case SUSPECTED, REFUTED, REVIVED, UPDATED -> {}
     }
@@ -171,110 +109,84 @@ final class Resignations {
     }
   }
 
-  void onStopping(NodeId member) {
-    if (isPresent(member)) {
-      stopping.add(member);
+  private Outcome onResign(NodeId voter) {
+    RaftStatus raft = group.runningRaft();
+    if (raft == null || raft.role() != Role.LEADER) {
+      return NOT_LEADER;
     }
+    onLeaving(voter);
+    if (!raft.configuration().votes(voter) || hasMajority(raft)) {
+      return MAY_LEAVE;
+    }
+    Map<NodeId, Long> matches = new TreeMap<>();
+    raft.followers().forEach(it -> matches.put(it.id(), it.match()));
+    matches.put(self, raft.lastIndex());
+    boolean lags = false;
+    for (NodeId id : stayingReplicas()) {
+      Long match = matches.get(id);
+      lags |= match == null ? mayReplicate(id) : match < raft.lastIndex();
+    }
+    return lags ? CATCHING_UP : MAJORITY_ENDS;
   }
 
-  void onLeaving(NodeId member) {
+  private boolean mayReplicate(NodeId id) {
+    if (!standbys.containsKey(id) && standbys.size() < ASKED_MAX) {
+      standbys.put(id, true);
+      host.call(
+          id,
+          STANDBY,
+          Bytes.ofLong(group.group()),
+          RESIGN_NANOS,
+          outcome -> standbys.replace(id, !(outcome instanceof Outcome.Rejected)));
+    }
+    return standbys.getOrDefault(id, false);
+  }
+
+  /// @param store the number of the asking node's Raft group
+  private Outcome onStandby(byte[] store) {
+    return store.length == Long.BYTES && group.mayReplicate(Bytes.getLong(store, 0))
+        ? MAY_LEAVE
+        : new Outcome.Rejected(ErrorCode.FAILED_PRECONDITION, "this node has no such replica");
+  }
+
+  private void onLeaving(NodeId member) {
     if (isPresent(member)) {
       leaving.add(member);
-      if (autopilot != null) {
-        autopilot.onLeaving(host.nowNanos(), member);
-      }
     }
-    RaftStatus raft = autopilot != null && group.isVoter(member) ? group.runningRaft() : null;
-    if (raft != null && !raft.configuration().decides(this::isPresent) && othersStay()) {
+    RaftStatus raft = group.isVoter(member) ? group.runningRaft() : null;
+    if (raft != null && !hasMajority(raft)) {
       group.holdWrites(RESIGN_NANOS);
     }
   }
 
-  /// Whether the member is running, as far as this node knows, and has not been allowed to leave.
-  boolean isPresent(NodeId id) {
+  /// Whether the member is running, as far as this node knows, and has not asked to leave.
+  private boolean isPresent(NodeId id) {
     Member member = host.member(id);
     return member != null && member.state().participates() && !leaving.contains(id);
   }
 
-  Observation observe(RaftStatus raft) {
-    long silenceNanos = Math.max(Autopilot.SILENCE_NANOS, group.electionNanos());
-    return new Observation(
-        host.nowNanos(),
-        raft,
-        host::member,
-        kinds::of,
-        stopping::contains,
-        leaving::contains,
-        host::isWrittenOff,
-        silenceNanos);
+  private boolean hasMajority(RaftStatus raft) {
+    return raft.configuration().decides(this::isPresent);
   }
 
-  /// @param store the number of the asking node's Raft group
-  private Outcome standBy(byte[] store) {
-    if (stopping.contains(self)
-        || store.length != Long.BYTES
-        || !group.mayReplicate(Bytes.getLong(store, 0))) {
-      return new Outcome.Rejected(ErrorCode.FAILED_PRECONDITION, "this node cannot vote");
-    }
-    return new Outcome.Ok(kinds.own().encode());
-  }
-
-  List<NodeId> standbysIn(byte[] request) {
-    if (request.length == 1) {
-      return learners().stream().map(Member::id).toList();
-    }
-    List<NodeId> ids = new ArrayList<>();
-    for (ByteBuffer in = ByteBuffer.wrap(request);
-        in.remaining() >= ID_BYTES && ids.size() < ASKED_MAX; ) {
-      ids.add(new NodeId(in.getLong(), in.getLong()));
-    }
-    return ids;
-  }
-
-  /// Whether a request needs no retry: it succeeded, or the node's release does not know it.
-  static boolean isFinal(Outcome outcome) {
-    return outcome instanceof Outcome.Ok
-        || (outcome instanceof Outcome.Rejected rejected
-            && rejected.code() == ErrorCode.UNSUPPORTED);
+  private List<NodeId> stayingReplicas() {
+    return host.members().stream()
+        .filter(it -> isPresent(it.id()) && !Flag.WITHOUT_REPLICA.marks(it))
+        .map(Member::id)
+        .toList();
   }
 
   // ------------------------------------------------------------------------------------- this node
 
-  private void announceStop() {
-    if (stopping.add(self)) {
-      tellVoters(STOPPING);
-    }
-  }
-
   /// Begins to resign. The node may leave once [#resigning] is false.
   void resign() {
-    announceStop();
     RaftStatus raft = group.runningRaft();
-    if (resigning || raft == null) {
-      return;
-    }
-    resigning = true;
-    beganNanos = host.nowNanos();
-    timers.set(Timer.GIVE_UP, RESIGN_NANOS);
-    Autopilot pilot = autopilot;
-    Configuration voters = raft.configuration();
-    hadMajority = voters.decides(this::isPresent);
-    if (pilot == null || !(voters.votes(self) || (raft.leader() != null && mark().mayVote()))) {
-      finish();
-      return;
-    }
-    List<Member> learners = voters.votes(self) ? learners() : List.of();
-    if (!learners.isEmpty()) {
-      askToStandBy(learners);
-    } else if (!voters.votes(self)) {
-      askLeader(); // The leader may be promoting this learner.
-    } else if (voters.all().size() > pilot.founderCount()) {
-      timers.set(Timer.RESIGN, mark() == Mark.LASTING ? PAUSE_NANOS : 0);
-    } else if (othersStay()
-        || host.members().stream().anyMatch(it -> pilot.isSuccessor(observe(raft), it.id()))) {
+    if (!resigning && raft != null && raft.configuration().votes(self)) {
+      resigning = true;
+      hadMajority = hasMajority(raft);
+      beganNanos = host.nowNanos();
+      timers.set(Timer.GIVE_UP, RESIGN_NANOS);
       askLeader();
-    } else {
-      finish();
     }
   }
 
@@ -282,67 +194,19 @@ final class Resignations {
     return resigning;
   }
 
-  /// Returns the members that could stand by, the lasting ones first.
-  private List<Member> learners() {
-    return host.members().reversed().stream()
-        .filter(it -> stays(it.id()) && !group.isVoter(it.id()) && !Flag.WITHOUT_REPLICA.marks(it))
-        .sorted(Comparator.<Member, Mark>comparing(Mark::of))
-        .limit(ASKED_MAX)
-        .toList();
-  }
-
-  private Mark mark() {
-    return Mark.of(host.members().getFirst());
-  }
-
-  private boolean stays(NodeId id) {
-    return isPresent(id) && !stopping.contains(id);
-  }
-
-  private boolean othersStay() {
-    return host.members().stream()
-        .anyMatch(it -> stays(it.id()) && !Flag.WITHOUT_REPLICA.marks(it));
-  }
-
-  private void awaitOthers() {
-    timers.set(Timer.GIVE_UP, Math.max(0, beganNanos + HAND_OVER_NANOS - host.nowNanos()));
-  }
-
-  private void askToStandBy(List<Member> learners) {
-    timers.set(Timer.RESIGN, PAUSE_NANOS);
-    byte[] store = Bytes.ofLong(group.group());
-    int[] unsuitable = {0};
-    for (Member learner : learners) {
-      host.call(
-          learner.id(),
-          STANDBY,
-          store,
-          RESIGN_NANOS,
-          outcome -> {
-            long elapsedNanos = host.nowNanos() - beganNanos;
-            if (outcome instanceof Outcome.Ok) {
-              standbys.add(learner.id());
-              awaitOthers();
-            }
-            boolean suitable =
-                Mark.of(learner).mayVote() && MemberKind.in(outcome).maySucceed(kinds.own());
-            if (!suitable && ++unsuitable[0] == learners.size() && elapsedNanos < PAUSE_NANOS) {
-              timers.set(Timer.RESIGN, 0);
-            }
-          });
-    }
-  }
-
   private void onTimer(Timer timer) {
     switch (timer) {
       case RESIGN -> askLeader();
-      case GIVE_UP -> finish(Ending.TIMED_OUT);
+      case GIVE_UP -> finish(false, ", and other replicas may lack the last writes");
       case WARN -> {
         RaftStatus raft = group.runningRaft();
-        if (raft != null && isPresent(self) && !raft.configuration().decides(this::isPresent)) {
+        if (raft != null && isPresent(self) && !hasMajority(raft)) {
           host.trace(
               new VotersTrace.MajorityLeft(
-                  "the store has lost its majority" + remedy(raft) + TAKE_OVER));
+                  "the store has lost its majority"
+                      + remedy(raft)
+                      + ", or, if they are gone for good, run `dcore voters --take-over` on a"
+                      + " remaining member"));
         }
       }
     }
@@ -353,103 +217,53 @@ final class Resignations {
     // A leader stays until the other replicas have its log, or until Raft makes it step down.
     if (!resigning
         || raft == null
-        || (raft.role() != Role.LEADER && !raft.configuration().decides(this::isPresent))) {
-      finish();
+        || (raft.role() != Role.LEADER && !hasMajority(raft))
+        || stayingReplicas().stream().allMatch(self::equals)) {
+      finish(false, "");
       return;
     }
     NodeId leader = raft.leader();
     if (leader == null) {
       timers.set(Timer.RESIGN, RETRY_NANOS);
+    } else {
+      host.call(leader, RESIGN, new byte[0], RESIGN_NANOS, this::onAnswer);
+    }
+  }
+
+  private void onAnswer(Outcome outcome) {
+    if (outcome instanceof Outcome.Ok(byte[] answer)) {
+      finish(answer.length > 0, "");
       return;
     }
-    if (raft.term() != askedTerm) {
-      // A learner finds a new leader only after its own election timeout.
-      askedTerm = raft.term();
-      expectsUntilNanos = host.nowNanos() + RESIGN_NANOS + 2 * group.electionNanos();
+    if (outcome instanceof Outcome.Rejected it && it.code() == ErrorCode.CONFLICT) {
+      timers.set(Timer.GIVE_UP, Math.max(0, beganNanos + CATCH_UP_NANOS - host.nowNanos()));
     }
-    List<NodeId> expected =
-        standbys.stream()
-            .filter(id -> host.nowNanos() < expectsUntilNanos)
-            .filter(id -> stays(id) && !raft.configuration().votes(id))
-            .toList();
-    ByteBuffer body = ByteBuffer.allocate(expected.size() * ID_BYTES);
-    expected.forEach(id -> body.putLong(id.high()).putLong(id.low()));
-    host.call(
-        leader,
-        RESIGN,
-        body.array(),
-        RESIGN_NANOS,
-        outcome -> {
-          if (isFinal(outcome)) {
-            boolean ends = outcome instanceof Outcome.Ok(byte[] answer) && answer.length > 0;
-            finish(ends ? Ending.ENDS_MAJORITY : Ending.PLAIN);
-            return;
-          }
-          if (outcome instanceof Outcome.Rejected it && it.code() == ErrorCode.CONFLICT) {
-            awaitOthers();
-          }
-          timers.set(Timer.RESIGN, RETRY_NANOS);
-        });
+    timers.set(Timer.RESIGN, RETRY_NANOS);
   }
 
-  private void finish() {
-    finish(Ending.PLAIN);
-  }
-
-  private void finish(Ending ending) {
+  /// @param endsMajority whether the leader has said so. This node may not have noticed yet
+  private void finish(boolean endsMajority, String caveat) {
     RaftStatus raft = resigning ? group.runningRaft() : null;
     resigning = false;
     if (raft == null) {
       return;
     }
     onLeaving(self);
-    // Otherwise a new leader could count on this node when it decides on another's resignation.
-    tellVoters(LEAVING);
-    Configuration voters = raft.configuration();
-    boolean ends =
-        ending == Ending.ENDS_MAJORITY
-            || (hadMajority && voters.votes(self) && !voters.decides(this::isPresent));
-    List<Member> others = host.members().stream().filter(it -> isPresent(it.id())).toList();
-    if (!ends || others.isEmpty()) {
-      return;
-    }
-    List<String> unmarked =
-        others.stream()
-            .filter(it -> autopilot != null && stays(it.id()) && Mark.of(it) == Mark.NONE)
-            .filter(it -> !voters.votes(it.id()) || isAdded(it.id()))
-            .map(Member::name)
-            .toList();
-    String detail =
-        "this departure ends the store's majority"
-            + (ending == Ending.TIMED_OUT ? ", and other replicas may lack the last writes" : "")
-            + remedy(raft);
-    host.trace(
-        unmarked.isEmpty()
-            ? new VotersTrace.MajorityEnds(detail)
-            : new VotersTrace.MajorityEndsBesideOthers(
-                "%s%s; %s would have taken over with %s"
-                    .formatted(detail, TAKE_OVER, Risk.list(unmarked), Risk.OPTION)));
-  }
-
-  /// Whether the voter is not a founder.
-  private boolean isAdded(NodeId voter) {
-    return autopilot != null
-        && !autopilot.seniority().founders(autopilot.founderCount()).contains(voter);
-  }
-
-  private void tellVoters(String subject) {
-    RaftStatus raft = autopilot == null ? null : group.runningRaft();
-    if (raft != null && (raft.configuration().votes(self) || mark().mayVote())) {
-      raft.configuration().all().stream()
-          .filter(id -> !id.equals(self) && isPresent(id))
-          .forEach(id -> host.tell(id, subject, kinds.own().encode()));
+    raft.configuration().all().stream()
+        .filter(this::isPresent)
+        .forEach(id -> host.tell(id, LEAVING, new byte[0]));
+    if ((endsMajority || (hadMajority && !hasMajority(raft)))
+        && host.members().stream().anyMatch(it -> isPresent(it.id()))) {
+      host.trace(
+          new VotersTrace.MajorityEnds(
+              "this departure ends the store's majority" + caveat + remedy(raft)));
     }
   }
 
   private String remedy(RaftStatus raft) {
     return raft.configuration().all().stream()
         .filter(id -> !isPresent(id))
-        .map(observe(raft)::nameOf)
+        .map(labels)
         .sorted()
         .collect(
             Collectors.joining(

@@ -98,6 +98,20 @@ final class SeedCheck {
     return unreached;
   }
 
+  /// Returns the members that this node has reached as its seeds. A node that has no seeds is the
+  /// one that the others join, so it returns itself.
+  List<NodeId> seedIds() {
+    List<Address> seeds = swim.seeds();
+    return swim.members().stream()
+        .filter(
+            each ->
+                seeds.isEmpty()
+                    ? swim.isSelf(each.id())
+                    : seeds.contains(each.address()) || nodeIdBySeed.containsValue(each.id()))
+        .map(Member::id)
+        .toList();
+  }
+
   /// Describes the seeds that are unreached, or are now suspected or dead.
   List<String> silentSeeds() {
     List<String> silent = unreachedSeeds();

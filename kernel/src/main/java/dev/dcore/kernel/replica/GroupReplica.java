@@ -339,6 +339,11 @@ public final class GroupReplica {
     return driver.raft().configuration().all();
   }
 
+  /// Whether the latest change of the voters is complete and committed.
+  public boolean hasSettledVoters() {
+    return driver.raft().isSettled();
+  }
+
   /// Returns how many bytes have been sent to each node that is receiving a snapshot; see
   /// [Raft#transfers].
   public Map<NodeId, Long> transfers() {

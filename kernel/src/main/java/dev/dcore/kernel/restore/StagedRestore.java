@@ -81,6 +81,13 @@ public record StagedRestore(
     return with(voters.size() >= Math.max(2, expected) ? voters : List.of(), false);
   }
 
+  /// Returns this record adjusted for a node that is started with the voters' names. They apply
+  /// unless the restore has named members of its own.
+  public StagedRestore startedNaming(List<String> names) {
+    return new StagedRestore(
+        backup, known, knownTerm, floor, members.isEmpty() ? names : members, List.of(), false);
+  }
+
   /// Returns a copy that is not complete, so the node must consult the other members before it
   /// begins an era.
   public StagedRestore unconfirmed() {

@@ -58,8 +58,4 @@ public sealed interface RuntimeTrace extends TraceRecord {
 
   /// The node has stopped itself.
   record Halted(String reason) implements RuntimeTrace, Warning {}
-
-  /// The leader has decided to change the voters. It promotes learners that have caught up, and
-  /// demotes voters that have long been absent.
-  record VotersChosen(String added, String removed) implements RuntimeTrace, Notable {}
 }

@@ -1,8 +1,10 @@
-/// Decides which replicas vote in a store that was bootstrapped automatically. Start with [Rule],
-/// the table that judges a [Roster] of the replicas. The [Autopilot] compiles that roster, and
-/// `AutomaticVoters` in `kernel.node` carries out the decisions.
+/// Gives the store's votes names. Raft knows its voters only by their ids, which a member loses
+/// with its disk. Start with [NamedVoters].
 ///
-/// Invariant: this package never changes the voters; only Raft's log does.
+/// People say who votes. An evening's stop, a scale-down and a replacement all begin with the same
+/// events, so no rule that reacts to stops, crashes or time can tell them apart.
+///
+/// Invariant: this package never changes the names of the voters.
 @NullMarked
 package dev.dcore.kernel.voters;
 

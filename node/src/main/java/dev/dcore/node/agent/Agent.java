@@ -64,7 +64,7 @@ public final class Agent implements AutoCloseable {
     Node node = null;
     try {
       // Starting the node creates the directory and locks it.
-      node = builder.asAgent().dataDirectory(directory).hosts(admin.getHostString()).start();
+      node = builder.dataDirectory(directory).hosts(admin.getHostString()).start();
       registerHandlers(node);
       if (node.chaos().enabled()) {
         node.chaos().killBy(() -> Runtime.getRuntime().halt(KILLED_EXIT_CODE));

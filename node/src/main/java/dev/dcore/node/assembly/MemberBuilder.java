@@ -24,7 +24,7 @@ import dev.dcore.kernel.store.HistoryLimits;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.UserMachine;
 import dev.dcore.kernel.transport.Address;
-import dev.dcore.kernel.voters.MemberKind;
+import dev.dcore.kernel.voters.NamedVoters;
 import dev.dcore.node.Application;
 import dev.dcore.node.Codec;
 import dev.dcore.node.Coordinator;
@@ -56,10 +56,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Collects a node's settings, and assembles the node from them.
@@ -83,11 +85,11 @@ public final class MemberBuilder extends NodeBuilder {
   private Map<String, String> tags = new TreeMap<>();
   private @Nullable Duration temporaryGrace;
   private boolean lasting;
-  private boolean agent;
   private boolean withoutReplica;
   private SwimConfig swim = SwimConfig.DEFAULT;
   private @Nullable Tracer tracer;
   private @Nullable List<NodeId> voters;
+  private List<String> voterNames = List.of();
   private boolean replica = true;
   private int expectedVoters;
   private int crdtReplicas;
@@ -217,13 +219,12 @@ public final class MemberBuilder extends NodeBuilder {
     return this;
   }
 
-  @Override
-  public NodeBuilder asAgent() {
-    agent = true;
-    return this;
-  }
-
-  private Metadata metadata() {
+  private Metadata metadata(String member) {
+    if (voterNames.contains(member) && (temporaryGrace != null || withoutReplica)) {
+      throw new IllegalArgumentException(
+          "%s is named as a voter, but a %s never votes: remove one of the two options"
+              .formatted(member, withoutReplica ? "member without a replica" : "temporary member"));
+    }
     if (lasting && (temporaryGrace != null || withoutReplica)) {
       throw new IllegalArgumentException(
           "a lasting member keeps a copy of the store, so it cannot be "
@@ -246,15 +247,21 @@ public final class MemberBuilder extends NodeBuilder {
 
   @Override
   public NodeBuilder voters(String... voters) {
-    List<NodeId> ids = new ArrayList<>();
-    for (String voter : voters) {
-      NodeId id = NodeId.parse(voter);
-      if (id == null) {
-        throw new IllegalArgumentException("\"" + voter + "\" is not a node id");
-      }
-      ids.add(id);
+    List<String> given = Stream.of(voters).map(String::strip).toList();
+    List<NodeId> ids = given.stream().map(NodeId::parse).filter(Objects::nonNull).toList();
+    boolean named = ids.size() < given.size();
+    if (named && !ids.isEmpty()) {
+      throw new IllegalArgumentException("give the voters either all by name or all by ID");
     }
-    this.voters = ids;
+    if (given.stream().distinct().count() < given.size()
+        || given.size() > Configuration.VOTERS_MAX) {
+      throw new IllegalArgumentException(
+          "a store has at most %d voters, each listed once, not %s"
+              .formatted(Configuration.VOTERS_MAX, String.join(",", given)));
+    }
+    given.forEach(each -> MemberName.require("a voter's name", each));
+    this.voters = named ? null : ids;
+    voterNames = named ? given : List.of();
     replica = true;
     return this;
   }
@@ -291,6 +298,10 @@ public final class MemberBuilder extends NodeBuilder {
   @Override
   public NodeBuilder clientOf(String... voters) {
     voters(voters);
+    if (!voterNames.isEmpty()) {
+      throw new IllegalArgumentException(
+          "\"" + voterNames.getFirst() + "\" is not a node id: with names, use withoutReplica");
+    }
     replica = false;
     return this;
   }
@@ -500,7 +511,7 @@ public final class MemberBuilder extends NodeBuilder {
 
   private MemberNode startNode(String checkedName, Path directory)
       throws NodeFailed, InterruptedException {
-    Metadata metadata = metadata();
+    Metadata metadata = metadata(checkedName);
     Platform platform = Platform.current();
     Supervisor supervisor = new Supervisor(specs);
     InetSocketAddress socket = socket();
@@ -508,7 +519,8 @@ public final class MemberBuilder extends NodeBuilder {
     Path credentialsDirectory = credentials(security, socket);
     StateKind kind = stateKind(directory);
     GroupSetup groupSetup =
-        new GroupSetup(voters, replica, expectedVoters, machine, machines, history, timing);
+        new GroupSetup(
+            voters, voterNames, replica, expectedVoters, machine, machines, history, timing);
     GroupSetup.Start store =
         withoutReplica
             ? groupSetup.startWithoutReplica(directory, kind)
@@ -563,13 +575,11 @@ public final class MemberBuilder extends NodeBuilder {
       GroupSetup.Start store, MessagingFeature messaging, NodeContext context) {
     List<Service.Factory> all = new ArrayList<>(services);
     all.add(store.founding());
+    all.add(NamedVoters::new);
     all.addAll(messaging.services());
     all.add(crdtService(context));
     all.add(Aggregation::new);
     all.add(host -> new VouchDatagrams(host, context));
-    if (agent) {
-      all.add(MemberKind.AGENT::service);
-    }
     return all;
   }
 
@@ -584,7 +594,7 @@ public final class MemberBuilder extends NodeBuilder {
   }
 
   private Service.Factory crdtService(NodeContext context) {
-    int voterCount = Math.max(expectedVoters, voters == null ? 0 : voters.size());
+    int voterCount = Math.max(expectedVoters, voters == null ? voterNames.size() : voters.size());
     int replicasMin = crdtReplicas > 0 ? crdtReplicas : Math.max(1, voterCount);
     // Under another coordinator, the cluster may run without the voters that it expects.
     boolean usesRaft = coordinator == null || coordinator.name().equals("raft");

@@ -3,7 +3,6 @@ package dev.dcore.node.context;
 import dev.dcore.io.retry.LocalWait;
 import dev.dcore.io.retry.Uninterruptibly;
 import dev.dcore.kernel.runtime.Command;
-import dev.dcore.kernel.voters.AnnounceStop;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.Subscription;
 import java.time.Duration;
@@ -87,7 +86,6 @@ public final class Lifecycle {
   /// Begins the graceful stop. The future completes when the node has stopped.
   public CompletableFuture<Void> leave() {
     if (leaving.compareAndSet(false, true)) {
-      var _ = context.ask(new AnnounceStop());
       stop.begin();
       context.scheduler().execute(this::stopInOrder);
     }

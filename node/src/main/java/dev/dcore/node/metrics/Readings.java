@@ -22,7 +22,7 @@ import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.store.HistoryUsage;
 import dev.dcore.kernel.store.Quota;
 import dev.dcore.kernel.store.QuotaMachine;
-import dev.dcore.kernel.voters.Risk;
+import dev.dcore.kernel.voters.VotersReport;
 import dev.dcore.node.Aggregate;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
@@ -134,7 +134,7 @@ final class Readings {
               // Skip these queries until the store has bootstrapped and reports a Raft role. Before
               // that, they would block.
               if (!readings.of(Metric.RAFT_ROLE).isEmpty()) {
-                readings.risks(awaitOrNull(node.ask(new Risk.Ask())));
+                readings.voters(awaitOrNull(node.ask(new VotersReport.Ask())));
                 readings.jobs(awaitOrNull(node.ownQueues()));
                 readings.storeLimits(features);
                 readings.history(awaitOrNull(group.history()));
@@ -272,12 +272,13 @@ final class Readings {
     }
   }
 
-  private void risks(@Nullable List<Risk> risks) {
-    if (risks != null) {
-      for (Risk.Kind kind : List.of(Risk.Kind.ZONE, Risk.Kind.REPLACEMENT)) {
-        long count = risks.stream().filter(risk -> risk.kind() == kind).count();
-        add(Metric.RAFT_RISKS, count, kind.name().toLowerCase(Locale.ROOT));
-      }
+  private void voters(@Nullable VotersReport report) {
+    if (report != null) {
+      add(Metric.RAFT_RISKS, report.crowdedZones().size(), "zone");
+      Map<String, Integer> missing = new TreeMap<>();
+      report.voters().forEach(voter -> missing.put(voter.label(), 0));
+      report.missing().forEach(voter -> missing.put(voter.label(), 1));
+      missing.forEach((voter, value) -> add(Metric.RAFT_VOTER_MISSING, value, voter));
     }
   }
 

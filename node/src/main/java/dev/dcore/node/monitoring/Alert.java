@@ -82,13 +82,15 @@ public enum Alert {
       60,
       of(Metric.RAFT_RISKS, "zone").above(0),
       "losing one zone would end the store's majority",
-      "run `dcore doctor` for the zone, and run lasting members in three zones"),
-  NO_SUCCESSOR(
+      "run `dcore doctor` for the zone, and spread the votes over three zones"),
+  VOTER_MISSING(
       WARNING,
       60,
-      of(Metric.RAFT_RISKS, "replacement").above(0),
-      "replacing a voter could end the store's majority, because other members would not take over",
-      "run `dcore doctor` for the cause before you stop a voter"),
+      of(Metric.RAFT_VOTER_MISSING).above(0),
+      "the voter {voter} is not running, and keeps its vote unless you run `dcore voters --remove"
+          + " {voter} --add OTHER`",
+      "start a member with that name, on an empty directory if its disk is lost; or run that"
+          + " command with the name of a learner"),
   REPLICA_SILENT(
       WARNING,
       0,

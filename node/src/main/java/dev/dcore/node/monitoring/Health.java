@@ -7,6 +7,7 @@ import dev.dcore.kernel.founding.Founding;
 import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.voters.VotersReport;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
 import dev.dcore.node.base.Implementation;
@@ -82,6 +83,7 @@ public record Health(List<String> reasons) {
   /// - It has joined the cluster, and is neither draining nor leaving.
   /// - Its applications are running.
   /// - Its replica of the shared store has every write that was acknowledged before the check.
+  /// - It has the vote that belongs to its name, if there is one.
   /// - The cluster does not contain a second replicated store.
   /// - Its external coordinator, if it has one, accepts writes.
   public static Health ready(Node node) {
@@ -108,8 +110,18 @@ public record Health(List<String> reasons) {
       return singleStoreCheck;
     }
     Health replica = node.replica().map(Health::caughtUp).orElseGet(() -> new Health(List.of()));
-    Health stores = replica.ok() ? checkCoordinator(node, TIMEOUT) : replica;
+    Health vote = replica.ok() ? hasItsVote(node) : replica;
+    Health stores = vote.ok() ? checkCoordinator(node, TIMEOUT) : vote;
     return stores.ok() ? applicationsRunning(node) : stores;
+  }
+
+  private static Health hasItsVote(Node node) {
+    try {
+      String pending = await(() -> node.ask(new VotersReport.Ask())).pendingVote();
+      return pending.isEmpty() ? new Health(List.of()) : unhealthy(pending);
+    } catch (CompletionException e) {
+      return unhealthy(reason(e));
+    }
   }
 
   /// Checks that the node's external coordinator, if it has one, accepts a write within this time.

@@ -97,11 +97,9 @@ public enum Metric {
       "1 if the replica is the leader or is in contact with it, else 0."),
   RAFT_VOTERS(GAUGE, "dcore.raft.voters", "", "Number of voters."),
   RAFT_RISKS(
-      GAUGE,
-      "dcore.raft.risks",
-      "",
-      "Reasons why losing a zone or replacing a voter would end the majority.",
-      "event"),
+      GAUGE, "dcore.raft.risks", "", "Number of zones whose loss would end the majority.", "event"),
+  RAFT_VOTER_MISSING(
+      GAUGE, "dcore.raft.voter.missing", "", "1 if the voter is not running, else 0.", "voter"),
   RAFT_LAST(GAUGE, "dcore.raft.last.index", "", "Index of the last log entry."),
   RAFT_COMMIT(GAUGE, "dcore.raft.commit.index", "", "Index of the last committed entry."),
   RAFT_APPLIED(GAUGE, "dcore.raft.applied.index", "", "Index of the last applied entry."),

@@ -99,7 +99,9 @@ public final class GroupApi {
               since = "0.6")
           @Nullable String upstream,
       @Field(value = "Ordinary events that would end the majority, with remedies.", since = "0.7")
-          List<String> risks)
+          List<String> risks,
+      @Field(value = "The IDs of the voters that are not running.", since = "0.8")
+          List<String> missingVoterIds)
       implements Led {
     public String name() {
       return origin.name();

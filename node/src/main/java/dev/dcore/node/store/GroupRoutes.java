@@ -4,7 +4,6 @@ import static dev.dcore.node.admin.Routes.await;
 
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
@@ -14,7 +13,8 @@ import dev.dcore.kernel.runtime.AskTransfers;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.upstream.Upstream;
-import dev.dcore.kernel.voters.Risk;
+import dev.dcore.kernel.voters.VoterList.Voter;
+import dev.dcore.kernel.voters.VotersReport;
 import dev.dcore.node.Group;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.endpoints.Json;
@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the operations of [GroupApi] for the replica's status, leadership transfer and changes of
@@ -66,10 +65,13 @@ public record GroupRoutes(NodeContext context, StoreFeature store) {
     GroupAnswer.Status status = await(group.status());
     GroupAnswer.Usage usage = await(group.usage());
     RaftStatus raft = status.raft();
-    Map<NodeId, String> names = names();
+    VotersReport report = await(context.ask(new VotersReport.Ask()));
+    Map<NodeId, String> names = names(report);
     Map<NodeId, Long> snapshotBytesSent = await(context.ask(new AskTransfers()));
     NodeId leader = raft.leader();
     List<NodeId> voters = raft.configuration().all();
+    List<NodeId> missing =
+        report.missing().stream().map(Voter::id).filter(voters::contains).toList();
     return new GroupStatus(
         store.origin(),
         raft.role().label(),
@@ -85,7 +87,7 @@ public record GroupRoutes(NodeContext context, StoreFeature store) {
         voters.stream().map(id -> name(names, id)).toList(),
         voters.stream().map(NodeId::toString).toList(),
         raft.followers().stream()
-            .map(each -> follower(each, raft, names, snapshotBytesSent))
+            .map(each -> follower(each, raft, names, missing, snapshotBytesSent))
             .toList(),
         count(),
         status.bytes(),
@@ -101,7 +103,8 @@ public record GroupRoutes(NodeContext context, StoreFeature store) {
         Json.orNull(status.stopped()),
         !status.stopped().isEmpty() && failure().code() == ErrorCode.STORE_FULL,
         store.usesUpstream() ? upstream() : null,
-        await(context.ask(new Risk.Ask())).stream().map(Risk::message).toList());
+        report.risks(),
+        missing.stream().map(NodeId::toString).toList());
   }
 
   private String upstream() throws RequestRefused {
@@ -125,9 +128,13 @@ public record GroupRoutes(NodeContext context, StoreFeature store) {
       RaftStatus.Follower follower,
       RaftStatus raft,
       Map<NodeId, String> names,
+      List<NodeId> missing,
       Map<NodeId, Long> snapshotBytesSent) {
     // A follower's lag is unknown before its first response, and after it has left the cluster.
-    boolean known = follower.match() > 0 && names.containsKey(follower.id());
+    boolean known =
+        follower.match() > 0
+            && !missing.contains(follower.id())
+            && names.containsKey(follower.id());
     return new Follower(
         name(names, follower.id()),
         follower.id().toString(),
@@ -166,30 +173,29 @@ public record GroupRoutes(NodeContext context, StoreFeature store) {
   }
 
   private void addAndRemove(Group group, GroupApi.ChangeVoters request) throws RequestRefused {
-    Map<NodeId, String> names = names();
-    List<NodeId> leaving = new ArrayList<>();
-    for (String each : request.remove()) {
-      // A member that has left may have handed its vote over already.
-      Stream<NodeId> departed =
-          context.members().stream().filter(it -> it.state() == MemberState.LEFT).map(Member::id);
-      leaving.add(
-          Stream.concat(voters(group).stream(), departed)
-              .filter(id -> each.equals(id.toString()) || each.equals(names.get(id)))
-              .findFirst()
-              .orElseThrow(() -> notAVoter(each)));
-    }
+    Map<NodeId, String> names = names(await(context.ask(new VotersReport.Ask())));
+    List<NodeId> voters = voters(group);
     List<NodeId> joining = new ArrayList<>();
     for (String each : request.add()) {
       joining.add(member(each));
     }
+    List<NodeId> leaving = new ArrayList<>();
+    for (String each : request.remove()) {
+      NodeId id = NodeId.parse(each);
+      // A name also stands for a member that may inherit the vote while this change is on its way.
+      List<NodeId> meant =
+          id != null
+              ? List.of(id)
+              : names.keySet().stream().filter(it -> each.equals(names.get(it))).toList();
+      // An old id may have been replaced already, by the member that this change adds.
+      boolean replaced = id != null && !joining.isEmpty() && voters.containsAll(joining);
+      if (!replaced && meant.stream().noneMatch(voters::contains)) {
+        throw new RequestRefused(
+            404, "\"%s\" is not a voter: `dcore voters` lists them".formatted(each));
+      }
+      leaving.addAll(meant);
+    }
     await(group.changeVoters(joining, leaving));
-  }
-
-  private static RequestRefused notAVoter(String name) {
-    return new RequestRefused(
-        404,
-        "\"%s\" is not a voter: if its machine was replaced, remove the old id that `dcore voters` lists"
-            .formatted(name));
   }
 
   private static List<NodeId> voters(Group group) throws RequestRefused {
@@ -221,8 +227,10 @@ public record GroupRoutes(NodeContext context, StoreFeature store) {
     return found.getFirst();
   }
 
-  private Map<NodeId, String> names() {
+  /// Returns the names of the members, and of the voters that are no longer listed as members.
+  private Map<NodeId, String> names(VotersReport report) {
     Map<NodeId, String> names = new TreeMap<>();
+    report.voters().forEach(voter -> names.put(voter.id(), voter.label()));
     for (Member member : context.members()) {
       names.put(member.id(), member.name());
     }

@@ -29,13 +29,15 @@ import org.jspecify.annotations.Nullable;
 /// with the contents of the data directory to decide whether the node bootstraps a group, rejoins
 /// one, completes a restore or runs standalone. It throws if the settings contradict each other.
 ///
-/// @param voters the initial voters, or null if none were named
+/// @param voters the ids of the initial voters, or null if none were given
+/// @param names the names of the initial voters, or empty if none were given
 /// @param replica whether the node holds a replica. If false, it is only a client of the group
 /// @param expected the number of nodes to wait for before bootstrapping the group, or 0 if not set
 /// @param machine a state machine that replaces the key-value store, or null
 /// @param machines the named state machines that run alongside the key-value store
 public record GroupSetup(
     @Nullable List<NodeId> voters,
+    List<String> names,
     boolean replica,
     int expected,
     @Nullable StateMachine machine,
@@ -70,21 +72,23 @@ public record GroupSetup(
       GroupConfig group = config(directory, kind, storedVoters);
       return new Start(
           storedVoters.isEmpty() ? group.awaitingVoters() : group,
-          Founding.restoring(staged, expected, storedVoters));
+          Founding.restoring(staged, bootstrapped(), storedVoters));
     }
-    if (expected > 0 && voters != null && voters.size() != expected) {
+    int given = voters == null ? names.size() : voters.size();
+    if (expected > 0 && (voters != null || given > 0) && given != expected) {
       throw new IllegalArgumentException(
           "the node expects "
               + expected
               + " voters, but is given "
-              + voters.size()
+              + given
               + ": leave out one of the two settings");
     }
     List<NodeId> ids = voters;
     if (ids == null) {
-      ids = machine == null || expected > 0 ? storedVoters : List.of();
+      ids = machine == null || bootstrapped() > 0 ? storedVoters : List.of();
     }
-    boolean wantsGroup = voters != null || expected > 0 || machine != null || !machines.isEmpty();
+    boolean wantsGroup =
+        voters != null || bootstrapped() > 0 || machine != null || !machines.isEmpty();
     if (!wantsGroup && ids.isEmpty()) {
       if (!history.equals(HistoryLimits.DEFAULT)) {
         throw new IllegalArgumentException(
@@ -97,15 +101,21 @@ public record GroupSetup(
       return new Start(null, Founding.withoutReplica());
     }
     GroupConfig group = config(directory, kind, ids);
-    if (expected > 0 && ids.isEmpty()) {
+    if (bootstrapped() > 0 && ids.isEmpty()) {
       requireNoStore(directory);
-      return new Start(group.awaitingVoters(), Founding.of(expected));
+      return new Start(
+          group.awaitingVoters(), names.isEmpty() ? Founding.of(expected) : Founding.named(names));
     }
     return new Start(
         replica ? group : group.withoutReplica(),
         replica && !ids.isEmpty()
-            ? Founding.of(group.voters(), expected > 0)
+            ? Founding.of(group.voters(), bootstrapped() > 0)
             : Founding.withoutReplica());
+  }
+
+  /// Returns the number of voters that a bootstrap must find, or 0 if there is none.
+  private int bootstrapped() {
+    return Math.max(expected, names.size());
   }
 
   /// Decides how a member starts that uses other members' replicas.
@@ -138,7 +148,7 @@ public record GroupSetup(
     try {
       boolean votes =
           voters == null
-              ? expected == 0 && (machine != null || !machines.isEmpty())
+              ? bootstrapped() == 0 && (machine != null || !machines.isEmpty())
               : voters.isEmpty()
                   || IdentityDirectory.find(directory).filter(voters::contains).isPresent();
       if (votes) {
@@ -172,7 +182,7 @@ public record GroupSetup(
                 + members);
       }
       if (voters == null) {
-        return staged.startedExpecting(expected);
+        return names.isEmpty() ? staged.startedExpecting(expected) : staged.startedNaming(names);
       }
       if (!voters.isEmpty()) {
         return staged.startedWith(voters);

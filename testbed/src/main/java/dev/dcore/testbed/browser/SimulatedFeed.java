@@ -197,6 +197,7 @@ public final class SimulatedFeed implements RequestHandler, AutoCloseable {
         null,
         false,
         null,
+        List.of(),
         List.of());
   }
 

@@ -1,9 +1,9 @@
 package dev.dcore.cli.sim.lessons;
 
 import dev.dcore.cli.command.CommandFailed;
-import dev.dcore.cli.command.NaturalOrder;
 import dev.dcore.cli.sim.source.SourceFile;
 import dev.dcore.kernel.base.TypedText;
+import dev.dcore.kernel.cluster.NaturalOrder;
 import dev.dcore.sim.campaign.runner.RunLimit;
 import dev.dcore.sim.campaign.runner.RunResult;
 import dev.dcore.sim.campaign.runner.TargetPlan;

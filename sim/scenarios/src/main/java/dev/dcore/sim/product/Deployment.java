@@ -70,7 +70,6 @@ final class Deployment {
   private Consumer<NodeBuilder> embeddedBootstrapSetting = _ -> {};
   private @Nullable Path authority;
   private int expectedNodes;
-  private boolean lasting;
   private int agentsCreated;
   private int startCount;
 
@@ -173,11 +172,6 @@ final class Deployment {
     return name;
   }
 
-  /// Marks every agent that starts from now on as lasting.
-  void markAgents() {
-    lasting = true;
-  }
-
   /// Removes the node from [#replicas].
   void retire(String name) {
     replicas.remove(name);
@@ -217,7 +211,7 @@ final class Deployment {
     } else if (incarnation.isEmbedded()) {
       embeddedBootstrapSetting.accept(builder);
     } else {
-      bootstrapSetting().accept(lasting ? builder.lasting() : builder);
+      bootstrapSetting().accept(builder);
     }
     applications.accept(incarnation, builder);
     Node node = builder.start();
@@ -269,11 +263,6 @@ final class Deployment {
     for (Thread each : closing) {
       each.join();
     }
-  }
-
-  /// Whether the agents choose the voters themselves.
-  boolean managesVoters() {
-    return expectedNodes > 0;
   }
 
   /// Kills a node. It stays down.

@@ -1,7 +1,6 @@
 package dev.dcore.sim.product;
 
 import dev.dcore.kernel.base.Choice;
-import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
@@ -123,7 +122,7 @@ final class Procedures {
         deployment.kill(replica);
         deployment.wipe(replica);
         deployment.start(replica);
-        makeAgentsVoters();
+        makeAgentsVoters(); // This races with the inherited vote.
       }
       case DELETE_MESSAGES -> {
         report(anyNode, "is closed, and loses the files of its reliable channels");
@@ -183,15 +182,10 @@ final class Procedures {
     }
   }
 
-  /// Starts a successor for each of these agents, and then shuts them down together. If the cluster
-  /// manages its voters, the successors of a majority are lasting. Unless a fault interferes, the
-  /// store must then survive without a command.
+  /// Starts a successor for each of these agents, moves their votes in one change, and shuts them
+  /// down together.
   private void replace(List<String> old, Duration overlap)
       throws IOException, InterruptedException {
-    long began = Simulated.nanos();
-    if (deployment.managesVoters() && 2 * old.size() >= deployment.replicas().size()) {
-      deployment.markAgents();
-    }
     for (String name : old) {
       String successor = deployment.add();
       deployment.start(successor);
@@ -200,33 +194,9 @@ final class Procedures {
     Eventually.await("the successors do not join", deployment::findDisagreement);
     Thread.sleep(overlap);
     old.forEach(deployment::retire);
-    if (deployment.managesVoters()) {
-      deployment.closeTogether(old);
-      if (runState.isDisturbedSince(began) && !haveLostVotes(old)) {
-        for (String name : old) {
-          report(name, "is started again, because a fault has prevented a handover");
-          deployment.start(name);
-        }
-      }
-    }
-    // This fails if the majority is gone. The other procedures also rely on all voters running.
     makeAgentsVoters();
     deployment.closeTogether(old);
     old.forEach(deployment::remove);
-  }
-
-  private boolean haveLostVotes(List<String> retired) throws InterruptedException {
-    for (String name : deployment.replicas()) {
-      RaftStatus raft =
-          Eventually.retry(
-              name + " has no status",
-              () -> Dcore.await(node(name).group().orElseThrow().status()).raft());
-      if (raft.leader() == null
-          || retired.stream().map(deployment::id).anyMatch(raft.configuration()::votes)) {
-        return false;
-      }
-    }
-    return true;
   }
 
   private void makeAgentsVoters() throws InterruptedException {
@@ -264,8 +234,6 @@ final class Procedures {
         !deployment.embedded().isEmpty() && splitBrainPossible && random.chance(0.5);
     if (splitBrain) {
       giveEmbeddedMembersMajority(first);
-    } else if (deployment.managesVoters() && !deployment.embedded().isEmpty()) {
-      makeAgentsVoters(); // The embedded members may still hold the votes of agents that restarted.
     }
     String how = (separately ? " one by one" : "") + (newDisks ? " onto empty disks" : "");
     report(first, "and the other agents are restored" + how);
@@ -316,8 +284,7 @@ final class Procedures {
         : deployment.replicas();
   }
 
-  /// Gives the embedded members a majority of the votes. This can happen in a cluster that selects
-  /// its voters automatically.
+  /// Gives the embedded members a majority of the votes.
   private void giveEmbeddedMembersMajority(String agent) throws InterruptedException {
     report(agent, "and the embedded members become the only voters");
     List<NodeId> voters =

@@ -165,13 +165,13 @@ final class ProductRun {
   void run() throws IOException, InterruptedException {
     World.current().memory(heapBytes());
     World.current().waitLimit(WAIT_LIMIT);
-    boolean managesVoters = random.chance(0.3);
+    boolean choosesVoters = random.chance(0.3);
     List<Procedure> chosen = selectProcedures();
-    managesVoters |=
+    choosesVoters |=
         chosen.contains(Procedure.REPLACE_MACHINES)
             && simulation.choices("product").choice("hands-over").chance(0.5);
     Deployment deployment =
-        new Deployment(runState, managesVoters ? settings.nodes() : 0, this::install);
+        new Deployment(runState, choosesVoters ? settings.nodes() : 0, this::install);
     if (members > 0 || chosen.contains(Procedure.ROTATE_KEYS)) {
       deployment.enableEncryption();
     }

@@ -22,8 +22,6 @@ import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.testing.Soak;
-import dev.dcore.kernel.voters.MemberKind;
-import dev.dcore.kernel.voters.Risk;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import java.util.ArrayList;
@@ -37,9 +35,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests how votes move when the machines of a store leave, return and are replaced.
+/// Tests what becomes of a store when its voters leave: they keep their votes, and survivors can
+/// take over.
 @Tag("slow")
 @Tag("soak")
 final class HandOverTest {
@@ -57,79 +55,7 @@ final class HandOverTest {
   /// The events about the majority, as member, name and level.
   private final List<String> logged = new ArrayList<>();
 
-  @ParameterizedTest
-  @CsvSource({"1, 1", "3, 1", "3, 40"})
-  void machinesAreReplacedOneByOne(int size, int overlapSeconds) {
-    List<SimProcess> successors = new ArrayList<>();
-    for (SimProcess old : begin(size)) {
-      successors.addAll(join(1, overlapSeconds));
-      leave(List.of(old));
-    }
-
-    assertVoters(successors);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"3, 1", "3, 40", "4, 1", "5, 1", "5, 40"})
-  void unmarkedMachinesAreReplacedOneByOne(int size, int overlapSeconds) {
-    tags = Metadata.EMPTY;
-    List<SimProcess> machines = begin(size);
-    for (int round = 0; round < 2; round++) {
-      List<SimProcess> successors = new ArrayList<>();
-      for (SimProcess old : machines) {
-        successors.addAll(join(1, overlapSeconds));
-        leave(List.of(old));
-        group.put(successors.getLast(), "key", "value");
-      }
-      machines = successors;
-
-      assertVoters(machines);
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {0, 2})
-  void unmarkedAgentsAreStoppedAndThenReplaced(int instances) {
-    tags = Metadata.EMPTY;
-    List<SimProcess> old = begin(3, MemberKind.AGENT);
-    group.startAs(MemberKind.EMBEDDED);
-    List<SimProcess> others = join(instances, 40);
-    group.startAs(MemberKind.AGENT);
-    List<SimProcess> successors = new ArrayList<>();
-    for (SimProcess each : old) {
-      leave(List.of(each));
-      successors.addAll(join(1, 6));
-    }
-    others.forEach(SimProcess::kill);
-
-    group.put(successors.getFirst(), "key", "value");
-    assertTrue(voters().containsAll(ids(successors)));
-  }
-
-  @Test
-  void lastingMachinesTakeTheVotesOfUnmarkedOnesThatThenCrash() {
-    tags = Metadata.EMPTY;
-    List<SimProcess> old = begin(3);
-    var _ = join(2, 40);
-    tags = LASTING;
-    List<SimProcess> successors = join(3, 15);
-    old.forEach(SimProcess::kill);
-
-    assertVoters(successors);
-  }
-
-  @Test
-  void besideLastingVotersNoUnmarkedMemberEverVotes() {
-    List<SimProcess> servers = begin(3);
-    tags = Metadata.EMPTY;
-    var _ = join(3, 40);
-    leave(servers.subList(2, 3));
-    var _ = join(1, 320);
-
-    assertVoters(servers);
-  }
-
-  /// One instance starts between the first two stops, which is not yet a rolling replacement.
+  /// An instance that starts between two stops looks like a replacement.
   @ParameterizedTest
   @CsvSource({"1, 1, 0", "3, 1, 0", "3, 1, 1", "3, 2, 0", "3, 3, 0", "3, 3, 1", "5, 4, 1"})
   void unmarkedServersThatStopBeforeTheInstancesHaveTheStoreInTheMorning(
@@ -144,37 +70,7 @@ final class HandOverTest {
     start(servers);
 
     assertEquals("kept", group.get(servers.getFirst(), "first", ReadLevel.LINEARIZABLE));
-    assertTrue(logged.stream().anyMatch(it -> it.endsWith("majority-ends WARNING")), "" + logged);
-  }
-
-  @Test
-  void instancesThatStartBetweenTheStopsOfAgentsDoNotSucceedThem() {
-    tags = Metadata.EMPTY;
-    List<SimProcess> servers = begin(3, MemberKind.AGENT);
-    group.startAs(MemberKind.EMBEDDED);
-    List<SimProcess> instances = new ArrayList<>();
-    for (SimProcess each : servers.subList(0, 2)) {
-      instances.addAll(join(1, 10));
-      leave(List.of(each));
-    }
-    leave(servers.subList(2, 3));
-    instances.forEach(SimProcess::kill);
-    start(servers);
-
-    assertVoters(servers);
-  }
-
-  @Test
-  void theLeaderWarnsBeforeTheDepartureThatEndsTheMajority() {
-    tags = Metadata.EMPTY;
-    List<SimProcess> servers = begin(3);
-    var _ = join(1, 60);
-    assertEquals(List.of(), logged);
-    assertEquals(List.of(Risk.Kind.REPLACEMENT_OF_ALL), risks(servers.getFirst()));
-    leave(servers.subList(2, 3));
-
-    assertTrue(logged.getFirst().endsWith("majority-at-risk WARNING"), "" + logged);
-    assertEquals(List.of(Risk.Kind.REPLACEMENT), risks(servers.getFirst()));
+    assertTrue(logged.stream().anyMatch(it -> it.endsWith("majority-ends NOTABLE")), "" + logged);
   }
 
   /// The survivors' disks hang while the last writes are acknowledged.
@@ -245,19 +141,6 @@ final class HandOverTest {
   static LongStream seeds() {
     return LongStream.range(0, Soak.size("dcore.handover.seeds", 12, 240))
         .map(i -> Soak.FRESH_SEED + i);
-  }
-
-  @Test
-  void agentsTakeOverRatherThanInstances() {
-    tags = Metadata.EMPTY;
-    List<SimProcess> old = begin(1, MemberKind.AGENT);
-    List<SimProcess> successor = join(1, 1);
-    group.startAs(MemberKind.EMBEDDED);
-    SimProcess instance = join(1, 2).getFirst();
-    leave(old);
-
-    assertEquals(Refusal.NONE, takeOver(instance));
-    assertVoters(successor);
   }
 
   @Test
@@ -342,199 +225,6 @@ final class HandOverTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void votesReturnToAZoneThatWasReplaced(boolean marked) {
-    tags = marked ? LASTING : Metadata.EMPTY;
-    List<SimProcess> founders = begin(3);
-    List<SimProcess> zoneA = new ArrayList<>(founders.subList(0, 1));
-    for (int i = 0; i < 3; i++) {
-      Metadata zone = tagged("zone", "abc".substring(i, i + 1));
-      founders.get(i).command(new Command.SetMetadata(zone));
-      List<SimProcess> added = List.of(group.learner(zone), group.learner(zone));
-      zoneA.addAll(i == 0 ? added : List.of());
-    }
-    group.runFor(50);
-    leave(zoneA);
-    group.runFor(400);
-    assertEquals(List.of(Risk.Kind.ZONE), risks(founders.get(1)).subList(0, 1));
-    group.learner(tagged("zone", "a"));
-    group.runFor(45);
-
-    assertFalse(risks(founders.get(1)).contains(Risk.Kind.ZONE));
-    assertEquals(5, voters().size());
-  }
-
-  @Test
-  void aDrainedLearnerGetsAVoteOnlyIfTheMajorityNeedsIt() {
-    List<SimProcess> old = begin(3);
-    SimProcess drained = join(1, 2).getFirst();
-    drained.command(new Command.Drain(1, true));
-    group.runFor(40);
-    leave(old.subList(0, 1));
-    assertEquals(ids(old), voters());
-    leave(old.subList(1, 2));
-
-    assertTrue(voters().contains(id(drained)));
-  }
-
-  /// After the longer overlap, some successors vote before their predecessors leave.
-  @ParameterizedTest
-  @ValueSource(ints = {1, 3, 5})
-  void machinesAreReplacedAllAtOnce(int size) {
-    List<SimProcess> machines = begin(size);
-    for (int overlapSeconds : List.of(1, 40, 1)) {
-      List<SimProcess> successors = join(machines.size(), overlapSeconds);
-      leave(machines);
-      machines = successors;
-
-      assertVoters(machines);
-    }
-  }
-
-  @Test
-  void votersWaitForLastingSuccessorsThatLag() {
-    List<SimProcess> old = begin(3);
-    List<SimProcess> successors = join(3, 2);
-    successors.forEach(each -> each.disk().hang());
-    for (int i = 0; i < 1_200; i++) {
-      var _ = group.submit(group.leader(), new KvOp.Put(new byte[1], new byte[1]));
-    }
-    old.forEach(each -> each.command(new Command.Leave()));
-    group.runFor(12);
-    assertEquals(3, old.stream().filter(SimProcess::running).count());
-    successors.forEach(each -> each.disk().answer());
-    group.runFor(45);
-
-    assertVoters(successors);
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {1, 3})
-  void aRollingRestartLeavesTheVotesWhereTheyWere(int size) {
-    List<SimProcess> founders = begin(size);
-    var _ = join(1, 2);
-    for (SimProcess each : founders) {
-      leave(List.of(each));
-      assertFalse(voters().contains(id(each)));
-      start(List.of(each));
-
-      assertVoters(founders);
-    }
-  }
-
-  @Test
-  void theTwelfthSuccessorGetsItsVoteBackAfterAPowerLoss() {
-    List<SimProcess> machines = begin(3);
-    for (int i = 0; i < 12; i++) {
-      List<SimProcess> successors = join(3, 1);
-      leave(machines);
-      machines = successors;
-    }
-    List<SimProcess> others = new ArrayList<>(machines.subList(1, 3));
-    others.addAll(join(1, 2));
-    leave(machines.subList(0, 1));
-    others.forEach(SimProcess::losePower);
-    start(others);
-    assertVoters(others);
-    start(machines.subList(0, 1));
-
-    assertVoters(machines);
-    assertEquals(3, group.status(group.leader()).raft().followers().size());
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void theFoundersAloneRestartAClusterThatWasStoppedAtOnce(boolean marked) {
-    tags = marked ? LASTING : Metadata.EMPTY;
-    List<SimProcess> founders = begin(3);
-    leave(Stream.concat(founders.stream(), join(3, 40).stream()).toList());
-    start(founders);
-
-    group.put(founders.getFirst(), "key", "value");
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aClusterThatWasStoppedInTurnRestartsAndItsFoundersVoteAgain(boolean marked) {
-    tags = marked ? LASTING : Metadata.EMPTY;
-    List<SimProcess> founders = begin(3);
-    List<SimProcess> all = Stream.concat(founders.stream(), join(3, 40).stream()).toList();
-    all.forEach(each -> leave(List.of(each)));
-    start(all);
-    all.subList(3, 6).forEach(SimProcess::kill);
-
-    group.put(founders.getFirst(), "key", "value");
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "AGENT, EMBEDDED, 0",
-    "AGENT, EMBEDDED, 1",
-    "AGENT, EMBEDDED, 3",
-    "EMBEDDED, UNKNOWN, 0"
-  })
-  void theStoreStaysWithMachinesThatStopBeforeTheInstances(
-      MemberKind machine, MemberKind instance, int spares) {
-    tags = Metadata.EMPTY;
-    List<SimProcess> machines = new ArrayList<>(begin(3, machine));
-    group.startAs(instance);
-    List<SimProcess> instances = join(4, 40);
-    group.startAs(machine);
-    machines.addAll(join(spares, 2));
-    machines.forEach(each -> leave(List.of(each)));
-    instances.forEach(SimProcess::kill);
-    start(machines);
-
-    group.put(machines.getFirst(), "key", "value");
-  }
-
-  @Test
-  void agentsAreReplacedAllAtOnceBesideInstances() {
-    tags = Metadata.EMPTY;
-    List<SimProcess> old = begin(3, MemberKind.AGENT);
-    group.startAs(MemberKind.EMBEDDED);
-    List<SimProcess> instances = join(3, 40);
-    group.startAs(MemberKind.AGENT);
-    tags = LASTING;
-    List<SimProcess> successors = join(3, 1);
-    leave(old);
-    leave(instances);
-
-    assertVoters(successors);
-  }
-
-  @Test
-  void theVoteThatAnOutageGaveAnInstanceGoesWhenTheFounderReturns() {
-    tags = Metadata.EMPTY;
-    var _ = begin(3, MemberKind.AGENT);
-    group.startAs(MemberKind.EMBEDDED);
-    List<SimProcess> instances = join(3, 40);
-    List<NodeId> before = voters();
-    leave(List.of(group.node(3)));
-    group.runFor(310);
-    assertTrue(voters().containsAll(ids(instances)));
-    start(List.of(group.node(3)));
-
-    assertEquals(before, voters());
-  }
-
-  @Test
-  void aVoteFollowsAWriteOffAndReturnsWithItsMember() {
-    tags = Metadata.EMPTY;
-    List<SimProcess> founders = begin(3);
-    SimProcess standIn = join(1, 1).getFirst();
-    group.node(3).kill();
-    group.runFor(45);
-    assertVoters(founders);
-    group.node(1).ask(new WriteOff("n3", null), _ -> {});
-    group.runFor(10);
-    assertVoters(List.of(group.node(1), group.node(2), standIn));
-    start(List.of(group.node(3)));
-
-    assertVoters(founders);
-  }
-
   @Test
   void votersThatAnOperatorChoseStay() {
     var _ = begin(3);
@@ -547,23 +237,6 @@ final class HandOverTest {
 
       assertVoters(chosen);
     }
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"zone", "role"})
-  void theSuccessorKeepsZonesAndTheQuorumPolicy(String tag) {
-    for (SimProcess each : begin(3)) {
-      each.command(new Command.SetMetadata(tagged(tag, each.name())));
-    }
-    group.learner(tagged(tag, "n1"));
-    SimProcess suitable = group.learner(tagged(tag, "n3"));
-    group.runFor(3);
-    if (tag.equals("role")) {
-      change(new GroupRequest.SetPolicy(new QuorumPolicy(0, List.of("n3"), 0), false));
-    }
-    leave(List.of(group.node(3)));
-
-    assertVoters(List.of(group.node(1), group.node(2), suitable));
   }
 
   @Test
@@ -588,13 +261,8 @@ final class HandOverTest {
   }
 
   private List<SimProcess> begin(int size) {
-    return begin(size, MemberKind.EMBEDDED);
-  }
-
-  private List<SimProcess> begin(int size, MemberKind kind) {
     group = new SimulatedGroup(seed, size, tags);
-    group.choosesVoters();
-    group.startAs(kind);
+    group.namesVoters();
     Observer log =
         new Observer() {
           @Override
@@ -632,10 +300,6 @@ final class HandOverTest {
     Map<String, String> all = tags.asMap();
     all.put(tag, value);
     return Metadata.of(all);
-  }
-
-  private List<Risk.Kind> risks(SimProcess at) {
-    return ask(at, new Risk.Ask()).stream().map(Risk::kind).toList();
   }
 
   private Refusal takeOver(SimProcess at) {

@@ -102,7 +102,6 @@ final class NamedMachinesGroupTest {
   /// Otherwise the next command for the machine would stop the node and cost the group a voter.
   @Test
   void nodeWithoutTheMachineGetsNoVote() {
-    group.choosesVoters();
     startWithMachine();
     fillCheckpoints();
     SimProcess plain = group.learner();
@@ -121,7 +120,6 @@ final class NamedMachinesGroupTest {
   /// The replicated state records that the machine is in use.
   @Test
   void nodeWithoutTheMachineGetsNoVoteWhenAVoterLacksItToo() {
-    group.choosesVoters();
     startWithMachine();
     fillCheckpoints();
     replace(3);

@@ -34,7 +34,7 @@ import dev.dcore.kernel.store.WatchMessages;
 import dev.dcore.kernel.store.WatchNotice;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.MalformedFrame;
-import dev.dcore.kernel.voters.MemberKind;
+import dev.dcore.kernel.voters.NamedVoters;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.SimProcess;
@@ -112,18 +112,10 @@ final class SimulatedGroup implements Observer {
     }
   }
 
-  /// Lets the group choose its own voters. Call this before any node starts.
-  void choosesVoters() {
-    services = List.of(Founding.of(voters, true));
+  /// Runs the services that name the voters. Call this before any node starts.
+  void namesVoters() {
+    services = List.of(Founding.of(voters, true), NamedVoters::new);
     simulation.processes().forEach(process -> process.services(services));
-  }
-
-  /// Sets the kind of the nodes that do not run yet, in a group that chooses its voters.
-  void startAs(MemberKind kind) {
-    services = List.of(services.getFirst(), kind::service);
-    simulation.processes().stream()
-        .filter(each -> !each.running())
-        .forEach(each -> each.services(services));
   }
 
   static NodeId id(int number) {

@@ -17,12 +17,6 @@ class YearMutantsTest {
   private static final List<Mutant> MUTANTS =
       List.of(
           new Mutant(
-              "takes-every-departure-of-a-voter-for-a-restart",
-              KERNEL + "voters/Rule.java",
-              "case HAND_OVER -> swaps(roster, Replica::departs, (learner, _) -> learner.isLasting());",
-              "case HAND_OVER -> Stream.empty();",
-              1),
-          new Mutant(
               "merges-with-a-stranger-at-the-address-of-a-seed",
               KERNEL + "node/ClusterIdGuard.java",
               "return ids.isEstablished() || met.isPresent() ? offer(met) : null;\n"

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// A cluster survives daily deployments without an operator, and does not grow.
+/// A cluster survives daily deployments, and does not grow.
 @Tag("slow")
 @Tag("soak")
 class YearTest {

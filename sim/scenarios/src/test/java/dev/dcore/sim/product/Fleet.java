@@ -32,9 +32,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The machines of one cluster in a [Year]. Like an orchestrator, this class only starts and stops
-/// processes. A new machine has a new name, an empty disk and a certificate, and its seeds are the
-/// members that are running.
+/// The machines of one cluster in a [Year]. A new machine has a new name, an empty disk and a
+/// certificate, and its seeds are the members that are running.
 final class Fleet {
   /// The label of every fleet. They also share a CA, so only their cluster ids keep them apart.
   private static final String LABEL = "dcore";
@@ -103,6 +102,17 @@ final class Fleet {
   void restart(Incarnation agent, boolean crashes) throws Exception {
     int port = stop(agent, crashes);
     awaitReady(launch(agent.name, Role.AGENT, port));
+  }
+
+  static void moveVotes(List<Incarnation> from, List<Incarnation> to) throws InterruptedException {
+    Group group = to.getFirst().node().group().orElseThrow();
+    Eventually.retry(
+        "the votes cannot be moved",
+        () -> Dcore.await(group.changeVoters(ids(to), ids(from)).thenApply(_ -> true)));
+  }
+
+  private static List<NodeId> ids(List<Incarnation> members) {
+    return members.stream().map(each -> each.node().members().getFirst().id()).toList();
   }
 
   /// Stops a machine for good, and returns its port.
@@ -174,8 +184,7 @@ final class Fleet {
     List<Incarnation> agents = running(Role.AGENT);
     Group group = agents.getFirst().node().group().orElseThrow();
     var actual = new TreeSet<>(Dcore.await(group.status()).raft().configuration().all());
-    var expected = new TreeSet<NodeId>();
-    agents.forEach(each -> expected.add(each.node().members().getFirst().id()));
+    var expected = new TreeSet<>(ids(agents));
     return actual.equals(expected)
         ? Optional.empty()
         : Optional.of(actual + " vote instead of " + expected);

@@ -164,10 +164,12 @@ public final class Year {
   }
 
   private void replace(List<Incarnation> agents) throws Exception {
+    List<Incarnation> successors = new ArrayList<>();
     for (int i = 0; i < agents.size(); i++) {
-      shop.add(Role.AGENT, 0);
+      successors.add(shop.add(Role.AGENT, 0));
     }
     pause();
+    Fleet.moveVotes(agents, successors);
     List<Thread> stopping = new ArrayList<>();
     agents.forEach(each -> stopping.add(Thread.startVirtualThread(() -> shop.remove(each, false))));
     for (Thread each : stopping) {

@@ -1,8 +1,10 @@
-package dev.dcore.cli.command;
+package dev.dcore.kernel.cluster;
 
+import dev.dcore.kernel.annotations.Internal;
 import java.util.Comparator;
 
 /// Orders names as people do: n2 before n10.
+@Internal
 public final class NaturalOrder {
   public static final Comparator<String> BY_NAME =
       Comparator.comparing(NaturalOrder::withoutTrailingDigits)
