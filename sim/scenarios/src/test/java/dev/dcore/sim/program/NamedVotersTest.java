@@ -200,6 +200,7 @@ class NamedVotersTest {
   void aRestoreBeginsWithTheNamedVoters() throws Exception {
     start("a", "b", "c", "d");
     running.get("a").keyValues().put("first", "kept");
+    awaitReady("a");
     Path backup = home.resolve("backup");
     try (OutputStream out = Files.newOutputStream(backup)) {
       var _ = group("a").backup(out);
