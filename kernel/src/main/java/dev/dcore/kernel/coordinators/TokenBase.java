@@ -3,19 +3,22 @@ package dev.dcore.kernel.coordinators;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.store.KvItem;
+import dev.dcore.kernel.store.TokenOrigin;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// An offset that is added to revisions to form fencing tokens. It is set when data is imported
 /// from another store, so that tokens continue above those that the other store issued. An offset
-/// is needed because a store's revisions cannot be made to jump.
+/// is needed because a store's revisions cannot be made to jump. A new store's offset is its
+/// [TokenOrigin].
 ///
-/// It is stored in decimal under one key, and only increases. It is 0 if the key does not exist.
+/// It is stored in decimal under one key, and only a restore lowers it. It is 0 if the key does not
+/// exist.
 @Internal
 public final class TokenBase {
   /// The key that stores the offset. It is under `dcore/resource/` because the programs that share
   /// out resources already watch that prefix, and they need to see the offset change.
-  public static final String KEY = "dcore/resource/token-base";
+  public static final String KEY = TokenOrigin.BASE_KEY;
 
   private TokenBase() {}
 

@@ -7,6 +7,9 @@ import dev.dcore.kernel.runtime.Delivery;
 /// current time, emit results and trace events, and halt the node. [NodeRuntime] implements it. All
 /// calls come from the loop's thread.
 interface Loop {
+  /// Returns the wall-clock time in milliseconds since 1970.
+  long wallMillis();
+
   long nowNanos();
 
   /// Hands a result or an event to the application.

@@ -164,7 +164,7 @@ public final class NodeRuntime implements Loop {
     this.services =
         new Services(
             this,
-            () -> ports.alarm().wallMillis(nowNanos),
+            this::wallMillis,
             swim,
             this::isWrittenOff,
             router,
@@ -517,6 +517,11 @@ public final class NodeRuntime implements Loop {
   @Override
   public long nowNanos() {
     return nowNanos;
+  }
+
+  @Override
+  public long wallMillis() {
+    return ports.alarm().wallMillis(nowNanos);
   }
 
   @Override

@@ -5,10 +5,12 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
+import dev.dcore.kernel.store.GrantDelay;
 import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.NamedRules;
 import dev.dcore.kernel.store.StateReader;
 import dev.dcore.kernel.store.StateWriter;
+import dev.dcore.kernel.store.TokenOrigin;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -273,8 +275,14 @@ final class QueueState {
     int max = Math.clamp(take.max(), 1, CHANGED_MAX);
     List<QueuedJob> takenJobs = new ArrayList<>();
     List<Entry> due = state.list(due(queue, false, now), max, Order.ASCENDING);
-    for (QueuedJob job : jobs(state, queue, due)) {
-      QueuedJob taken = job.taken(state.uniqueId(), after(now, Math.max(1, take.nanos())));
+    List<QueuedJob> jobs = jobs(state, queue, due);
+    // A worker of the earlier era may still run a job that it took after the backup.
+    long fromNanos = GrantDelay.jobsFromNanos(state, take.nanos());
+    if (now < fromNanos && jobs.stream().anyMatch(job -> job.number() < state.era())) {
+      return new QueueAnswer.Taken(now, List.of(), fromNanos);
+    }
+    for (QueuedJob job : jobs) {
+      QueuedJob taken = job.taken(TokenOrigin.token(state), after(now, Math.max(1, take.nanos())));
       replace(queue, job, taken);
       takenJobs.add(taken);
     }

@@ -8,6 +8,7 @@ import dev.dcore.kernel.consensus.RaftInput;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.restore.EraClock;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.Client;
@@ -228,7 +229,7 @@ final class GroupCallers {
   ///
   /// @param version the newest command version that the group may allow
   /// @param blocked whether the quorum policy blocks commits
-  void proposeDue(long nowNanos, int version, boolean blocked) {
+  void proposeDue(long nowNanos, long wallMillis, int version, boolean blocked) {
     if (blocked && nowNanos >= tickNanos) {
       // A tick could not commit, and a new leader that inherited it would serve no reads.
       tickNanos = nowNanos + TICK_NANOS_MIN;
@@ -243,7 +244,7 @@ final class GroupCallers {
       }
     }
     if (version > state.version()) {
-      add(Caller.NONE, new Operation.AllowVersion(version));
+      add(Caller.NONE, state.allowing(version, EraClock.reading(wallMillis * 1_000, 0, 0)));
     }
   }
 
@@ -362,14 +363,17 @@ final class GroupCallers {
         order.onProposed(each.operation);
       } else if (versionRises && waitsForVersion(each, bytes, commonAbilities)) {
         pending.add(each);
-      } else if (draining && !(operation instanceof Operation.AllowVersion)) {
+      } else if (draining
+          && !(operation instanceof Operation.AllowVersion
+              || operation instanceof Operation.Begin)) {
         postpone(each);
       } else if (!results.admits(each.operation, bytes)
           && !each.internal
           && blockedReason.isEmpty()) {
         postpone(each);
       } else {
-        Operation valid = validate(each, operation, bytes, commonAbilities, blockedReason);
+        Operation valid =
+            validate(nowNanos, each, operation, bytes, commonAbilities, blockedReason);
         if (valid == null || rejectIfOutOfOrder(each)) {
           continue;
         }
@@ -443,7 +447,8 @@ final class GroupCallers {
     if (proposal.internal) {
       return false;
     }
-    if (!pending.isEmpty()) {
+    // The raise also sets the origin of fencing tokens.
+    if (!pending.isEmpty() || state.isGrant(proposal.operation)) {
       return true;
     }
     Refusal refusal = state.codedRefusal(proposal.operation, bytesInFlight, commonAbilities);
@@ -453,6 +458,7 @@ final class GroupCallers {
   /// Returns the operation or its [substitute][ReplicatedState#substitute]. If neither may be
   /// proposed, answers the caller and returns null.
   private @Nullable Operation validate(
+      long nowNanos,
       Proposal proposal,
       Operation operation,
       long bytesInFlight,
@@ -479,6 +485,11 @@ final class GroupCallers {
     if (valid instanceof Operation.Execute && !blockedReason.isEmpty()) {
       valid = null;
       refusal = new Refusal(ErrorCode.UNAVAILABLE, Client.WRITES_WAIT + blockedReason);
+    }
+    Refusal delay = valid == null ? Refusal.NONE : state.delayRefusal(valid, clock(nowNanos));
+    if (!delay.isEmpty()) {
+      valid = null;
+      refusal = delay;
     }
     if (valid == null) {
       proposal.caller.answer(new ClientReply.Rejected(refusal.code(), refusal.sentence()));

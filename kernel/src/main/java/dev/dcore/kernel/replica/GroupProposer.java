@@ -62,7 +62,7 @@ final class GroupProposer {
   }
 
   /// On a leader, queues the maintenance commands that are due.
-  void onWoken(long nowNanos) {
+  void onWoken(long nowNanos, long wallMillis) {
     Raft raft = driver.raft();
     if (raft.leads()) {
       // While the group is below the required version, the version is raised as soon as all voters
@@ -70,6 +70,7 @@ final class GroupProposer {
       boolean required = state.version() < versionRequired;
       callers.proposeDue(
           nowNanos,
+          wallMillis,
           required ? raft.abilitiesOfAll().version() : raft.versionOfAllReplicas(),
           !raft.obstacle().isEmpty());
       limitHistory(nowNanos, raft);

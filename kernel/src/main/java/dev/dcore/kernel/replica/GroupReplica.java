@@ -80,6 +80,11 @@ public final class GroupReplica {
       return Metadata.EMPTY;
     }
 
+    /// Returns the wall-clock time in milliseconds since 1970, or 0 without such a clock.
+    default long wallMillis() {
+      return 0;
+    }
+
     /// Called when the node must halt, because the state machine has failed on an entry, or because
     /// the node's options do not match its data directory. All waiting callers have been answered.
     void failed(String reason);
@@ -304,7 +309,7 @@ public final class GroupReplica {
       }
     }
     if (!phase.isStopped()) {
-      proposer.onWoken(nowNanos);
+      proposer.onWoken(nowNanos, outputs.wallMillis());
     }
     hint.writeIfDue(nowNanos);
     if (applier.hasWork()) {

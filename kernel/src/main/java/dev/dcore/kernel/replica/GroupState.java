@@ -12,6 +12,7 @@ import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.restore.Era;
+import dev.dcore.kernel.restore.EraClock;
 import dev.dcore.kernel.restore.StagedRestore;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupConfig;
@@ -26,6 +27,7 @@ import dev.dcore.kernel.store.ReplicatedEntry;
 import dev.dcore.kernel.store.ReplicatedState;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.kernel.store.TokenOrigin;
 import dev.dcore.kernel.store.UnknownCommand;
 import dev.dcore.kernel.store.UnknownQuery;
 import java.util.List;
@@ -349,7 +351,13 @@ final class GroupState {
     if (unconfirmed(state.latest()) > 0) {
       records.put(UNCONFIRMED, EMPTY);
     }
-    state.beginEra(position, records);
+    long origin = TokenOrigin.of(state.latest());
+    // Even with a slow clock, the era must begin above the tokens that included the origin.
+    state.beginEra(
+        origin == 0 ? position : EraClock.position(position, origin + position()), records);
+    if (origin != 0) {
+      execute(KvMessages.MUTATIONS.encode(TokenOrigin.withdrawal(origin)));
+    }
     for (KvMutation write : RestoredSettings.writes(state.reader())) {
       execute(KvMessages.MUTATIONS.encode(write));
     }

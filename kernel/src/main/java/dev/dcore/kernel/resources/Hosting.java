@@ -251,7 +251,9 @@ final class Hosting {
 
   /// Publishes this member's capacities, and takes the next step for each resource that needs
   /// attention.
-  void review(long nowNanos, Duty.Writes writes) {
+  ///
+  /// @param mayStart if false, a resource that this member owns and does not run has to wait
+  void review(long nowNanos, Duty.Writes writes, boolean mayStart) {
     String currentId =
         writes.lease() == 0 || name == null ? null : name + "~" + Long.toHexString(writes.lease());
     if (!Objects.equals(currentId, self)) {
@@ -264,10 +266,19 @@ final class Hosting {
       announce(writes);
     }
     for (String resource : new ArrayList<>(due)) {
-      if (advance(resource, writes)) {
+      if ((mayStart || !wouldStart(resource)) && advance(resource, writes)) {
         due.remove(resource);
       }
     }
+  }
+
+  private boolean wouldStart(String resource) {
+    Kept stored = inventory.resource(resource);
+    LocalResource local = localResources.get(resource);
+    return !closing
+        && stored != null
+        && stored.resource().owner().equals(self)
+        && (local == null || local.stage != Stage.RUNNING);
   }
 
   private void announce(Duty.Writes writes) {

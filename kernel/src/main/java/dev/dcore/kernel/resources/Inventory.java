@@ -80,6 +80,16 @@ public final class Inventory {
     record Unknown() implements Change {}
   }
 
+  /// Whether the item is an earlier state of a known resource, as after a restore.
+  boolean isRolledBackBy(KvItem item) {
+    String key = new String(item.key(), StandardCharsets.UTF_8);
+    Kept known =
+        key.startsWith(ResourceKeys.AT)
+            ? resources.get(key.substring(ResourceKeys.AT.length()))
+            : null;
+    return known != null && item.version() != 0 && item.revision() < known.revision();
+  }
+
   Change apply(KvItem item) {
     String key = new String(item.key(), StandardCharsets.UTF_8);
     boolean deleted = item.version() == 0;

@@ -4,6 +4,7 @@ import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.coordinators.Duty;
 import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.store.GrantDelay;
 import dev.dcore.kernel.store.KvItem;
 import java.util.Map;
 import java.util.SortedMap;
@@ -23,6 +24,13 @@ public final class ResourceDuty implements Duty {
   private final Effects<ResourceEffect> effects;
   private final Hosting hosting;
   private final Placing placing;
+
+  /// Whether a restore has undone a change of a resource since the last review.
+  private boolean isRolledBack;
+
+  /// Until this time, this member starts and assigns no resource. The restored records may name its
+  /// session, which has not failed yet, while a later owner still runs.
+  private long quietUntilNanos = Long.MIN_VALUE;
 
   /// @param effects receives the actions for the user's resource handlers
   public ResourceDuty(Effects<ResourceEffect> effects) {
@@ -102,6 +110,7 @@ public final class ResourceDuty implements Duty {
 
   @Override
   public void onKey(KvItem item) {
+    isRolledBack |= inventory.isRolledBackBy(item);
     Inventory.Change change = inventory.apply(item);
     placing.onChange(change);
     hosting.onChange(change);
@@ -121,8 +130,16 @@ public final class ResourceDuty implements Duty {
 
   @Override
   public void review(long nowNanos, Writes writes) {
-    hosting.review(nowNanos, writes);
-    if (!hosting.self().isEmpty()) {
+    if (isRolledBack) {
+      isRolledBack = false;
+      quietUntilNanos = nowNanos + GrantDelay.NANOS_MIN;
+    }
+    boolean isQuiet = nowNanos < quietUntilNanos;
+    if (isQuiet) {
+      writes.wakeAt(quietUntilNanos);
+    }
+    hosting.review(nowNanos, writes, !isQuiet);
+    if (!isQuiet && !hosting.self().isEmpty()) {
       placing.review(nowNanos, writes);
     }
   }

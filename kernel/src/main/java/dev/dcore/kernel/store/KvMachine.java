@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// The state machine of the key-value store, with revisions, transactions and leases. A revision is
 /// a log position.
@@ -162,7 +163,7 @@ public final class KvMachine implements StateMachine {
   private static KvAnswer applyTransaction(KvMutation.Txn txn, StateWriter state, KvState writes) {
     boolean succeeded = true;
     for (KvCompare compare : txn.compares()) {
-      succeeded &= compare.holds(KvState.item(state, compare.key()));
+      succeeded &= compare.holds(item(state, compare.key()));
     }
     List<KvAnswer.OfOp> answers = new ArrayList<>();
     long bytes = 0;
@@ -185,14 +186,19 @@ public final class KvMachine implements StateMachine {
         return writes.failed(KvFailure.ANSWER_TOO_LARGE, KvState.ANSWER_BYTES_MAX);
       }
     }
+    TokenOrigin.publish(branch, state, writes);
     return new KvAnswer.Decided(state.position(), succeeded, answers);
+  }
+
+  private static @Nullable KvItem item(StateWriter state, byte[] key) {
+    return TokenOrigin.read(state.before(), key, KvState.item(state, key));
   }
 
   private static KvAnswer step(KvOp op, StateWriter state, KvState writes) {
     return switch (op) {
       case KvOp.Put put -> writes.put(put);
       case KvOp.Delete(KeyRange range) -> writes.delete(range);
-      case KvOp.Get(byte[] key) -> KvState.found(state.position(), KvState.item(state, key));
+      case KvOp.Get(byte[] key) -> KvState.found(state.position(), item(state, key));
       case KvOp.Scan(KeyRange range, int limit, boolean descending) ->
           KvState.scan(
               state.position(),
@@ -229,7 +235,8 @@ public final class KvMachine implements StateMachine {
   private static KvAnswer onGet(KvQuery.Get get, StateHistory state) {
     // Revision 0 means the current state.
     if (get.at() == 0) {
-      return KvState.found(state.position(), KvEra.item(state, get.key()));
+      return KvState.found(
+          state.position(), TokenOrigin.read(state, get.key(), KvEra.item(state, get.key())));
     }
     if (get.at() < state.horizon() || get.at() > state.position()) {
       return revisionUnavailable(get.at(), state);
@@ -293,7 +300,7 @@ public final class KvMachine implements StateMachine {
 
   @Override
   public int version() {
-    return 7;
+    return TokenOrigin.VERSION;
   }
 
   /// Returns the lowest command version that the store needs in order to work. [KvAddition] came

@@ -61,6 +61,9 @@ public sealed interface Operation {
   /// entry. The allowed version never decreases.
   record AllowVersion(int version) implements Operation {}
 
+  /// The first [AllowVersion] of a new store, which also sets its [TokenOrigin].
+  record Begin(int version, long tokenOrigin) implements Operation {}
+
   /// Only advances the logical time, which is the leader's timestamp on the latest entry.
   record Tick() implements Operation {}
 }

@@ -59,6 +59,7 @@ public record ReplicatedEntry(long nowNanos, Operation operation) {
           .plain(4, "tick", Operation.Tick.class)
           .plain(5, "allow version", Operation.AllowVersion.class)
           .plain(6, "trim sessions", Operation.TrimSessions.class)
+          .plain(7, "begin", Operation.Begin.class)
           .build();
 
   public byte[] encode() {

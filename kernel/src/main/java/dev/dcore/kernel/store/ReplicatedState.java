@@ -223,6 +223,34 @@ public final class ReplicatedState {
     return due == null ? null : Operation.Execute.once(due.encode());
   }
 
+  /// Returns the operation with which a leader raises the command version.
+  ///
+  /// @param clock the position that the wall clock shows, which a new store's tokens start from
+  public Operation allowing(int allowed, long clock) {
+    boolean isNew = version == 1 && era(latest()) == 0;
+    return isNew && hasKeyValues() && allowed >= TokenOrigin.VERSION && clock > 0
+        ? new Operation.Begin(allowed, clock)
+        : new Operation.AllowVersion(allowed);
+  }
+
+  /// Returns whether the operation asks for a lock or the like; see [GrantDelay].
+  public boolean isGrant(Operation operation) {
+    return hasKeyValues()
+        && operation instanceof Operation.Execute execute
+        && GrantDelay.isGrant(execute.command());
+  }
+
+  /// Refuses an operation that the [GrantDelay] holds back.
+  ///
+  /// @param nowNanos the logical time on the leader's clock
+  public Refusal delayRefusal(Operation operation, long nowNanos) {
+    if (!hasKeyValues() || !(operation instanceof Operation.Execute execute)) {
+      return Refusal.NONE;
+    }
+    Refusal refusal = GrantDelay.refusal(execute.command(), reader(), nowNanos);
+    return refusal.isEmpty() || isRepeated(execute) ? Refusal.NONE : refusal;
+  }
+
   private boolean hasJournal() {
     return store.journalPrefix().length > 0;
   }
@@ -259,7 +287,8 @@ public final class ReplicatedState {
       case Operation.Execute execute -> onExecute(position, now, execute, enforceQuotas);
       case Operation.OpenSession(long nonce) -> onOpen(position, now, nonce);
       case Operation.CloseSession(SessionId session) -> onClose(position, now, session);
-      case Operation.AllowVersion(int allowed) -> onAllow(position, now, allowed);
+      case Operation.AllowVersion(int allowed) -> onAllow(position, now, allowed, 0);
+      case Operation.Begin(int allowed, long origin) -> onAllow(position, now, allowed, origin);
       case Operation.TrimSessions trim -> {
         trims++;
         write(position, now, 0, sessions.trim(position, trim, store.latest()));
@@ -299,6 +328,9 @@ public final class ReplicatedState {
     List<Change> changes = systemChanges(records);
     changes.add(new Change.Overwrite(systemKey(ERA), Bytes.ofLong(position)));
     changes.add(new Change.Overwrite(systemKey(ERA_TIME), Bytes.ofLong(store.nowNanos())));
+    if (TokenOrigin.of(latest()) != 0) {
+      changes.add(TokenOrigin.set(0));
+    }
     write(position, store.nowNanos(), position, changes);
   }
 
@@ -361,7 +393,7 @@ public final class ReplicatedState {
         yield refusal.isEmpty() || isRepeated(execute) ? Refusal.NONE : refusal;
       }
       case Operation.OpenSession _, Operation.CloseSession _ -> Refusal.NONE;
-      case Operation.AllowVersion _ ->
+      case Operation.AllowVersion _, Operation.Begin _ ->
           new Refusal(ErrorCode.INVALID_ARGUMENT, "only the leader can allow a version");
       case Operation.TrimSessions _ ->
           new Refusal(ErrorCode.INVALID_ARGUMENT, "only the leader can end sessions");
@@ -661,7 +693,8 @@ public final class ReplicatedState {
     return new Applied.Rejected(position, Applied.Rejection.OVER_QUOTA);
   }
 
-  private Applied onAllow(long position, long now, int allowed) throws UnknownCommand {
+  private Applied onAllow(long position, long now, int allowed, long tokenOrigin)
+      throws UnknownCommand {
     Refusal unsupported = versionRefusal(allowed);
     if (!unsupported.isEmpty()) {
       throw new UnknownCommand(unsupported.sentence());
@@ -679,6 +712,9 @@ public final class ReplicatedState {
     }
     if (hasKeyValues() && version < IdOffset.VERSION && allowed >= IdOffset.VERSION) {
       changes.addAll(IdOffset.choose(latest()));
+    }
+    if (tokenOrigin > 0 && version < TokenOrigin.VERSION) {
+      changes.add(TokenOrigin.set(tokenOrigin));
     }
     version = Math.max(version, allowed);
     byte[] record = ByteBuffer.allocate(Integer.BYTES).putInt(version).array();

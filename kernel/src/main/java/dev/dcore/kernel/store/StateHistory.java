@@ -93,6 +93,10 @@ public final class StateHistory implements StateReader {
     return ReplicatedState.version(view);
   }
 
+  long tokenOrigin() {
+    return TokenOrigin.of(view);
+  }
+
   long idOffset() {
     return IdOffset.of(view);
   }

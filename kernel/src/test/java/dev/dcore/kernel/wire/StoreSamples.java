@@ -50,6 +50,7 @@ public final class StoreSamples {
     all.put("tick", new Operation.Tick());
     all.put("trim-sessions", new Operation.TrimSessions(70_000, 1 << 23));
     all.put("allow-version", new Operation.AllowVersion(2));
+    all.put("begin", new Operation.Begin(8, 6_000_000_000_000L));
     return all;
   }
 

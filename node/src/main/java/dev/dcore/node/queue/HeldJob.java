@@ -53,7 +53,7 @@ public final class HeldJob<T> extends Job<T> {
 
   @Override
   public long fencingToken() {
-    // The token is the id of the log entry that assigned the job to this worker.
+    // The token derives from the log entry that assigned the job to this worker.
     return job.receipt().taken();
   }
 

@@ -1,0 +1,87 @@
+package dev.dcore.kernel.store;
+
+import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Bytes;
+import dev.dcore.kernel.persistence.state.Change;
+import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.persistence.state.StateView;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Makes a new store's fencing tokens exceed those of every store that was lost before it. Tokens
+/// derive from log positions, which begin at 1. So the first leader logs a reading of its clock
+/// ([Operation.Begin]), the *origin*, which is added to them. That clock ticks faster than a log
+/// grows. A restore moves the position itself above all tokens, and drops the origin.
+///
+/// Clients add the offset in [#BASE_KEY] to a revision. The origin is that key's value until
+/// something is stored there, so a store that has only granted locks lists no key.
+@Internal
+public final class TokenOrigin {
+  public static final String BASE_KEY = "dcore/resource/token-base";
+
+  /// The command version that introduced the origin.
+  static final int VERSION = 8;
+
+  private static final String RECORD = "token-origin";
+  private static final byte[] KEY = Bytes.utf8(BASE_KEY);
+  private static final KeyRange HOSTS = KeyRange.ofPrefix(Bytes.utf8("dcore/resource/host/"));
+
+  /// Standalone stores that begin at the same time need different receipts. This much of their
+  /// [IdOffset] is less than a second on the clock.
+  private static final long SPREAD = 1 << 16;
+
+  private TokenOrigin() {}
+
+  /// Returns the origin, or 0 if the store has none.
+  public static long of(StateView state) {
+    byte[] record = ReplicatedState.system(state, RECORD);
+    return record == null ? 0 : Bytes.getLong(record, 0);
+  }
+
+  static Change set(long origin) {
+    return new Change.Overwrite(ReplicatedState.systemKey(RECORD), Bytes.ofLong(origin));
+  }
+
+  /// Returns the fencing token for the jobs that a command delivers.
+  public static long token(StateWriter state) {
+    StateHistory store = state.before();
+    long origin = store.tokenOrigin();
+    return origin == 0 ? state.uniqueId() : origin + state.position() + store.idOffset() % SPREAD;
+  }
+
+  /// Returns what a read of `key` finds. The offset counts as created before every contender.
+  static @Nullable KvItem read(StateHistory store, byte[] key, @Nullable KvItem stored) {
+    long origin = Arrays.equals(key, KEY) ? store.tokenOrigin() : 0;
+    if (origin == 0) {
+      return stored;
+    }
+    return stored == null
+        ? new KvItem(key, digits(origin), 1, 1, 1, 0)
+        : new KvItem(key, stored.value(), 1, stored.revision(), stored.version(), stored.lease());
+  }
+
+  /// Stores the offset along with the first host of resources, because hosts learn it from a watch.
+  static void publish(List<KvOp> applied, StateWriter state, KvState writes) {
+    for (KvOp op : applied) {
+      long origin =
+          op instanceof KvOp.Put put && HOSTS.contains(put.key())
+              ? state.before().tokenOrigin()
+              : 0;
+      if (origin != 0 && KvState.item(state, KEY) == null) {
+        var _ = writes.put(new KvOp.Put(KEY, digits(origin)));
+      }
+    }
+  }
+
+  /// Returns the command with which a restore deletes a [published][#publish] origin. An offset
+  /// that an import has raised stays.
+  public static KvMutation withdrawal(long origin) {
+    return new KvMutation.Txn(
+        List.of(KvCompare.valueIs(KEY, digits(origin))), List.of(KvOp.Delete.of(KEY)), List.of());
+  }
+
+  private static byte[] digits(long origin) {
+    return Bytes.utf8(Long.toString(origin));
+  }
+}
