@@ -19,9 +19,6 @@ static String dcore;
 /// The recent history of each member, by name.
 static final Map<String, History> HISTORIES = new TreeMap<>();
 
-/// The ids of replaced voters, by the name of the agent that takes over the vote once it is up.
-static final Map<String, String> VOTES = new TreeMap<>();
-
 static final class History {
   String state = "alive";
   Instant since = Instant.now();
@@ -55,12 +52,6 @@ void main(String[] arguments) throws Exception {
   while (true) {
     try {
       List<Rules.Agent> agents = look();
-      for (Rules.Agent agent : agents) {
-        if (agent.dead().isZero() && VOTES.containsKey(agent.name())) {
-          run("voters", "--remove", VOTES.get(agent.name()), "--add", agent.name());
-          VOTES.remove(agent.name());
-        }
-      }
       for (Rules.Rule rule : Rules.RULES) {
         Optional<Rules.Agent> found = agents.stream().filter(rule.holds()).findFirst();
         if (found.isPresent()) {
@@ -168,9 +159,6 @@ static void replace(String name) throws Exception {
   Path aside = Files.createDirectories(Path.of(directory + "-replaced")).resolve(name + "-" + id);
   Files.move(home, aside);
   say("  its data is in " + aside);
-  if (group.texts("voterIds").contains(id)) {
-    VOTES.put(name, id);
-  }
   run("up", "--detach");
 }
 

@@ -1,9 +1,10 @@
 package dev.dcore.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.Node;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -74,20 +75,16 @@ class StoreRecoveryIT {
   @Order(2)
   void agentWhoseDirectoryIsLostGetsItsDataAndItsVoteAgain() throws Exception {
     String name = dcore.leader().equals("n1") ? "n2" : "n1";
+    String lost =
+        Node.findIdentity(directory.resolve(".dcore").resolve(name)).orElseThrow().toString();
     Dcore.signal("KILL", dcore.pid(name));
     Files.move(directory.resolve(".dcore").resolve(name), directory.resolve("gone"));
+    dcore.look(it -> it.out().contains("`dcore voters --remove " + name + " --add "), "voters");
     dcore.run("up", "--detach").succeeded();
-    JsonObject lost =
-        JsonObject.parse(dcore.run("voters", "--json").succeeded().out()).list("replicas").stream()
-            .filter(replica -> replica.get("name") == null)
-            .findFirst()
-            .orElseThrow();
-    String unknownLag = lost.text("id") + " +- .*";
-    dcore
-        .look(status -> status.out().lines().anyMatch(line -> line.matches(unknownLag)), "status")
-        .succeeded();
+    assertFalse(dcore.run("voters").succeeded().out().contains(lost));
 
-    dcore.run("voters", "--remove", lost.text("id"), "--add", name).succeeded();
+    // A script that still moves the vote itself finds its work done.
+    dcore.run("voters", "--remove", lost, "--add", name).succeeded();
 
     catchUp(name);
     Dcore.Ended read = dcore.run("kv", "get", "greeting", "--read", "local", "--agent", name);

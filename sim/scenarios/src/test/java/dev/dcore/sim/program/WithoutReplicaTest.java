@@ -423,8 +423,15 @@ class WithoutReplicaTest {
           voter("v3");
           List<Long> seen = revisions(watch(ready(member), WatchOptions.NONE));
           for (int i = 1; i <= 3; i++) {
-            ready(voter("v" + (i + 3)));
-            Objects.requireNonNull(nodes.get("v" + i)).close();
+            Node next = ready(voter("v" + (i + 3)));
+            Node old = Objects.requireNonNull(nodes.get("v" + i));
+            member
+                .group()
+                .orElseThrow()
+                .changeVoters(
+                    List.of(next.members().getFirst().id()), List.of(old.members().getFirst().id()))
+                .get();
+            old.close();
             member.keyValues().put("key", "value");
           }
 
