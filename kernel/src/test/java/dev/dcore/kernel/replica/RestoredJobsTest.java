@@ -1,6 +1,7 @@
 package dev.dcore.kernel.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.consensus.Entry;
 import dev.dcore.kernel.identity.NodeId;
@@ -12,6 +13,7 @@ import dev.dcore.kernel.queue.QueueMessages;
 import dev.dcore.kernel.queue.QueuedJob;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.store.Applied;
+import dev.dcore.kernel.store.GrantDelay;
 import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.Operation;
 import dev.dcore.kernel.store.ReplicatedEntry;
@@ -77,6 +79,37 @@ class RestoredJobsTest {
     for (QueueCommand ack : acks) {
       assertEquals(UNCHANGED, apply(ack), ack::toString);
     }
+  }
+
+  @Test
+  void aJobOfTheBackupWaitsForAWorkerThatTookItLater() throws Exception {
+    begin(0);
+    var _ = apply(new QueueCommand.Put("q", "", new byte[1], 0, 5));
+
+    restore();
+
+    nowNanos = GrantDelay.NANOS_MIN - 1;
+    assertEquals(List.of(), take("q"));
+    var _ = putAndTake("of the new era", 5);
+    nowNanos = GrantDelay.NANOS_MIN;
+    assertEquals(1, take("q").size());
+  }
+
+  @Test
+  void tokensRiseThroughARestoreWhoseClockIsBehindTheirOrigin() throws Exception {
+    long origin = 6_000_000_000_000L;
+    begin(origin);
+    long before = putAndTake("q", 5).taken();
+
+    restore();
+
+    long after = putAndTake("another", 5).taken();
+    assertTrue(origin < before && before < after && after < 2 * origin, before + ", " + after);
+  }
+
+  private void begin(long tokenOrigin) throws Exception {
+    byte[] entry = new ReplicatedEntry(0, new Operation.Begin(8, tokenOrigin)).encode();
+    var _ = state.replicated().apply(state.position() + 1, entry);
   }
 
   private void restore() {

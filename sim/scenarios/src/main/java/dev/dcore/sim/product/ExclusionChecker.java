@@ -24,15 +24,11 @@ final class ExclusionChecker {
   /// holder.
   enum Guard {
     /// The holder calls `held()` before each step. The answer can be wrong only after the machine
-    /// was suspended or the store was restored from a backup.
+    /// was suspended, or while the old store runs beside a restored one.
     POLLS,
     /// The holder's thread is interrupted. The interrupt can be late in the same cases as for
     /// [#POLLS], and also after a process pause.
-    INTERRUPTED,
-    /// Like [#INTERRUPTED], but a restored store waits for the holder's lease to expire, so a
-    /// restore does not excuse a stale holder. A split brain, in which the old store runs alongside
-    /// the restored store, still does, because the old store keeps renewing the lease.
-    INTERRUPTED_RESTORE_SAFE
+    INTERRUPTED
   }
 
   /// The period in which one holder believes that it has the grant.
@@ -128,7 +124,6 @@ final class ExclusionChecker {
     long since = now - lease.toNanos();
     return runState.wasSuspendedSince(holder, since)
         || (guard != Guard.POLLS && runState.wasPausedSince(holder, now - RESUME_GRACE.toNanos()))
-        || (guard != Guard.INTERRUPTED_RESTORE_SAFE && runState.sawEarlyRestoreSince(holder, since))
         || runState.sawSplitBrainSince(holder, since);
   }
 }

@@ -256,7 +256,7 @@ final class Procedures {
     if (splitBrain) {
       runState.beginSplitBrain();
     } else {
-      runState.restore(beforeSessionsExpire);
+      runState.restore();
     }
     for (String name : stopped) {
       deployment.start(name);

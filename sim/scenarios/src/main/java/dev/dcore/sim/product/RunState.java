@@ -68,9 +68,6 @@ final class RunState implements Observer {
   /// When the last restore took effect; `Long.MAX_VALUE` during a split brain.
   private long restoredNanos = NEVER;
 
-  /// Like [#restoredNanos], but only for restores that did not wait for the old leases to expire.
-  private long earlyRestoreNanos = NEVER;
-
   /// When the last split brain ended; `Long.MAX_VALUE` while it lasts.
   private long splitBrainEndNanos = NEVER;
 
@@ -179,13 +176,10 @@ final class RunState implements Observer {
   }
 
   /// Records a restore, which starts a new era. The old store must no longer have a majority.
-  ///
-  /// @param early whether leases of the old era may still be valid
-  void restore(boolean early) {
+  void restore() {
     era++;
     restores += isSplitBrain() ? 0 : 1;
     restoredNanos = queue.nowNanos();
-    earlyRestoreNanos = early ? restoredNanos : earlyRestoreNanos;
   }
 
   /// Starts a split brain, which counts as an era of its own.
@@ -193,14 +187,13 @@ final class RunState implements Observer {
     era++;
     restores++;
     restoredNanos = Long.MAX_VALUE;
-    earlyRestoreNanos = Long.MAX_VALUE;
     splitBrainEndNanos = Long.MAX_VALUE;
   }
 
   /// Ends the split brain: the old voters have learned of the restore. Leases that they granted may
   /// stay valid a while longer.
   void endSplitBrain() {
-    restore(true);
+    restore();
     splitBrainEndNanos = restoredNanos;
   }
 
@@ -225,12 +218,6 @@ final class RunState implements Observer {
   /// Whether a restore may have undone a write that was called and acknowledged at these times.
   boolean mayBeUndone(long calledNanos, long answeredNanos) {
     return answeredNanos >= backupNanos && calledNanos <= restoredNanos;
-  }
-
-  /// Returns whether this incarnation was running during an early restore, at or after the given
-  /// time. An early restore is one that does not wait for the old leases to expire.
-  boolean sawEarlyRestoreSince(Incarnation incarnation, long nanos) {
-    return earlyRestoreNanos >= Math.max(nanos, incarnation.begunNanos);
   }
 
   /// Counts an attempt to put or delete one of the keys with which the simulated operator fills the

@@ -44,8 +44,7 @@ final class Topics implements FeatureWorkload {
   Topics(RunState runState) {
     this.runState = runState;
     this.readers =
-        new ExclusionChecker(
-            runState, "the subscriber", ExclusionChecker.Guard.INTERRUPTED_RESTORE_SAFE, LEASE);
+        new ExclusionChecker(runState, "the subscriber", ExclusionChecker.Guard.INTERRUPTED, LEASE);
   }
 
   @Override

@@ -3,6 +3,9 @@ package dev.dcore.sim.program;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.coordinators.Grant;
+import dev.dcore.io.coordinators.Lock;
+import dev.dcore.io.coordinators.StoreCalls;
 import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.resources.Orders;
@@ -71,6 +74,54 @@ class RestoredNumbersTest {
         kept = above(kept, change(node));
         absent = above(absent, node.configuration().set("in no backup", new byte[1]).number());
       }
+    }
+  }
+
+  /// Each loss of the disk follows either a new store or a restored one.
+  @Test
+  void aNewStoresTokensExceedThoseOfALostOne() throws Exception {
+    Path data = directory.resolve("n1");
+    Path backup = directory.resolve("backup");
+    long highest = 0;
+    for (boolean restores : List.of(false, false, true, false)) {
+      NodeId voter = Node.identity(data);
+      if (restores) {
+        Group.restore(backup, List.of(data), List.of(voter));
+      }
+      try (Node node = start(voter)) {
+        long lost = highest;
+        for (long token : tokensOfEveryKind(node)) {
+          highest = Math.max(highest, above(lost, token));
+        }
+        backUp(node, backup);
+      }
+      Files.move(data, directory.resolve("lost-" + highest));
+    }
+  }
+
+  private List<Long> tokensOfEveryKind(Node node) throws Exception {
+    Lock lock = node.locks().lock("l");
+    try (Grant grant = lock.acquire(Duration.ofMinutes(1))) {
+      run(node);
+      node.resources().create("r", ResourceSpec.of("t"));
+      long ofResource = tokens.take();
+      node.resources().delete("r");
+      assertEquals(grant.fencingToken(), lock.contenders().getFirst().fencingToken());
+      var queue = node.queue("jobs", String.class);
+      queue.put("job").get();
+      BlockingQueue<Long> ofJobs = new LinkedBlockingQueue<>();
+      try (var _ = queue.work((_, job) -> ofJobs.add(job.fencingToken()))) {
+        return List.of(grant.fencingToken(), ofResource, ofJobs.take());
+      }
+    }
+  }
+
+  @Test
+  void aStoreThatHasGrantedALockListsNoKeyForItsTokens() throws Exception {
+    try (Node node = start(Node.identity(directory.resolve("n1")))) {
+      node.locks().lock("l").acquire(Duration.ofMinutes(1)).close();
+
+      assertEquals(List.of(), StoreCalls.list(node.locks().store(), new byte[0]));
     }
   }
 
