@@ -75,8 +75,8 @@ final class LocalAgents implements AutoCloseable {
     if (options.contains("--voters")) {
       builder.voters(options.get(options.indexOf("--voters") + 1).split(",", -1));
     }
-    if (options.contains("--shared-keys")) {
-      builder.coordinator(Coordinators.gossip()).sharedKeys(true);
+    if (options.contains("gossip")) {
+      builder.coordinator(Coordinators.gossip()).sharedKeys(options.contains("--shared-keys=true"));
     }
     if (cluster.electionMillis() > 0) {
       String timeout = options.get(options.indexOf("--election-timeout") + 1);

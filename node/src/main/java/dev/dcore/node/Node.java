@@ -81,14 +81,14 @@ public abstract class Node implements Dcore {
     throw Fakes.notOverridden(this);
   }
 
-  /// Returns this node's Raft group, or empty if the node was started without one.
+  /// Returns this node's Raft group, or empty if the node neither has nor waits for one.
   public abstract Optional<Group> group();
 
   /// Returns the key-value store (see [Dcore#keyValues]). If the node has a
   /// [NodeBuilder#coordinator] that stores keys, the keys are in that coordinator. Otherwise they
-  /// are in the replicated store. A node with neither uses a standalone store, which other members
-  /// do not see; [#sharesKeyValues] then returns false. Once a standalone store has data, its node
-  /// cannot be restarted as a replica.
+  /// are in the replicated store. A node with only seeds is a learner of that store, and its calls
+  /// fail while the cluster has none. A node that is alone and has no seeds uses a standalone
+  /// store; [#sharesKeyValues] then returns false. Such a store cannot become a replica.
   ///
   /// @throws IllegalStateException while the node is still connecting to its coordinator
   @Override

@@ -193,14 +193,17 @@ public abstract class NodeBuilder {
   public abstract NodeBuilder service(Service.Factory value);
 
   /// Keeps the shared state on existing servers, such as etcd or ZooKeeper. Use it instead of
-  /// [#voters] and [#expect], with the same coordinator on every node. The node fails to start if
-  /// no server responds.
+  /// [#voters] and [#expect], with the same coordinator on every node: a node with another one is
+  /// refused, and stops. The node fails to start if no server responds.
   public abstract NodeBuilder coordinator(Coordinator<?> value);
 
-  /// Replicates [Node#keyValues] to all members that enable this option. The option applies only if
-  /// the coordinator is [Coordinators#gossip]. The keys are eventually consistent and stay writable
-  /// during a partition. Compare-and-set and transactions are refused. The default is a standalone
-  /// store on each node.
+  /// Sets whether [Coordinators#gossip] replicates [Node#keyValues] to all members. It does by
+  /// default, unless the data directory has a standalone store. Shared keys are eventually
+  /// consistent and stay writable during a partition. Compare-and-set, transactions, queues and
+  /// durable topics are refused.
+  ///
+  /// With false, a node without a replicated store has a standalone store, which no other member
+  /// sees.
   public NodeBuilder sharedKeys(boolean value) {
     throw Fakes.notOverridden(this);
   }

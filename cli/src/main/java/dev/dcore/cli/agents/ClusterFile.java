@@ -347,8 +347,8 @@ public record ClusterFile(
       arguments.addAll(List.of("--coordinator", coordinator));
       arguments.addAll(servers);
     }
-    if (sharedKeys) {
-      arguments.addAll(List.of("--coordinator", coordinator, "--shared-keys"));
+    if (coordinator.equals("gossip")) {
+      arguments.addAll(List.of("--coordinator", coordinator, "--shared-keys=" + sharedKeys));
     }
     if (!voters.isEmpty()) {
       List<String> initial =

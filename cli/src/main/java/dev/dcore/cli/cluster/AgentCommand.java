@@ -53,8 +53,9 @@ import picocli.CommandLine.Option;
     })
 public final class AgentCommand implements Callable<Integer> {
   static final String SHARED_KEYS =
-      "With --coordinator gossip, replicates keys to all agents. They are eventually consistent, "
-          + "and compare-and-set and transactions are refused";
+      "With --coordinator gossip, replicates keys to all agents, with eventual consistency. "
+          + "--shared-keys=false gives each agent a standalone store instead (default: true, "
+          + "unless the data directory has such a store).";
 
   static final List<String> STATES = List.of("memory", "rocksdb");
 
@@ -258,11 +259,11 @@ public final class AgentCommand implements Callable<Integer> {
       description =
           "etcd or zookeeper: stores shared keys and values on the --endpoints servers. To "
               + "share queues and durable topics as well, add --expect. gossip: needs no "
-              + "majority, and is the default without --expect or --voters.")
+              + "majority. All agents must use the same coordinator.")
   private @Nullable String coordinator;
 
-  @Option(names = "--shared-keys", description = SHARED_KEYS + ".")
-  private boolean sharedKeys;
+  @Option(names = "--shared-keys", description = SHARED_KEYS)
+  private @Nullable Boolean sharedKeys;
 
   @Option(
       names = "--memory",
@@ -562,9 +563,12 @@ public final class AgentCommand implements Callable<Integer> {
     if (crdtReplicas != null) {
       builder.crdtReplicas(crdtReplicas);
     }
+    if (sharedKeys != null) {
+      builder.sharedKeys(sharedKeys);
+    }
     String kind = coordinator;
     if ("gossip".equals(kind)) {
-      builder.coordinator(Coordinators.gossip()).sharedKeys(sharedKeys);
+      builder.coordinator(Coordinators.gossip());
     } else if (kind != null) {
       builder.coordinator(Coordinators.servers(kind, servers.servers(cluster)));
     }
@@ -587,7 +591,7 @@ public final class AgentCommand implements Callable<Integer> {
       throw CommandFailed.unknown("coordinator", coordinator, known);
     }
     boolean gossips = "gossip".equals(coordinator);
-    if (sharedKeys && !gossips) {
+    if (Boolean.TRUE.equals(sharedKeys) && !gossips) {
       throw CommandFailed.usage("--shared-keys requires --coordinator gossip");
     }
     if (gossips && (hasServerOptions || expected != null || !voters.isEmpty())) {

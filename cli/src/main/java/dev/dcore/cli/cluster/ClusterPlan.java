@@ -112,7 +112,7 @@ public record ClusterPlan(
             recorded.map(ClusterFile::etcdInsecure).orElse(false),
             recorded.map(ClusterFile::etcdOptions).orElse(List.of()),
             recorded.map(ClusterFile::electionMillis).orElse(0L),
-            recorded.map(ClusterFile::sharedKeys).orElse(false)),
+            recorded.map(ClusterFile::sharedKeys).orElse(coordinator.equals("gossip"))),
         missing,
         List.copyOf(nodes.subList(Math.min(count, known.size()), nodes.size())),
         List.copyOf(known.subList(Math.min(count, known.size()), known.size())));

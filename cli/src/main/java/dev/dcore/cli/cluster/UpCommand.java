@@ -68,16 +68,12 @@ public final class UpCommand extends AskingCommand {
       description =
           "How the agents share state (default: the previous setting, initially raft). "
               + "raft replicates one store, with up to five voters. gossip has no leader and "
-              + "is eventually consistent; it shares services and settings, and with "
-              + "--shared-keys also keys. etcd and zookeeper use the --endpoints servers, or "
+              + "is eventually consistent; it shares keys, services and settings. "
+              + "etcd and zookeeper use the --endpoints servers, or "
               + "else start a local server.")
   private @Nullable String coordinator;
 
-  @Option(
-      names = "--shared-keys",
-      description =
-          AgentCommand.SHARED_KEYS
-              + " (default: the previous setting; --shared-keys=false returns to standalone stores).")
+  @Option(names = "--shared-keys", description = AgentCommand.SHARED_KEYS)
   private @Nullable Boolean sharedKeys;
 
   @Option(

@@ -264,6 +264,7 @@ public final class RealWorld implements World {
                     null,
                     directory.resolve(name),
                     group.config(),
+                    "",
                     StateKind.MEMORY,
                     List.of(),
                     Tracer.NONE,

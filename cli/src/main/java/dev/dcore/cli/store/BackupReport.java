@@ -4,7 +4,6 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.io.backup.BackupContents;
 import dev.dcore.io.backup.BackupExtras;
 import dev.dcore.kernel.leaderless.BackupCensus;
-import dev.dcore.kernel.replica.StoredState;
 import dev.dcore.node.admin.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,8 +27,7 @@ record BackupReport(BackupContents contents) {
   /// Returns whether the backup has *shared keys* and no Raft store. Shared keys are those of a
   /// cluster that replicates its keys by gossip instead of Raft.
   boolean hasOnlySharedKeys() {
-    StoredState store = contents.store().whole();
-    return contents.dataTypes().sharedKeys() > 0 && !store.replicated() && store.keys() == 0;
+    return contents.hasOnlySharedKeys();
   }
 
   /// Returns a description of each non-empty part of the backup, such as "2 grants".

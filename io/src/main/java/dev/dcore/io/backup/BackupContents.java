@@ -42,6 +42,12 @@ public final class BackupContents {
     }
   }
 
+  /// Returns whether the backup has keys that gossip shares, and none in a Raft store.
+  public boolean hasOnlySharedKeys() {
+    StoredState whole = store().whole();
+    return dataTypes().sharedKeys() > 0 && !whole.replicated() && whole.keys() == 0;
+  }
+
   /// Like [#read(Path)], but reads a stream to its end.
   public static BackupContents read(InputStream in) throws IOException {
     BackupContents contents = new BackupContents();

@@ -102,6 +102,7 @@ public final class NodeLoop implements AutoCloseable {
   /// @param dataDirectory the directory for the node's files. It is created if necessary, and only
   ///   one node can use it at a time
   /// @param group the consensus group that the node belongs to, or null for none
+  /// @param coordinator the coordinator that the other members must use too, or empty for any
   /// @param state where the replica keeps its state
   /// @param services the node's additional services
   /// @param tracer the listener for trace events, which is called on the loop
@@ -120,6 +121,7 @@ public final class NodeLoop implements AutoCloseable {
       @Nullable Address advertise,
       Path dataDirectory,
       @Nullable GroupConfig group,
+      String coordinator,
       StateKind state,
       List<Service.Factory> services,
       Tracer tracer,
@@ -214,7 +216,8 @@ public final class NodeLoop implements AutoCloseable {
                     options.metadata(),
                     options.seeds().literals(),
                     options.seeds().isDynamic(),
-                    ProtocolRange.OURS),
+                    ProtocolRange.OURS,
+                    options.coordinator()),
                 options.group()),
             new Ports(
                 countingTransport,

@@ -68,6 +68,7 @@ final class TestNode implements AutoCloseable {
                 advertise,
                 directory.resolve(name),
                 null,
+                "",
                 StateKind.MEMORY,
                 List.of(),
                 (nowNanos, event) -> traces.add(event),

@@ -81,6 +81,9 @@ public final class Founding implements Service {
   /// The file that exists in a node's data directory once it has saved acceptor state.
   public static final String FILE = "service-founding.0";
 
+  /// The file that exists once a member without a replica has heard of a store.
+  public static final String HOLDERS_FILE = "service-store-holders.0";
+
   private static final String SUBJECT = "founding";
   private static final long PERIOD_NANOS = Duration.ofMillis(400).toNanos();
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
@@ -118,6 +121,9 @@ public final class Founding implements Service {
 
   /// The nodes that expect a different N, so that each is logged only once.
   private final Set<NodeId> loggedMismatches = new TreeSet<>();
+
+  /// Whether this node has seen no sign of a store yet, and so does not poll; see [#learner].
+  private boolean dormant;
 
   /// Whether this node has a prepare or accept phase in flight.
   private boolean proposing;
@@ -178,6 +184,16 @@ public final class Founding implements Service {
     return host -> {
       int expected = voters.contains(host.name()) ? voters.size() : 0;
       return new Founding(host, AcceptorState.waiting(expected), true, true, null, voters);
+    };
+  }
+
+  /// Creates the service for a member that has only seeds. It never proposes, and sends nothing
+  /// until a leader or a bootstrapping node calls it, because its cluster may never have a store.
+  public static Service.Factory learner() {
+    return host -> {
+      Founding learner = new Founding(host, AcceptorState.waiting(0), true, true, null, List.of());
+      learner.dormant = true;
+      return learner;
     };
   }
 
@@ -278,13 +294,27 @@ public final class Founding implements Service {
 
   private void onAttached(Surroundings node) {
     surroundings = node;
-    secondStore = new SecondStoreDetector(host, node);
+    secondStore = new SecondStoreDetector(host, node, this::wake);
     if (state.decided()) {
       node.decided();
+    } else if (dormant) {
+      node.bringsNoStore();
+      node.blocked(
+          "no member leads one: start the voters, which --voters (NodeBuilder.voters) names, or"
+              + " start all members with --coordinator gossip");
+      return;
     } else if (restoring == null) {
       node.awaits(state.expected());
     }
     query();
+  }
+
+  private void wake() {
+    if (dormant) {
+      dormant = false;
+      unblockedNanos = host.nowNanos();
+      query();
+    }
   }
 
   private Surroundings node() {
@@ -319,6 +349,7 @@ public final class Founding implements Service {
   private void serve(byte[] body, Consumer<Outcome> answer) {
     try {
       Proposal proposal = Proposal.CODEC.decode(body);
+      wake();
       if (proposal.step() == Step.PREPARE && !saved.decided()) {
         digest = currentDigest();
       }

@@ -104,10 +104,16 @@ final class SecondStoreDetector {
   /// How many members are first asked in the next period. Each quick answer adds two.
   private int quota = QUOTA_MIN;
 
-  SecondStoreDetector(Host host, Surroundings node) {
+  /// @param onLeader runs whenever a leader announces its store
+  SecondStoreDetector(Host host, Surroundings node, Runnable onLeader) {
     this.host = host;
     this.node = node;
-    host.serve(SUBJECT, this::onAnnouncement);
+    host.serve(
+        SUBJECT,
+        (leader, body, answer) -> {
+          onAnnouncement(leader, body, answer);
+          onLeader.run();
+        });
     host.every(PERIOD, this::announce);
   }
 

@@ -46,6 +46,9 @@ public interface Surroundings {
   /// @param expected the number of nodes that it waits for, or 0 if it never proposes
   default void awaits(int expected) {}
 
+  /// Reports that this node has no store, and does not know whether its cluster will have one.
+  default void bringsNoStore() {}
+
   /// Reports that the initial voters are decided. The store starts once this node has saved them.
   default void decided() {}
 

@@ -147,6 +147,11 @@ final class ClusterIdGuard {
     }
   }
 
+  /// Called if this node would join a store, but does not wait for one.
+  void onBringingNoStore() {
+    bringsStore = false;
+  }
+
   /// Returns whether the bootstrap must wait, because this node may be a recreated seed.
   boolean delaysBootstrap() {
     return awaitsBootstrap && !ids.isEstablished() && delay.isActive(ids::knows);

@@ -292,6 +292,11 @@ final class GroupPart
       }
 
       @Override
+      public void bringsNoStore() {
+        membership.onBringingNoStore();
+      }
+
+      @Override
       public List<String> silentSeeds() {
         return seeds.silentSeeds();
       }

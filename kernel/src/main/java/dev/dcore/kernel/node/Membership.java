@@ -153,6 +153,10 @@ final class Membership {
         expected != 1 || !settings.seeds().isEmpty() || settings.seedsAwaited());
   }
 
+  void onBringingNoStore() {
+    clusterIdGuard.onBringingNoStore();
+  }
+
   boolean delaysBootstrap() {
     return clusterIdGuard.delaysBootstrap();
   }
@@ -247,6 +251,7 @@ final class Membership {
         toStable(new StableInput.MemberChanged(event));
       }
       case SwimEffect.NameLost(String reason) -> loop.halt(reason);
+      case SwimEffect.Excluded(String reason) -> loop.halt(reason);
       case SwimEffect.Replaced(String reason) -> loop.halt(reason);
       case SwimEffect.PhaseChanged(Phase phase, String detail) -> {
         if (phase == Phase.UP) {

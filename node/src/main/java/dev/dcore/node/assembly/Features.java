@@ -36,6 +36,7 @@ import dev.dcore.node.security.AuthorityDirectory;
 import dev.dcore.node.security.CredentialsSetup;
 import dev.dcore.node.security.SecurityFeature;
 import dev.dcore.node.store.LastBackup;
+import dev.dcore.node.store.StoreChoice;
 import dev.dcore.node.store.StoreFeature;
 import dev.dcore.node.topics.TopicsFeature;
 import dev.dcore.node.tracing.EntryTimes;
@@ -87,6 +88,7 @@ final class Features implements Feature {
       EntryTimes times,
       @Nullable Faults faults,
       @Nullable Coordinator<?> coordinator,
+      StoreChoice choice,
       CommonOptions common,
       Deployment deployment,
       CredentialsSetup credentials) {}
@@ -107,7 +109,7 @@ final class Features implements Feature {
                 setup.options,
                 setup.loop.state().name(),
                 hasCoordinator,
-                setup.common.sharedKeys()));
+                setup.choice));
     messaging = add(setup.messaging);
     members = add(new MembersFeature(context, store, messages, setup.options.metadata()));
     add(new OptionComparison(context, messages, setup.common));

@@ -28,6 +28,7 @@ import dev.dcore.kernel.voters.NamedVoters;
 import dev.dcore.node.Application;
 import dev.dcore.node.Codec;
 import dev.dcore.node.Coordinator;
+import dev.dcore.node.Coordinators;
 import dev.dcore.node.MemberChange;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
@@ -47,6 +48,7 @@ import dev.dcore.node.security.AuthorityDirectory;
 import dev.dcore.node.security.CertificateHosts;
 import dev.dcore.node.security.CredentialsSetup;
 import dev.dcore.node.store.GroupSetup;
+import dev.dcore.node.store.StoreChoice;
 import dev.dcore.node.store.StoreTiming;
 import dev.dcore.node.tracing.EntryTimes;
 import java.io.IOException;
@@ -102,7 +104,7 @@ public final class MemberBuilder extends NodeBuilder {
   private final SortedMap<String, StateMachine> machines = new TreeMap<>();
 
   private @Nullable Coordinator<?> coordinator;
-  private boolean sharedKeys;
+  private @Nullable Boolean sharedKeys;
   private boolean insecure;
   private boolean chaos;
   private Duration stopTimeout = OrderlyStop.TIMEOUT;
@@ -453,7 +455,8 @@ public final class MemberBuilder extends NodeBuilder {
   @Override
   public Node start() throws NodeFailed, InterruptedException {
     String member = MemberName.require("a member's name", name == null ? "" : name);
-    if (sharedKeys && (coordinator == null || !coordinator.name().equals("gossip"))) {
+    if (Boolean.TRUE.equals(sharedKeys)
+        && (coordinator == null || !coordinator.name().equals("gossip"))) {
       throw new IllegalArgumentException("sharedKeys requires coordinator(Coordinators.gossip())");
     }
     Platform platform = Platform.current();
@@ -518,13 +521,9 @@ public final class MemberBuilder extends NodeBuilder {
     CredentialsSetup security = credentialsSetup(checkedName, directory, socket);
     Path credentialsDirectory = credentials(security, socket);
     StateKind kind = stateKind(directory);
-    GroupSetup groupSetup =
-        new GroupSetup(
-            voters, voterNames, replica, expectedVoters, machine, machines, history, timing);
-    GroupSetup.Start store =
-        withoutReplica
-            ? groupSetup.startWithoutReplica(directory, kind)
-            : groupSetup.start(directory, kind, hasSeeds(), temporaryGrace != null);
+    StoreChoice choice = storeChoice(directory);
+    GroupSetup.Start store = groupStart(directory, kind, choice);
+    CommonOptions common = commonOptions(store, choice);
 
     RealLoop bridge = new RealLoop();
     NodeContext context =
@@ -549,11 +548,12 @@ public final class MemberBuilder extends NodeBuilder {
             advertise,
             directory,
             store.group(),
+            Objects.requireNonNullElse(common.coordinator(), ""),
             kind,
             allServices,
             platform.observed(context.tracer()),
             platform.observed(context.outlet()));
-    NodeLoop loop = bridge.start(options, faults);
+    NodeLoop loop = saving(choice, store, bridge.start(options, faults));
     Deployment deployment = new Deployment(socket.getHostString(), applications, specs, supervisor);
     MemberNode node =
         new MemberNode(
@@ -564,11 +564,44 @@ public final class MemberBuilder extends NodeBuilder {
                 messaging,
                 times,
                 faults,
-                coordinator,
-                commonOptions(store),
+                coordinator == null && choice.gossipsKeys() ? Coordinators.gossip() : coordinator,
+                choice,
+                common,
                 deployment,
                 security));
     return begin(node, faults);
+  }
+
+  private StoreChoice storeChoice(Path directory) throws NodeFailed {
+    return new StoreChoice(
+        directory,
+        coordinator == null ? null : coordinator.name(),
+        sharedKeys,
+        voters != null || !voterNames.isEmpty() || expectedVoters > 0 || withoutReplica,
+        hasSeeds());
+  }
+
+  private GroupSetup.Start groupStart(Path directory, StateKind kind, StoreChoice choice)
+      throws NodeFailed {
+    GroupSetup setup =
+        new GroupSetup(
+            voters, voterNames, replica, expectedVoters, machine, machines, history, timing);
+    boolean learns = choice.fallback() == StoreChoice.Fallback.LEARNER;
+    return withoutReplica
+        ? setup.startWithoutReplica(directory, kind)
+        : setup.start(directory, kind, hasSeeds(), temporaryGrace != null, learns);
+  }
+
+  /// Records the choice, now that the loop has locked the directory.
+  private static NodeLoop saving(StoreChoice choice, GroupSetup.Start store, NodeLoop loop)
+      throws NodeFailed {
+    try {
+      choice.save(store.group() != null);
+      return loop;
+    } catch (NodeFailed e) {
+      loop.close();
+      throw e;
+    }
   }
 
   private List<Service.Factory> allServices(
@@ -583,12 +616,12 @@ public final class MemberBuilder extends NodeBuilder {
     return all;
   }
 
-  private CommonOptions commonOptions(GroupSetup.Start store) {
+  private CommonOptions commonOptions(GroupSetup.Start store, StoreChoice choice) {
     boolean usesRaft = store.group() != null;
     String builtIn = usesRaft ? "raft" : null;
     return CommonOptions.of(
-        coordinator == null ? builtIn : coordinator.name(),
-        sharedKeys,
+        choice.coordinator() == null ? builtIn : choice.coordinator(),
+        choice.gossipsKeys(),
         swim,
         usesRaft && replica && !withoutReplica ? history : null);
   }

@@ -155,8 +155,8 @@ public final class GossipStore implements KvStore {
   public static KvStoreFailed needsConsensus() {
     return new KvStoreFailed(
         ErrorCode.UNSUPPORTED,
-        "compare-and-set and transactions need consensus, which gossip lacks: use a plain put or a"
-            + " replicated data type, or the coordinator raft, etcd or zookeeper");
+        "compare-and-set and transactions need consensus, which gossip lacks: use the coordinator"
+            + " raft, or --shared-keys=false for a standalone store on each member");
   }
 
   /// Returns whether a gossip store whose reads have failed is running, and so may only lack its

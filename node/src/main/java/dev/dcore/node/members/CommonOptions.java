@@ -13,8 +13,9 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// One member's values for the options that should be the same on all members. A mismatch does not
-/// prevent a member from joining. Null values are not compared.
+/// One member's values for the options that should be the same on all members. Only another
+/// coordinator prevents a member from joining, and only from release 0.8 on. Null values are not
+/// compared.
 ///
 /// @param coordinator null if the member has no coordinator; such a member is compatible with any
 ///   cluster
@@ -44,8 +45,8 @@ public record CommonOptions(
               "--shared-keys",
               each -> each.sharedKeys ? "on" : "off",
               true,
-              "they do not see each other's keys; start either all members or none with"
-                  + " --coordinator gossip --shared-keys (NodeBuilder.sharedKeys)"),
+              "they do not see each other's keys; start all members with the same"
+                  + " --shared-keys=true or false (NodeBuilder.sharedKeys)"),
           new Rule(
               "the probe period",
               each -> TypedSpan.text(each.probePeriodMillis),

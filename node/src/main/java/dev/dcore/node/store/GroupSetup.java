@@ -55,7 +55,9 @@ public record GroupSetup(
   ///
   /// @param hasSeeds whether the node was given seed addresses through which to join a cluster
   /// @param temporary whether the node is a temporary member
-  public Start start(Path directory, StateKind kind, boolean hasSeeds, boolean temporary)
+  /// @param learns whether the node joins the cluster's store even if these settings name none
+  public Start start(
+      Path directory, StateKind kind, boolean hasSeeds, boolean temporary, boolean learns)
       throws NodeFailed {
     if (machine != null && !machines.isEmpty()) {
       throw new IllegalArgumentException(
@@ -64,6 +66,13 @@ public record GroupSetup(
     }
     List<NodeId> storedVoters = votersIn(directory);
     StagedRestore staged = pendingRestore(directory, storedVoters, hasSeeds);
+    boolean hasMachine = machine != null || !machines.isEmpty();
+    if (staged == null
+        && voters == null
+        && bootstrapped() == 0
+        && (learns || (hasSeeds && hasMachine))) {
+      return startWithOnlySeeds(directory, kind, storedVoters);
+    }
     if (temporary && replica && storedVoters.isEmpty()) {
       requireNoVote(directory, staged != null);
     }
@@ -87,8 +96,7 @@ public record GroupSetup(
     if (ids == null) {
       ids = machine == null || bootstrapped() > 0 ? storedVoters : List.of();
     }
-    boolean wantsGroup =
-        voters != null || bootstrapped() > 0 || machine != null || !machines.isEmpty();
+    boolean wantsGroup = voters != null || bootstrapped() > 0 || hasMachine;
     if (!wantsGroup && ids.isEmpty()) {
       if (!history.equals(HistoryLimits.DEFAULT)) {
         throw new IllegalArgumentException(
@@ -116,6 +124,17 @@ public record GroupSetup(
   /// Returns the number of voters that a bootstrap must find, or 0 if there is none.
   private int bootstrapped() {
     return Math.max(expected, names.size());
+  }
+
+  /// Such a member never begins a store. It keeps its replica, or waits to become a learner.
+  private Start startWithOnlySeeds(Path directory, StateKind kind, List<NodeId> storedVoters)
+      throws NodeFailed {
+    GroupConfig group = config(directory, kind, storedVoters);
+    if (!storedVoters.isEmpty()) {
+      return new Start(group, Founding.of(storedVoters, false));
+    }
+    requireNoStore(directory);
+    return new Start(group.awaitingVoters(), Founding.learner());
   }
 
   /// Decides how a member starts that uses other members' replicas.

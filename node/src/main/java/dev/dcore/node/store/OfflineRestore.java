@@ -1,5 +1,6 @@
 package dev.dcore.node.store;
 
+import dev.dcore.io.backup.BackupContents;
 import dev.dcore.io.restore.RestoreOptions;
 import dev.dcore.io.runtime.OfflineGroup;
 import dev.dcore.kernel.identity.NodeId;
@@ -18,12 +19,17 @@ public final class OfflineRestore {
       Path backup, List<Path> dataDirectories, List<NodeId> voters, RestoreOptions options)
       throws IOException, InterruptedException {
     OfflineGroup.restore(backup, dataDirectories, voters, options);
+    boolean standalone = voters.isEmpty() && options.members().isEmpty();
+    // Otherwise the next start would prefer the restored standalone store, although it is empty.
+    boolean sharedKeys = standalone && BackupContents.read(backup).hasOnlySharedKeys();
     for (Path directory : dataDirectories) {
       KeyTimes.forget(directory);
-      // Without voters or members, the store is standalone. A backup does not record deletions, so
-      // note that any key missing from it may have been deleted.
-      if (voters.isEmpty() && options.members().isEmpty()) {
+      if (standalone) {
+        // A backup does not record deletions, so any key that it lacks may have been deleted.
         DeletedRanges.restored(directory, backup);
+      }
+      if (sharedKeys) {
+        StoreChoice.record(directory, true);
       }
     }
   }

@@ -34,6 +34,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -75,8 +76,8 @@ public final class ReplicaClient {
   private final Backups backups;
   private final QueuedBytes queued = new QueuedBytes();
 
-  /// The error with which every request fails, or [Refusal#NONE] if requests are allowed.
-  private final Refusal refusal;
+  /// Supplies the error with which a request fails, or [Refusal#NONE] if requests are allowed.
+  private final Supplier<Refusal> guard;
 
   private final StoreTiming timing;
   private final Duration timeout;
@@ -91,14 +92,14 @@ public final class ReplicaClient {
   ReplicaClient(
       NodeContext context,
       Backups backups,
-      Refusal refusal,
+      Supplier<Refusal> guard,
       @Nullable OwnWrites ownWrites,
       StoreTiming timing) {
     this.backups = backups;
     this.context = context;
     this.timing = timing;
     this.timeout = timing.outlastingFailover(Group.TIMEOUT);
-    this.refusal = refusal;
+    this.guard = guard;
     this.ownWrites = ownWrites;
   }
 
@@ -308,6 +309,7 @@ public final class ReplicaClient {
       LongFunction<Command> command,
       Reader<Delivery, T> reader,
       UnaryOperator<Throwable> mapFailure) {
+    Refusal refusal = guard.get();
     return refusal.isEmpty()
         ? context.command(command, reader, mapFailure)
         : CompletableFuture.failedFuture(

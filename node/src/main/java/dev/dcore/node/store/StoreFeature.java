@@ -35,9 +35,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /// Creates a node's stores, and decides which store holds each kind of data. Thread-safe.
 ///
@@ -92,7 +91,10 @@ public final class StoreFeature implements Feature, Served {
   /// store holds all keys.
   private final @Nullable StoredKeyValues splitKeys;
 
-  private final AtomicReference<Fallback> fallback;
+  private final boolean hasSeeds;
+
+  /// Whether the node has no group, and has yet to connect to its coordinator.
+  private volatile boolean connecting;
 
   private volatile String coordinator;
 
@@ -100,41 +102,17 @@ public final class StoreFeature implements Feature, Served {
   /// in [#home].
   private volatile @Nullable StoredKeyValues externalKeys;
 
-  /// What [#keyValues] does if it would have to fall back to the standalone store. The user may not
-  /// expect that, because other members cannot see the keys in that store.
-  private enum Fallback {
-    /// Throws, because the node has yet to connect to its coordinator.
-    REFUSE,
-    /// Warns that the keys are not shared: the node has seeds, so it expects other members.
-    WARN,
-    /// Warns as soon as the node has other members.
-    WARN_UNLESS_ALONE,
-    /// Does nothing, because the node has a group or a coordinator, or has already warned.
-    NONE;
-
-    static Fallback atStart(boolean hasGroup, boolean coordinated, SeedSources seeds) {
-      if (hasGroup) {
-        return NONE;
-      }
-      if (coordinated) {
-        return REFUSE;
-      }
-      return seeds.equals(SeedSources.NONE) ? WARN_UNLESS_ALONE : WARN;
-    }
-  }
-
   /// Creates the node's stores.
   ///
   /// @param storageEngine the name of the replica's storage engine
   /// @param coordinated whether the node was started with a coordinator
-  /// @param gossipsKeys whether gossip replicates the users' keys too
   public StoreFeature(
       NodeContext context,
       Messages messages,
       NodeLoop.Options options,
       String storageEngine,
       boolean coordinated,
-      boolean gossipsKeys) {
+      StoreChoice choice) {
     GroupConfig group = options.group();
     this.context = context;
     this.messages = messages;
@@ -144,25 +122,29 @@ public final class StoreFeature implements Feature, Served {
     this.hasReplica = group != null && group.replica();
     this.usesUpstream = group != null && !hasReplica && group.awaitsVoters();
     this.coordinator = hasGroup ? "raft" : "gossip";
-    this.fallback = new AtomicReference<>(Fallback.atStart(hasGroup, coordinated, options.seeds()));
+    this.hasSeeds = !options.seeds().equals(SeedSources.NONE);
+    this.connecting = coordinated && !hasGroup;
     this.ownWrites = new OwnWrites(context);
     Backups backups = new Backups(context, options.credentials() != null);
     StoreTiming timing =
         group == null
             ? StoreTiming.DEFAULT
             : new StoreTiming(Duration.ofNanos(group.raft().electionNanos()));
-    this.replica =
-        new ReplicaClient(context, backups, Refusal.NONE, hasGroup ? null : ownWrites, timing);
+    Supplier<Refusal> guard =
+        !hasGroup && choice.fallback() == StoreChoice.Fallback.IMPLICIT
+            ? new ImplicitStore(context, hasSeeds)::refusal
+            : () -> Refusal.NONE;
+    this.replica = new ReplicaClient(context, backups, guard, hasGroup ? null : ownWrites, timing);
     this.home = new ReplicaGroup(replica);
     ReplicaGroup standaloneGroup =
         hasGroup
             ? new ReplicaGroup(
-                new ReplicaClient(context, backups, NO_STANDALONE_STORE, null, timing))
+                new ReplicaClient(context, backups, () -> NO_STANDALONE_STORE, null, timing))
             : home;
     this.standalone = new StandaloneStore(context, standaloneGroup);
     this.port = new LocalStorePort(replica, hasReplica);
     this.leases = new RenewedLeases(context.scheduler());
-    this.gossipsKeys = gossipsKeys;
+    this.gossipsKeys = choice.gossipsKeys();
     this.gossip =
         gossipsKeys || !hasGroup
             ? new GossipStore(
@@ -197,7 +179,7 @@ public final class StoreFeature implements Feature, Served {
   public void start() {
     if (gossip != null) {
       gossip.start();
-      if (fallback.get() != Fallback.REFUSE) { // Otherwise useCoordinator decides later.
+      if (!connecting) { // Otherwise useCoordinator decides later.
         gossip.prefetch();
       }
     }
@@ -347,7 +329,7 @@ public final class StoreFeature implements Feature, Served {
     coordinator = name;
     KvStore shared = gossipsKeys ? gossip : keys;
     externalKeys = shared == null ? null : new StoredKeyValues(shared, context.scheduler());
-    fallback.compareAndSet(Fallback.REFUSE, Fallback.NONE);
+    connecting = false;
     if (gossip != null && gossips()) {
       gossip.prefetch();
     }
@@ -464,27 +446,11 @@ public final class StoreFeature implements Feature, Served {
   ///
   /// @throws IllegalStateException if the node has not connected to its coordinator yet
   public TextKeyValues keyValues() {
-    Fallback currentFallback = fallback.get();
-    if (currentFallback == Fallback.REFUSE) {
+    if (connecting) {
       throw new IllegalStateException(
           context.name() + " has no keys until it has connected to its coordinator");
     }
-    boolean warns =
-        currentFallback == Fallback.WARN
-            || (currentFallback == Fallback.WARN_UNLESS_ALONE && !isAlone());
-    if (warns && fallback.compareAndSet(currentFallback, Fallback.NONE)) {
-      LoggerFactory.getLogger(StoreFeature.class)
-          .warn(
-              "{} uses a standalone store, so other members do not see its keys; to share them,"
-                  + " start all members with --expect (NodeBuilder.expect) and empty directories,"
-                  + " or with --coordinator gossip --shared-keys",
-              context.name());
-    }
     return new Utf8KeyValues(sharedKeyValues(), leases, port);
-  }
-
-  private boolean isAlone() {
-    return context.stableViews().latest().filter(view -> view.members().size() > 1).isEmpty();
   }
 
   /// Revokes the leases of [#keyValues]; see [RenewedLeases#revokeAll]. Call it before closing the
@@ -499,17 +465,14 @@ public final class StoreFeature implements Feature, Served {
   /// keys through a coordinator, users would wrongly expect queues and topics to be shared too, so
   /// the node rejects new jobs and messages. Existing ones can still be consumed.
   public Refusal unsharedRefusal() {
-    if (hasGroup
-        || externalKeys == null
-        || context.members().stream().filter(each -> each.state() != MemberState.LEFT).count()
-            <= 1) {
+    if (hasGroup || externalKeys == null || isAlone()) {
       return Refusal.NONE;
     }
     if (gossipsKeys) {
       return new Refusal(
           ErrorCode.FAILED_PRECONDITION,
-          "queues and durable topics need consensus, which gossip lacks: use messages, or the"
-              + " coordinator raft");
+          "queues and durable topics need consensus, which gossip lacks: use the coordinator raft,"
+              + " or --shared-keys=false for a standalone store on each member");
     }
     return new Refusal(
         ErrorCode.FAILED_PRECONDITION,
@@ -518,5 +481,10 @@ public final class StoreFeature implements Feature, Served {
                 + " and both --expect and --coordinator (NodeBuilder.expect); for `dcore up`, delete"
                 + " the folders n1, n2, … after `dcore down`")
             .formatted(coordinator, context.name()));
+  }
+
+  private boolean isAlone() {
+    return !hasSeeds
+        && context.members().stream().filter(each -> each.state() != MemberState.LEFT).count() <= 1;
   }
 }

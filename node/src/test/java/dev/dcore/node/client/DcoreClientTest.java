@@ -40,7 +40,9 @@ class DcoreClientTest {
 
   private Agent start(String name, String... seeds) throws Exception {
     return Agent.start(
-        Node.builder().name(name).bind("127.0.0.1:0").seeds(seeds), directory.resolve(name), ANY);
+        Node.builder().name(name).bind("127.0.0.1:0").seeds(seeds).sharedKeys(false),
+        directory.resolve(name),
+        ANY);
   }
 
   @Test

@@ -4,8 +4,9 @@ import dev.dcore.kernel.cluster.ProtocolRange;
 import dev.dcore.kernel.identity.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether a node may join. Its name must not belong to another live member, and it must
-/// support a protocol version that all live members support. *Live* means alive or suspect.
+/// Decides whether a node may join. Its name must not belong to another live member, it must use
+/// the cluster's coordinator, and it must support a protocol version that all live members support.
+/// *Live* means alive or suspect.
 final class Admission {
   /// Why a node may not join.
   sealed interface Refusal {
@@ -24,6 +25,15 @@ final class Admission {
           + " belongs to another live member, at "
           + owner.address()
           + ": give this node another name, or stop that one";
+    }
+  }
+
+  /// The node would keep its keys and locks elsewhere than the cluster does.
+  record OtherCoordinator(String joiner, String cluster) implements Refusal {
+    @Override
+    public String message() {
+      return "the joining node uses the coordinator %s, but the cluster uses %s: start it with the cluster's --coordinator, or stop all members to change that"
+          .formatted(joiner, cluster);
     }
   }
 
@@ -60,7 +70,25 @@ final class Admission {
     if (owner != MemberTable.NONE && !table.id(owner).equals(joiner) && table.participates(owner)) {
       return new NameTaken(table.profile(owner));
     }
-    return checkVersions(profile.protocol());
+    Refusal coordinator = checkCoordinator(joiner, profile.coordinator());
+    return coordinator != null ? coordinator : checkVersions(profile.protocol());
+  }
+
+  /// A member that names no coordinator speaks for the live members that do. One of them may be on
+  /// its way out after a refusal, so a single match is enough.
+  private @Nullable Refusal checkCoordinator(NodeId joiner, String wanted) {
+    String used = self.profile().coordinator();
+    if (used.isEmpty() && !wanted.isEmpty()) {
+      for (int slot = 0; slot < table.slots() && !used.equals(wanted); slot++) {
+        if (table.has(slot) && table.participates(slot) && !table.id(slot).equals(joiner)) {
+          String theirs = table.profile(slot).coordinator();
+          used = theirs.isEmpty() ? used : theirs;
+        }
+      }
+    }
+    return wanted.isEmpty() || used.isEmpty() || used.equals(wanted)
+        ? null
+        : new OtherCoordinator(wanted, used);
   }
 
   private @Nullable Refusal checkVersions(ProtocolRange joiner) {

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -157,6 +158,11 @@ final class AntiEntropy {
   /// Whether the last scan found no address to reconnect to, and the seeds have not changed since.
   private boolean noneLost;
 
+  /// The first permanent refusal of this node's join, which arrived at [#excludedNanos].
+  private SwimEffect.@Nullable Excluded exclusion;
+
+  private long excludedNanos;
+
   AntiEntropy(SwimConfig config, Self self, View view, SeedList seeds, Choices choices) {
     this.config = config;
     this.self = self;
@@ -188,6 +194,12 @@ final class AntiEntropy {
   /// without success, the seeds may all be gone. A request then also goes to a member that joined
   /// through this node.
   void join(Step step) {
+    // The refusal may come from a single misconfigured seed, so the others get time to answer.
+    if (seeds.rounds() > 0
+        && step.nowNanos() - excludedNanos >= SILENCE_NANOS
+        && stopsIfExcluded(step)) {
+      return;
+    }
     Address seed = seeds.next();
     if (seed != null) {
       onSilence(step, seed);
@@ -204,6 +216,14 @@ final class AntiEntropy {
       }
     }
     step.timerIn(new SwimTimer.JoinRetry(), seeds.waitNanos(config.lifecycle().joinRetryNanos()));
+  }
+
+  /// Stops this node if it has been refused permanently, and returns whether it has.
+  boolean stopsIfExcluded(Step step) {
+    if (exclusion != null) {
+      step.effects().add(exclusion);
+    }
+    return exclusion != null;
   }
 
   private void askToJoin(Step step, Address member) {
@@ -690,6 +710,10 @@ final class AntiEntropy {
     awaitingReply.replaceAll((_, _) -> step.nowNanos());
     traceOutcome(step, seed, "refused: " + refused.reason());
     String why = seed + " refuses: " + refused.reason();
+    if (refused.permanent() && exclusion == null && self.phase() == Phase.JOINING) {
+      exclusion = new SwimEffect.Excluded(why);
+      excludedNanos = step.nowNanos();
+    }
     step.effects()
         .add(
             self.phase() == Phase.JOINING
@@ -794,7 +818,11 @@ final class AntiEntropy {
     Admission.Refusal refusal = admission.refusal(joiner.claim().id(), joiner.profile());
     if (refusal != null) {
       Address to = joiner.profile().address();
-      step.stream(to, new SwimMessage.JoinRefused(self.profile().address(), refusal.message()));
+      // A node that is joining itself may be the one with the wrong coordinator.
+      boolean permanent =
+          refusal instanceof Admission.OtherCoordinator && self.phase() != Phase.JOINING;
+      Optional<Address> seed = Optional.of(self.profile().address());
+      step.stream(to, new SwimMessage.JoinRefused(seed, refusal.message(), false, permanent));
       traceOutcome(step, to, "turned away: " + refusal.message());
     }
     return refusal != null;

@@ -11,9 +11,16 @@ import dev.dcore.kernel.transport.Address;
 ///
 /// @param draining whether the member declines new work because it intends to leave
 /// @param protocol the protocol versions that it supports
+/// @param coordinator the system that holds the member's keys and locks. It is empty if the member
+///   can run beside any, or runs a release before 0.8
 @Internal
 public record Profile(
-    String name, Address address, Metadata metadata, boolean draining, ProtocolRange protocol) {
+    String name,
+    Address address,
+    Metadata metadata,
+    boolean draining,
+    ProtocolRange protocol,
+    String coordinator) {
   /// The size limit of an encoded profile. It is large enough for the longest name, host and
   /// metadata, and small enough that one Alive message fits in a datagram.
   public static final int BYTES_MAX = 900;
@@ -23,8 +30,18 @@ public record Profile(
     this(name, address, metadata, false, ProtocolRange.OURS);
   }
 
+  /// Creates the profile of a member that names no coordinator.
+  public Profile(
+      String name, Address address, Metadata metadata, boolean draining, ProtocolRange protocol) {
+    this(name, address, metadata, draining, protocol, "");
+  }
+
+  Profile withDraining(boolean on) {
+    return new Profile(name, address, metadata, on, protocol, coordinator);
+  }
+
   Profile with(Metadata other) {
-    return new Profile(name, address, other, draining, protocol);
+    return new Profile(name, address, other, draining, protocol, coordinator);
   }
 
   /// Returns the phase that other nodes report while the member is live.

@@ -93,8 +93,7 @@ final class Self {
   }
 
   Claim drain(boolean on) {
-    return updateProfile(
-        new Profile(profile.name(), profile.address(), profile.metadata(), on, profile.protocol()));
+    return updateProfile(profile.withDraining(on));
   }
 
   /// Creates the claim that this node has left.

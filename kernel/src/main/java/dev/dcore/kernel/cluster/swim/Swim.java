@@ -80,15 +80,35 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   ///   configured, discovered or remembered addresses starts a new cluster.
   /// @param seedsAwaited whether [SwimInput.SeedsFound] will supply more seeds
   /// @param protocol the protocol versions that the node supports
+  /// @param coordinator see [Profile#coordinator]
   public record Settings(
       String name,
       Address address,
       Metadata metadata,
       List<Address> seeds,
       boolean seedsAwaited,
-      ProtocolRange protocol) {
+      ProtocolRange protocol,
+      String coordinator) {
+    /// The room that [Profile#BYTES_MAX] leaves for the name of a coordinator.
+    private static final int COORDINATOR_BYTES_MAX = 32;
+
     public Settings {
+      coordinator =
+          coordinator
+              .substring(0, Math.min(coordinator.length(), COORDINATOR_BYTES_MAX))
+              .replaceAll("\\P{ASCII}", "?");
       seeds = List.copyOf(seeds);
+    }
+
+    /// Creates settings that name no coordinator.
+    public Settings(
+        String name,
+        Address address,
+        Metadata metadata,
+        List<Address> seeds,
+        boolean seedsAwaited,
+        ProtocolRange protocol) {
+      this(name, address, metadata, seeds, seedsAwaited, protocol, "");
     }
 
     /// Creates settings with a fixed list of seeds.
@@ -115,7 +135,8 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
                 settings.address(),
                 settings.metadata(),
                 false,
-                settings.protocol()));
+                settings.protocol(),
+                settings.coordinator()));
     this.health = new LocalHealth(config.health().scoreMax());
     this.pauses = new PauseDetector(config.health().stallNanos(), config.health().silenceNanos());
     this.view = new View(config, self, choices, decoder, health, pauses);
@@ -484,7 +505,9 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   /// answered. Those members may be gone, or may start later and contact this node. The seed list
   /// can be empty here, because members that have already made contact are removed from it.
   private void onJoinAlone(Step step) {
-    if (self.phase() == Phase.JOINING && (seeds.onlyRemembered() || seeds.isEmpty())) {
+    if (self.phase() == Phase.JOINING
+        && (seeds.onlyRemembered() || seeds.isEmpty())
+        && !antiEntropy.stopsIfExcluded(step)) {
       finishJoining(step);
     }
   }

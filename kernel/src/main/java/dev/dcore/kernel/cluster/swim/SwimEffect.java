@@ -50,6 +50,9 @@ public sealed interface SwimEffect {
   /// announced its departure and must stop.
   record NameLost(String reason) implements SwimEffect {}
 
+  /// The cluster has refused this node for good, and no other seed has admitted it. It must stop.
+  record Excluded(String reason) implements SwimEffect {}
+
   /// Another running node has this node's id and has won the conflict. This node must stop.
   record Replaced(String reason) implements SwimEffect {}
 

@@ -144,7 +144,8 @@ public sealed interface SwimMessage {
   /// @param seed the address of the member that refuses. Older releases omit it
   /// @param reason an error message for the operator of the joining node
   /// @param foreign whether the seed belongs to another cluster
-  record JoinRefused(Optional<Address> seed, String reason, boolean foreign)
+  /// @param permanent whether the node must change its options before this cluster admits it
+  record JoinRefused(Optional<Address> seed, String reason, boolean foreign, boolean permanent)
       implements SwimMessage {
     private static final int REASON_MAX = 256;
 
@@ -153,6 +154,11 @@ public sealed interface SwimMessage {
       // can send it.
       reason =
           reason.substring(0, Math.min(reason.length(), REASON_MAX)).replaceAll("\\p{Cc}", " ");
+    }
+
+    /// Creates a refusal after which the node keeps trying.
+    public JoinRefused(Optional<Address> seed, String reason, boolean foreign) {
+      this(seed, reason, foreign, false);
     }
 
     /// Creates a refusal from a seed of the receiver's own cluster.

@@ -58,6 +58,7 @@ public final class SwimMessages {
           .flag(4, Profile::draining)
           .number(5, profile -> profile.protocol().lowest() - 1L)
           .number(6, profile -> profile.protocol().highest() - profile.protocol().lowest())
+          .text(7, Profile::coordinator)
           .build(
               in ->
                   new Profile(
@@ -65,7 +66,8 @@ public final class SwimMessages {
                       in.record(2, AddressCodec.ADVERTISED),
                       Metadata.ofTags(in.list(3, TagCodec.CODEC)),
                       in.flag(4),
-                      new ProtocolRange(in.integer(5) + 1, in.integer(5) + 1 + in.integer(6))));
+                      new ProtocolRange(in.integer(5) + 1, in.integer(5) + 1 + in.integer(6)),
+                      in.text(7)));
 
   private static final RecordCodec<Claim> CLAIM =
       RecordCodec.<Claim>of("claim")
@@ -183,12 +185,14 @@ public final class SwimMessages {
           .text(1, SwimMessage.JoinRefused::reason)
           .list(2, AddressCodec.ADVERTISED, refused -> refused.seed().stream().toList())
           .flag(3, SwimMessage.JoinRefused::foreign)
+          .flag(4, SwimMessage.JoinRefused::permanent)
           .build(
               in ->
                   new SwimMessage.JoinRefused(
                       in.list(2, AddressCodec.ADVERTISED).stream().findFirst(),
                       in.text(1),
-                      in.flag(3)));
+                      in.flag(3),
+                      in.flag(4)));
 
   private static final RecordCodec<Evidence.Step> STEP =
       RecordCodec.<Evidence.Step>of("evidence step")

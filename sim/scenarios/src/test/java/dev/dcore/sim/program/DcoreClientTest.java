@@ -63,7 +63,9 @@ final class DcoreClientTest {
 
   private Agent start(String name, String... seeds) throws Exception {
     return Agent.start(
-        Node.builder().name(name).bind("127.0.0.1:0").seeds(seeds), directory.resolve(name), ANY);
+        Node.builder().name(name).bind("127.0.0.1:0").seeds(seeds).sharedKeys(false),
+        directory.resolve(name),
+        ANY);
   }
 
   /// Each agent has its own store, so the snapshot shows which agent is being watched.

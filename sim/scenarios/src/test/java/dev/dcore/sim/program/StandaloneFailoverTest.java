@@ -175,6 +175,7 @@ class StandaloneFailoverTest {
         .name(name)
         .dataDirectory(root.resolve(name))
         .coordinator(Coordinators.gossip())
+        .sharedKeys(false)
         .seeds(seeds)
         .admin()
         .start()

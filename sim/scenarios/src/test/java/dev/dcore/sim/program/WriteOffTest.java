@@ -293,6 +293,8 @@ class WriteOffTest {
         await(() -> certified(a).contains(name));
       }
     }
+    // A member that leaves before it has the datagram key is only found dead.
+    await(() -> a.members().stream().filter(each -> each.state().participates()).count() == 1);
     a.security().revoke("stolen");
     a.writeOff("stolen").get();
     a.writeOff("retired").get();

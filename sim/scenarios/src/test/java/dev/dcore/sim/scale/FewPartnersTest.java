@@ -51,6 +51,18 @@ class FewPartnersTest {
   }
 
   @Test
+  void membersWithOnlySeedsDoNotPollForAStore() {
+    assertConnections(
+        0,
+        cluster -> {
+          cluster.start(MEMBERS, _ -> {});
+          cluster.awaitCertificates();
+          Thread.sleep(SETTLING);
+          return new Census(cluster.nodes);
+        });
+  }
+
+  @Test
   void timeOfTheLastBackupIsForwarded() {
     assertConnections(
         5,
