@@ -36,7 +36,7 @@ class ShopTest {
           .startJar(
               "target/shop.jar",
               "--dcore.seeds=shop1:7000,shop2:7000,shop3:7000",
-              "--dcore.expect=3",
+              "--dcore.voters=shop1,shop2,shop3",
               "--dcore.insecure=true",
               "--shop.idempotent=true");
     }

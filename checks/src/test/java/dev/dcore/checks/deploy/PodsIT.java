@@ -83,14 +83,11 @@ class PodsIT {
 
   @Test
   void scalingUpToZeroAndBackKeepsTheStore() throws Exception {
-    List<String> learners = List.of("dcore-3", "dcore-4");
-    start(learners);
+    start(List.of("dcore-3", "dcore-4"));
     dcore("dcore-4", "kv", "put", "greeting", "hello");
 
-    for (String agent : agents) {
-      kubelet.delete(List.of(agent));
-    }
-    kubelet.delete(learners);
+    kubelet.delete(List.of("dcore-0"));
+    kubelet.delete(List.of("dcore-1", "dcore-2", "dcore-3", "dcore-4"));
     start(agents);
 
     assertEquals("hello", dcore("dcore-0", "kv", "get", "greeting").strip());

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -103,6 +104,32 @@ class StartTest {
         PrivateFiles.deleteTree(node.dataDirectory());
       }
     }
+  }
+
+  @Test
+  void namedVotersBeginTheStoreAndALearnerNeedsOnlySeeds(@TempDir Path home) throws Exception {
+    String seeds = "dcore.seeds=127.0.0.1:" + Ports.free();
+    BiFunction<String, String, Node> start =
+        (name, voters) ->
+            apps.start(
+                    Beans.DEPLOYED,
+                    seeds,
+                    "dcore.voters=" + voters,
+                    "dcore.name=" + name,
+                    "dcore.data-directory=" + home.resolve(name),
+                    "dcore.start-timeout=0")
+                .getBean(Node.class);
+    List<Node> nodes =
+        List.of(start.apply("a", "b, c"), start.apply("b", "b, c"), start.apply("c", "b, c"));
+    Node learner = start.apply("d", "");
+    Apps.await("readiness", () -> nodes.stream().allMatch(node -> Health.ready(node).ok()));
+    nodes.getFirst().keyValues().put("greeting", "hello");
+
+    assertThat(learner.keyValues().get("greeting")).contains("hello");
+    assertThat(Node.findVoters(home.resolve("b")))
+        .containsExactlyInAnyOrder(
+            Node.identity(home.resolve("b")), Node.identity(home.resolve("c")));
+    apps.closeAll();
   }
 
   @SpringBootTest(
