@@ -985,6 +985,11 @@ final class GroupPart
   }
 
   @Override
+  public long wallMillis() {
+    return loop.wallMillis();
+  }
+
+  @Override
   public void trace(TraceEvent event) {
     loop.trace(event);
   }
