@@ -136,10 +136,10 @@ public abstract class Group {
   /// Lets the running replicas continue the store after a majority of its voters has stopped for
   /// good. Call it once, on any member. Completes when the store accepts writes again.
   ///
-  /// If the cluster [manages its voters][NodeBuilder#expect] and they stopped gracefully while
-  /// these replicas ran, no acknowledged write is lost. In all other respects this acts like a
-  /// restore: for example, leases end. The call fails while the voters that have neither left nor
-  /// been written off are a majority.
+  /// If the voters stopped gracefully while these replicas ran, no acknowledged write is lost. In
+  /// all other respects this acts like a restore: for example, leases end. The call fails while any
+  /// other member with a replica is unreachable and not [written off][Node#writeOff]. It writes off
+  /// the voters that it replaces.
   public CompletableFuture<Void> takeOver() {
     throw Fakes.notOverridden(this);
   }

@@ -43,9 +43,7 @@ import picocli.CommandLine.Spec;
       "Verifies the whole backup first, and changes nothing if it is damaged.",
       "On several machines, run it on each with the same file and --members, and then start the "
           + "agents as usual. They agree on one store when all of them have started.",
-      "Locks acquired after the backup are released immediately. If their holders are still "
-          + "running, keep the agents stopped until the longest lease has expired (10 s by "
-          + "default)."
+      "The restored store grants no lock until earlier leases have expired (10 s by default)."
     })
 public final class RestoreCommand implements Callable<Integer> {
   private static final String GOSSIP_INTO_RAFT =
