@@ -91,7 +91,8 @@ module dev.dcore.kernel {
   exports dev.dcore.kernel.upstream to
       dev.dcore.node;
   exports dev.dcore.kernel.voters to
-      dev.dcore.node;
+      dev.dcore.node,
+      dev.dcore.sim;
   exports dev.dcore.kernel.durablekeys to
       dev.dcore.io;
   exports dev.dcore.kernel.memory to

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// The checks that `dcore doctor` runs on the replicated data types (CRDTs): whether the agents
-/// hold the same data, whether an unreachable member still counts towards quorums, and whether
-/// `--crdt-replicas` fits the cluster's size. Nothing is reported if the cluster has no CRDT data.
+/// hold the same data, whether a replica is unreachable, and whether `--crdt-replicas` fits the
+/// cluster's size. Nothing is reported if the cluster has no CRDT data.
 final class CrdtChecks {
   private static final String CHECK = "crdt";
 
@@ -50,7 +50,7 @@ final class CrdtChecks {
       found.add(
           Finding.note(
               CHECK,
-              ("quorums count %s, which no agent can reach: start it, or run `dcore "
+              ("%s is a replica that no agent can reach: start it, or run `dcore "
                       + "write-off %s` if it is permanently lost")
                   .formatted(member, Output.quoted(member))));
     }
@@ -59,8 +59,8 @@ final class CrdtChecks {
   }
 
   /// Checks that `--crdt-replicas` is at most the number of members, and at least the number of
-  /// agents that count. Members also include nodes embedded in programs. Those may be short-lived,
-  /// so they do not count towards the lower bound.
+  /// agents that count, unless the voters make up the majority. Members also include nodes embedded
+  /// in programs. Those may be short-lived, so they do not count towards the lower bound.
   private static List<Finding> checkMinimum(List<ReplicaStatus> replicas, List<Mark> marks) {
     Set<String> members = new TreeSet<>();
     replicas.forEach(each -> each.replicas().forEach(replica -> members.add(replica.member())));
@@ -78,7 +78,7 @@ final class CrdtChecks {
                         + "cleaned up: start the missing agents, or restart the agents with a "
                         + "lower number")
                     .formatted(each.agent(), minimum, Output.count(members.size(), "replica"))));
-      } else if (minimum != null && minimum < counting) {
+      } else if (minimum != null && minimum < counting && each.voters() == null) {
         return List.of(
             Finding.note(
                 CHECK,

@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 
 class CrdtChecksTest {
   private static ReplicaStatus replica(String agent, String digest, ReplicaInfo... others) {
-    return new ReplicaStatus(agent, true, 1, 1, 200, digest, 3, List.of(others), null);
+    return new ReplicaStatus(agent, true, 1, 1, 200, digest, 3, List.of(others), null, null);
   }
 
   @Test
   void aClusterWithoutSuchDataHasNoFinding() {
-    var unused = new ReplicaStatus("n1", false, 0, 0, 0, "0", 3, List.of(), 3);
+    var unused = new ReplicaStatus("n1", false, 0, 0, 0, "0", 3, List.of(), 3, null);
     assertEquals(List.of(), findings(List.of(unused)));
   }
 
@@ -41,7 +41,7 @@ class CrdtChecksTest {
 
   @Test
   void theMinimumNeedNotCoverAgentsThatDoNotCount() {
-    var first = new ReplicaStatus("n1", true, 1, 1, 200, "a", 2, List.of(), 1);
+    var first = new ReplicaStatus("n1", true, 1, 1, 200, "a", 2, List.of(), 1, null);
     List<ReplicaStatus> both = List.of(first, replica("n2", "a"));
 
     assertEquals(1, CrdtChecks.findings(both, List.of(Mark.LASTING, Mark.NONE)).size());
@@ -49,8 +49,15 @@ class CrdtChecksTest {
     assertEquals(2, CrdtChecks.findings(both, List.of(Mark.LASTING, Mark.LASTING)).size());
   }
 
+  @Test
+  void theMinimumNeedNotCoverLearners() {
+    var first = new ReplicaStatus("n1", true, 1, 1, 200, "a", 2, List.of(), 1, List.of("n1"));
+
+    assertEquals(1, findings(List.of(first, replica("n2", "a"))).size());
+  }
+
   private static List<Finding> withMinimum(int minimum) {
-    var first = new ReplicaStatus("n1", true, 1, 1, 200, "a", 2, List.of(), minimum);
+    var first = new ReplicaStatus("n1", true, 1, 1, 200, "a", 2, List.of(), minimum, null);
     return findings(List.of(first, replica("n2", "a")));
   }
 

@@ -75,6 +75,7 @@ public final class FormerMembers {
   private final Set<NodeId> announced = new TreeSet<>();
 
   private Function<Collection<Mark>, Mark> weakestCounted = marks -> Mark.weakestCounted(marks, 1);
+  private List<NodeId> voters = List.of();
   private long reviewAtNanos = Long.MAX_VALUE;
 
   public FormerMembers(Host host, Swim swim, LifecycleConfig lifecycle, Followers followers) {
@@ -112,7 +113,11 @@ public final class FormerMembers {
     departures.all().forEach(this::scheduleReview);
   }
 
-  /// Sets the rule for who counts, which depends on the size that the cluster is expected to have.
+  public void useVoters(List<NodeId> ids) {
+    voters = ids;
+  }
+
+  /// Sets the rule for who counts without a store, which depends on the cluster's expected size.
   public void countBy(Function<Collection<Mark>, Mark> rule) {
     weakestCounted = rule;
   }
@@ -299,16 +304,20 @@ public final class FormerMembers {
   }
 
   /// Returns whether this node reaches a majority of the members that count. Otherwise both sides
-  /// of a partition would write each other off. A lasting member that has left is expected back, so
-  /// the unmarked members do not count in its place.
+  /// of a partition would write each other off. Without voters, marks decide. A member that has
+  /// left is expected back, so those with weaker marks do not count in its place.
   private boolean canJudge(List<Member> members) {
+    if (!voters.isEmpty()) {
+      long live =
+          voters.stream()
+              .map(id -> swim.member(id))
+              .filter(member -> member != null && member.state().participates())
+              .count();
+      return 2 * live > voters.size();
+    }
     Mark weakest =
         weakestCounted.apply(
-            members.stream()
-                .filter(each -> !isWrittenOff(each.id()))
-                .filter(each -> each.state() != MemberState.LEFT || Mark.of(each) == Mark.LASTING)
-                .map(Mark::of)
-                .toList());
+            members.stream().filter(each -> !isWrittenOff(each.id())).map(Mark::of).toList());
     List<Member> counted =
         members.stream()
             .filter(each -> each.state() != MemberState.LEFT && Mark.of(each).isAtLeast(weakest))

@@ -1,18 +1,16 @@
 package dev.dcore.kernel.leaderless;
 
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.leaderless.Message.Exchange;
-import dev.dcore.kernel.leaderless.Message.Rows;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Timers;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /// Brings a *departed* member back into read and write quorums. A member departs by shutting down
 /// with a [HandOver], after which quorums no longer count it. When it restarts, it is *away* until
@@ -29,32 +27,23 @@ import java.util.function.Consumer;
 /// already had the enrolment, and its reply made the writer include the returning member when
 /// sizing the quorum.
 final class CatchUp {
-  private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
-
   private final Host host;
   private final Member self;
   private final Roster roster;
   private final Peers peers;
-  private final Transfer transfer;
+  private final Replica replica;
+  private final VoterSets voters;
   private final Fence fence;
   private final Enrolment enrolment;
   private final Quorums quorums;
   private final HandOver handOver;
-  private final Counters counters;
+  private final Copies copies;
   private final Timers<Boolean> polls;
-
-  /// The members from which a copy is in progress.
-  private final Set<NodeId> copiesInProgress = new LinkedHashSet<>();
-
-  /// The members that this node has copied from since the roster last changed, by name. The value
-  /// is true if that member was itself still catching up (away).
-  private final Map<String, Boolean> copied = new LinkedHashMap<>();
-
-  private long rosterChanges;
 
   CatchUp(
       Host host,
       Member self,
+      VoterSets voters,
       Roster roster,
       Transfer transfer,
       Enrolment enrolment,
@@ -65,12 +54,13 @@ final class CatchUp {
     this.self = self;
     this.roster = roster;
     this.peers = transfer.peers();
-    this.transfer = transfer;
+    this.replica = transfer.replica();
+    this.voters = voters;
     this.fence = transfer.fence();
     this.enrolment = enrolment;
     this.quorums = quorums;
     this.handOver = handOver;
-    this.counters = counters;
+    this.copies = new Copies(transfer, counters, roster::changes, this::poll);
     this.polls = host.timers(_ -> poll());
   }
 
@@ -99,41 +89,34 @@ final class CatchUp {
       return;
     }
     fence.setAway(true);
-    dropOutdatedCopies();
     if (hasEnoughCopies()) {
       if (roster.has(self.name(), self.id())) {
-        copied.clear();
+        copies.clear();
         fence.setAway(false);
         host.trace(new LeaderlessTrace.ReplicaCaughtUp());
         quorums.onPeersChanged();
         return;
       }
       enrolment.enrolSelf();
-      dropOutdatedCopies();
     }
-    polls.set(true, POLL_NANOS);
-    // Wait for the first round of anti-entropy, which fetches most data from a single member.
-    if (counters.rounds > 0) {
-      for (Member member : peers.live()) {
-        if (!copied.containsKey(member.name()) && copiesInProgress.add(member.id())) {
-          copy(member);
-        }
-      }
-    }
-  }
-
-  private void dropOutdatedCopies() {
-    if (rosterChanges != roster.changes()) {
-      rosterChanges = roster.changes();
-      copied.clear();
-    }
+    polls.set(true, Copies.RETRY_NANOS);
+    List<Row> entry = List.of(replica.get(Roster.key(self.name())));
+    peers.live().forEach(member -> copies.request(member, entry));
   }
 
   private boolean hasEnoughCopies() {
+    if (voters.complete() != null) {
+      // A voter counts while it is stopped, so it has itself all that it ever acknowledged.
+      List<NodeId> sources = new ArrayList<>(List.of(self.id()));
+      copies.sources().forEach(source -> sources.add(source.id()));
+      return voters.shortage(Consistency.MAJORITY, sources) == null;
+    }
+    Map<String, Boolean> copied = new LinkedHashMap<>();
+    copies.sources().forEach(source -> copied.put(source.name(), source.away()));
     Census census = quorums.census();
     Set<String> others = new LinkedHashSet<>(census.names());
     others.removeIf(name -> name.equals(self.name()) || !census.counts(name));
-    List<String> voters =
+    List<String> present =
         others.stream().filter(name -> !copied.getOrDefault(name, false)).toList();
     roster.departed().stream()
         .filter(name -> !name.equals(self.name()) && census.counts(name))
@@ -141,53 +124,10 @@ final class CatchUp {
         .forEach(others::add);
     int own = census.counts(self.name()) ? 1 : 0;
     return suffices(
-        countCopied(voters),
-        voters.size(),
-        own + countCopied(List.copyOf(others)),
+        (int) present.stream().filter(copied::containsKey).count(),
+        present.size(),
+        own + (int) others.stream().filter(copied::containsKey).count(),
         own + others.size(),
         census.countingMin());
-  }
-
-  private int countCopied(List<String> names) {
-    return (int) names.stream().filter(copied::containsKey).count();
-  }
-
-  private void copy(Member member) {
-    NodeId id = member.id();
-    long changes = rosterChanges;
-    Runnable onFailure = () -> copiesInProgress.remove(id);
-    Consumer<Boolean> done =
-        away -> {
-          copiesInProgress.remove(id);
-          if (changes == roster.changes()) {
-            copied.put(member.name(), away);
-            poll();
-          }
-        };
-    peers.call(
-        id,
-        Exchange.GREETING,
-        Rows.class,
-        (_, reply) -> {
-          List<Row> enrolmentRows = List.of(transfer.replica().get(Roster.key(self.name())));
-          if (reply.isFromOldRelease()) {
-            copyFromOldRelease(id, enrolmentRows, () -> done.accept(false), onFailure);
-          } else {
-            transfer.copy(id, enrolmentRows, done, onFailure);
-          }
-        },
-        onFailure);
-  }
-
-  /// Copies from a member that runs release 0.3, which does not support `Transfer`. Sends it the
-  /// enrolment, and then pulls its data by anti-entropy.
-  private void copyFromOldRelease(
-      NodeId id, List<Row> enrolmentRows, Runnable done, Runnable onFailure) {
-    peers.call(
-        id,
-        new Exchange(enrolmentRows, List.of()),
-        Rows.class,
-        (_, _) -> transfer.repair().pull(id, completed -> (completed ? done : onFailure).run()),
-        onFailure);
   }
 }

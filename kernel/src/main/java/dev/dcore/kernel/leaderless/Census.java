@@ -19,11 +19,18 @@ import org.jspecify.annotations.Nullable;
 /// A majority consists only of replicas that count, as decided by their [Mark]s. The marks of
 /// former replicas take part in that decision. Otherwise the temporary members would begin to count
 /// once the lasting ones had stopped.
+///
+/// In a cluster with a store, the [VoterSets] replace this rule for majorities.
 final class Census {
   /// Why some replicas are not a quorum: it needs `required` of `configured`, and has `found`.
   ///
-  /// @param countingOnly whether these numbers leave out replicas that do not count
-  record Shortage(int required, int configured, int found, boolean countingOnly) {}
+  /// @param of what these numbers count
+  record Shortage(int required, int configured, int found, String of) {
+    static final String REPLICAS = "replicas";
+    static final String COUNTING = "replicas that count";
+    static final String VOTERS = "voters";
+    static final String FORMER = "former voters";
+  }
 
   private final LeaderlessConfig config;
   private final Set<String> names;
@@ -59,6 +66,10 @@ final class Census {
     return allCount;
   }
 
+  boolean hasMemberThatMayVote() {
+    return marks.values().stream().anyMatch(Mark::mayVote);
+  }
+
   int countAmong(Collection<String> some) {
     return (int) some.stream().filter(this::counts).count();
   }
@@ -87,37 +98,42 @@ final class Census {
     return MAJORITY.required(Math.max(countingMin(), others));
   }
 
+  /// Returns whether the level overlaps every majority of all replicas. It must then also overlap
+  /// the majorities of those that count.
+  boolean overlapsMajorities(Consistency level) {
+    return level.required(replicas()) + MAJORITY.required(replicas()) > replicas();
+  }
+
+  /// Returns why so many replicas are too few if all of them count, or null if they are enough.
+  @Nullable Shortage shortageOfAll(Consistency level, int present) {
+    int required = level.required(replicas());
+    return present < required
+        ? new Shortage(required, replicas(), present, Shortage.REPLICAS)
+        : null;
+  }
+
   /// Returns why these replicas are not a quorum, or null if they are.
   ///
-  /// `ALL` and numbers refer to all replicas. A level that overlaps every majority of all replicas
-  /// also needs enough counting ones to overlap their majorities.
-  ///
-  /// @param rosterSize the size of the largest roster that a respondent has reported
   /// @param majorityOfAll whether `MAJORITY` needs a majority of all replicas too
   @Nullable Shortage shortage(
-      Consistency level, Collection<String> present, int rosterSize, boolean majorityOfAll) {
-    int all = Math.max(replicas(), rosterSize);
-    int required = level.required(all);
+      Consistency level, Collection<String> present, boolean majorityOfAll) {
     boolean isMajority = level.equals(MAJORITY);
-    if ((!isMajority || allCount || majorityOfAll) && present.size() < required) {
-      return new Shortage(required, all, present.size(), false);
+    Shortage ofAll =
+        !isMajority || allCount || majorityOfAll ? shortageOfAll(level, present.size()) : null;
+    if (ofAll != null || allCount || !overlapsMajorities(level)) {
+      return ofAll;
     }
-    if (allCount || required + MAJORITY.required(all) <= all) {
-      return null;
-    }
-    int configured = Math.max(countingMin(), counting + Math.max(0, rosterSize - names.size()));
-    int majority = MAJORITY.required(configured);
-    int needed = isMajority ? majority : configured - majority + 1;
+    int configured = Math.max(countingMin(), counting);
+    int needed = isMajority ? MAJORITY.required(configured) : Math.ceilDiv(configured, 2);
     int found = countAmong(present);
-    return found < needed ? new Shortage(needed, configured, found, true) : null;
+    return found < needed ? new Shortage(needed, configured, found, Shortage.COUNTING) : null;
   }
 
   /// Returns a census that also has the replicas of a later one, whose marks take precedence.
   @SuppressWarnings("ReferenceEquality") // A fast path that skips containsAll.
   Census join(Census later) {
     if (later == this
-        || (config.equals(later.config)
-            && names.containsAll(later.names)
+        || (names.containsAll(later.names)
             && marks.entrySet().containsAll(later.marks.entrySet()))) {
       return this;
     }
@@ -125,7 +141,7 @@ final class Census {
     allNames.addAll(later.names);
     Map<String, Mark> allMarks = new LinkedHashMap<>(marks);
     allMarks.putAll(later.marks);
-    return new Census(later.config, allNames, allMarks);
+    return new Census(config, allNames, allMarks);
   }
 
   /// Returns a census that also has these replicas. Marks that are already known take precedence.

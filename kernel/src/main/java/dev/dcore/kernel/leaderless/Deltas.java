@@ -97,13 +97,6 @@ final class Deltas {
     pendingBytes += bytes - Objects.requireNonNullElse(pendingRows.put(row, bytes), 0);
   }
 
-  /// Sends the pending batch at shutdown, without waiting for the pause to end. The [HandOver] that
-  /// follows also transfers this replica's data. But it cannot verify that deletions reach a member
-  /// that runs release 0.3, so they must be sent first.
-  void onStopping() {
-    send();
-  }
-
   void onMemberAppeared() {
     keyframes.onMemberAppeared(host.nowNanos());
   }
@@ -155,7 +148,7 @@ final class Deltas {
       peers.broadcast(new Delta(delta.rows(), delta.span(), delta.after(), millis));
     } else {
       Message abridged = base.isEmpty() ? delta : new Relative(base.get().digest(), delta);
-      peers.broadcast(delta, abridged, new VersionVector(dots, seen.floors()));
+      peers.broadcast(abridged, new VersionVector(dots, seen.floors()));
     }
   }
 

@@ -11,9 +11,9 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /// Starts the periodic anti-entropy. In each period, this replica sends one peer a hash of its
-/// rows, version vector and minimum epoch, in a datagram. If the peer has the same hash, both know
-/// what a round of [Repair] would have told them, so an idle cluster needs no connections. After
-/// any other answer, or none, this replica runs that round.
+/// rows, version vector, minimum epoch and [VoterSets], in a datagram. If the peer has the same
+/// hash, both know what a round of [Repair] would have told them, so an idle cluster needs no
+/// connections. After any other answer, or none, this replica runs that round.
 ///
 /// ```text
 ///   request   digest (8)      big endian
@@ -89,6 +89,10 @@ final class Digests {
   private byte[] digest() {
     long rows = replica.tree().summary(Range.ALL).digest();
     long vector = Keyframes.digest(replica.seen());
-    return Bytes.ofLong(Mix.combine(Mix.combine(rows, vector), replica.epochMin()));
+    long digest = Mix.combine(Mix.combine(rows, vector), replica.epochMin());
+    for (VoterSet set : peers.ownState().voters()) {
+      digest = Mix.combine(digest, set.digest());
+    }
+    return Bytes.ofLong(digest);
   }
 }

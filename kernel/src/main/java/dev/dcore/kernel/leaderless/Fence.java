@@ -36,8 +36,7 @@ final class Fence {
   }
 
   /// Returns whether this member is away. It checks the list of replicas ([Roster]) as well as the
-  /// local flag. A peer that runs release 0.3 can mark this member as departed in that list, which
-  /// does not set the flag.
+  /// local flag. Another member can write this one off in that list, which does not set the flag.
   boolean isAway() {
     return away || roster.hasDeparted(self.name(), self.id());
   }

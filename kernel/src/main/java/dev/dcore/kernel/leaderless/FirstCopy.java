@@ -262,6 +262,10 @@ final class FirstCopy {
     return unreachableNodes;
   }
 
+  boolean hasReachedSeeds() {
+    return unreachable.seeds().get().isEmpty();
+  }
+
   private void reportUnreachable() {
     List<String> unreachableNodes = unreachableNodes();
     if (!unreachableNodes.isEmpty()) {

@@ -20,6 +20,7 @@ import java.util.function.Function;
 ///   'a'               1                 present while this member is out of quorums; see Fence
 ///   'h'               Header            the version vector and related state
 ///   'p'               1                 present while the data may be partial; see FirstCopy
+///   'v'               VoterSet list        the voters that make up a majority; see VoterSets
 ///   'c' | id (8)      VersionVector     a residual, which rows may share; see Residuals
 ///   'r' | …           Stored            a row: the concurrent values of one key; see Key
 /// ```
@@ -35,6 +36,7 @@ final class Formats {
   static final Key AWAY_KEY = new Key(new byte[] {'a'});
   static final Key HEADER_KEY = new Key(new byte[] {'h'});
   static final Key PARTIAL_KEY = new Key(new byte[] {'p'});
+  static final Key VOTERS_KEY = new Key(new byte[] {'v'});
   static final byte RESIDUAL = 'c';
 
   /// The maximum value of a counter or an epoch. It is low enough to rule out overflow.
@@ -66,6 +68,26 @@ final class Formats {
   ///
   /// @param residual the id of the row's residual, or 0 if it has none
   record Stored(long residual, List<Sibling> siblings) {}
+
+  private static final RecordCodec<VoterSet.Voter> VOTER =
+      RecordCodec.<VoterSet.Voter>of("voter")
+          .id(1, VoterSet.Voter::id)
+          .text(2, VoterSet.Voter::name)
+          .flag(3, VoterSet.Voter::ready)
+          .build(in -> new VoterSet.Voter(in.id(1), in.text(2), in.flag(3)));
+
+  static final RecordCodec<VoterSet> VOTER_SET =
+      RecordCodec.<VoterSet>of("set of voters")
+          .number(1, VoterSet::number)
+          .fixed(2, VoterSet::store)
+          .fixed(3, VoterSet::version)
+          .list(4, VOTER, VoterSet::voters)
+          .build(in -> new VoterSet(in.number(1), in.number(2), in.number(3), in.list(4, VOTER)));
+
+  static final RecordCodec<List<VoterSet>> VOTER_SETS =
+      RecordCodec.<List<VoterSet>>of("sets of voters")
+          .list(1, VOTER_SET, sets -> sets)
+          .build(in -> in.list(1, VOTER_SET));
 
   static final RecordCodec<Dot> DOT = withDot("dot", (Dot dot) -> dot).build(Formats::dot);
 

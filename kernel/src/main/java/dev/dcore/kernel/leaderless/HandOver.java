@@ -3,8 +3,6 @@ package dev.dcore.kernel.leaderless;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.crdt.VersionVector;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.leaderless.Message.Exchange;
-import dev.dcore.kernel.leaderless.Message.Rows;
 import dev.dcore.kernel.leaderless.Message.TakeOver;
 import dev.dcore.kernel.leaderless.Message.TookOver;
 import dev.dcore.kernel.service.Host;
@@ -12,10 +10,8 @@ import dev.dcore.kernel.service.Timers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +24,10 @@ import org.jspecify.annotations.Nullable;
 ///    departure in the [Roster], the replicated list of replicas.
 /// 4. It repeats step 2, so that a majority has that record too.
 ///
-/// Only members that count ([Census]) make up these majorities. Every write that the member has
-/// acknowledged is then on a majority of the remaining ones. If there is no such majority, or
-/// another member runs release 0.3, the data is still transferred, but the member stays in quorums.
+/// Only members that count ([VoterSets], [Census]) make up these majorities. Every write that the
+/// member has acknowledged is then on a majority of the remaining ones. If there is no such
+/// majority, the data is still transferred, but the member stays in quorums. A departure never
+/// changes the voters, and a former voter waits until its successors have copied ([VoterChange]).
 ///
 /// Members that stop at the same time depart one by one, in descending order of name. Those that
 /// are still waiting accept the departing member's data, and then repeat step 2 to pass it on.
@@ -41,16 +38,8 @@ final class HandOver {
   /// wait is longer if this member has the only copy of some updates.
   private static final long STALL_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /// The software release that a receiver runs. `OLD` means release 0.3.
-  private enum Release {
-    UNKNOWN,
-    OLD,
-    CURRENT
-  }
-
   /// The state of the transfer from this member to one other member.
   private static final class Receiver {
-    Release release = Release.UNKNOWN;
     boolean requestInFlight;
 
     /// Whether the receiver has a copy of this member's data.
@@ -70,6 +59,7 @@ final class HandOver {
   private final Fence fence;
   private final Enrolment enrolment;
   private final Quorums quorums;
+  private final VoterChange voterChange;
   private final Counters counters;
   private final Timers<Boolean> polls;
   private final Map<NodeId, IncomingCopy> incomingCopies = new LinkedHashMap<>();
@@ -84,11 +74,10 @@ final class HandOver {
 
   // The members that have accepted the current attempt. Any change of the roster starts a new
   // attempt.
-  private final Set<String> accepted = new LinkedHashSet<>();
+  private final Map<NodeId, Member> accepted = new LinkedHashMap<>();
   private long attempt;
   private long rosterChanges;
   private long lastProgressNanos;
-  private VersionVector seenAtStart = VersionVector.EMPTY;
 
   HandOver(
       Host host,
@@ -97,6 +86,7 @@ final class HandOver {
       Transfer transfer,
       Enrolment enrolment,
       Quorums quorums,
+      VoterChange voterChange,
       Counters counters,
       long run) {
     this.host = host;
@@ -109,6 +99,7 @@ final class HandOver {
     this.fence = transfer.fence();
     this.enrolment = enrolment;
     this.quorums = quorums;
+    this.voterChange = voterChange;
     this.counters = counters;
     this.attempt = run;
     this.polls = host.timers(_ -> onTimer());
@@ -152,7 +143,6 @@ final class HandOver {
     accepted.clear();
     rosterChanges = roster.changes();
     lastProgressNanos = host.nowNanos();
-    seenAtStart = replica.seen();
   }
 
   /// Polls the hand-over. If it has not started because updates are still pending, fails the
@@ -167,13 +157,13 @@ final class HandOver {
   }
 
   private void poll() {
-    if (host.nowNanos() >= deadlineNanos || advance()) {
+    if (host.nowNanos() >= deadlineNanos || (advance() && !voterChange.needsThisMember())) {
       finish();
       return;
     }
     polls.set(true, POLL_NANOS);
     for (Member member : peers.live()) {
-      if (!receiver(member).requestInFlight && !accepted.contains(member.name())) {
+      if (!receiver(member).requestInFlight && !accepted.containsKey(member.id())) {
         ask(member, receiver(member));
       }
     }
@@ -188,18 +178,12 @@ final class HandOver {
     }
     List<Receiver> live = peers.live().stream().map(this::receiver).toList();
     boolean recentProgress = host.nowNanos() - lastProgressNanos < STALL_TIMEOUT_NANOS;
-    Census census = quorums.census();
-    int majority = census.majorityWithout(self);
-    boolean mayDepart =
-        census.countAmong(peers.live().stream().map(Member::name).toList()) >= majority
-            && enrolment.mayDepart()
-            && live.stream().noneMatch(each -> each.release == Release.OLD);
-    if (mayDepart && census.countAmong(accepted) >= majority) {
+    boolean mayDepart = quorums.canReplaceSelf(peers.live()) && enrolment.mayDepart();
+    if (mayDepart && quorums.canReplaceSelf(accepted.values())) {
       if (enrolment.hasDeparted()) {
         return true;
       }
-      boolean allKnown = live.stream().noneMatch(each -> each.release == Release.UNKNOWN);
-      if ((allKnown || !recentProgress) && enrolment.depart()) {
+      if (enrolment.depart()) {
         newAttempt();
         return false;
       }
@@ -214,32 +198,13 @@ final class HandOver {
 
   private void ask(Member member, Receiver receiver) {
     receiver.requestInFlight = true;
-    Runnable failed = () -> receiver.requestInFlight = false;
-    if (receiver.release == Release.CURRENT) {
-      long requestedAttempt = attempt;
-      peers.call(
-          member.id(),
-          new TakeOver(requestedAttempt),
-          TookOver.class,
-          (_, reply) -> onTookOver(member, requestedAttempt, reply),
-          failed);
-    } else {
-      peers.call(
-          member.id(),
-          Exchange.GREETING,
-          Rows.class,
-          (peerVector, reply) -> onGreetingReply(receiver, peerVector, reply),
-          failed);
-    }
-  }
-
-  /// Records which software release the receiver runs. A receiver on release 0.3 cannot be asked to
-  /// copy the data, and fetches it through its own anti-entropy instead. It has the data once its
-  /// version vector covers this member's.
-  private void onGreetingReply(Receiver receiver, VersionVector peerVector, Rows reply) {
-    receiver.requestInFlight = false;
-    receiver.release = reply.isFromOldRelease() ? Release.OLD : Release.CURRENT;
-    receiver.delivered |= reply.isFromOldRelease() && peerVector.covers(seenAtStart);
+    long requestedAttempt = attempt;
+    peers.call(
+        member.id(),
+        new TakeOver(requestedAttempt),
+        TookOver.class,
+        (_, reply) -> onTookOver(member, requestedAttempt, reply),
+        () -> receiver.requestInFlight = false);
   }
 
   private void onTookOver(Member member, long requestedAttempt, TookOver reply) {
@@ -250,7 +215,7 @@ final class HandOver {
     } else if (!quorums.countsAll(reply.counted())) {
       repair.schedulePull(member.id());
     } else if (reply.accepted() && requestedAttempt == attempt) {
-      accepted.add(member.name());
+      accepted.put(member.id(), member);
     }
   }
 

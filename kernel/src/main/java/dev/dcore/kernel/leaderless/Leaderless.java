@@ -2,7 +2,6 @@ package dev.dcore.kernel.leaderless;
 
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.MemberEvent;
-import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
@@ -19,15 +18,13 @@ import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.store.StateReader;
 import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.kernel.voters.VoterList;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,9 +41,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Read [Replica] and [Row] first, then [Deltas] and [Repair]: those four are a complete eventually
 /// consistent store. [Quorums] adds consistency levels, and [Retirement] bounds the metadata.
-/// [HandOver] and [CatchUp] keep quorums overlapping while members stop and return. [Expiry]
-/// deletes values with a time to live. [Digests] keeps idle replicas cheap. [Parts] wires all these
-/// components together.
+/// [HandOver] and [CatchUp] keep quorums overlapping while members stop and return, and
+/// [VoterChange] while the voters change. [Expiry] deletes values with a time to live. [Digests]
+/// keeps idle replicas cheap. [Parts] wires all these components together.
 ///
 /// This class manages the life cycle. The service is *dormant* until the first update or quorum
 /// read on any member. While dormant, it creates no files, sets no timers and sends no messages.
@@ -67,13 +64,13 @@ public final class Leaderless implements Service {
 
   private final Host host;
   private final LeaderlessConfig config;
-  private BooleanSupplier lacksVoters = () -> false;
   private final LongConsumer onSize;
   private final DurableKeys keys;
   private final Storage storage;
   private final Timers<KeyRange> loading;
   private final Timers<Boolean> period;
   private final FirstCopy firstCopy;
+  private final VoterSets voters;
 
   /// Calls and messages that wait for the replica to finish loading.
   private final List<Runnable> deferred = new ArrayList<>();
@@ -113,6 +110,7 @@ public final class Leaderless implements Service {
     this.loading = host.timers(this::load);
     this.period = host.timers(_ -> onPeriod());
     this.firstCopy = new FirstCopy(host, storage, config.replicasMin(), this::wakeAndGetParts);
+    this.voters = new VoterSets(storage, () -> parts().voterChange.onSetsChanged());
     host.serve(Peers.SUBJECT, this::onRequest);
     host.serve(DatagramMessage.DIGEST, this::onDigest);
     host.serve(FirstCopy.SUBJECT, (_, _, answer) -> answer.accept(firstCopy.reply(mayHaveData())));
@@ -129,7 +127,8 @@ public final class Leaderless implements Service {
     host.answer(Questions.Collect.class, this::onCollect);
     host.answer(Questions.Snapshot.class, this::onSnapshot);
     host.answer(Questions.AwaitStop.class, this::onAwaitStop);
-    host.answer(Questions.AskWhoCounts.class, this::onAskWhoCounts);
+    host.answer(Questions.AskWhoCounts.class, (_, answer) -> answer.accept(config::weakestCounted));
+    host.answer(Questions.UseVoters.class, (question, _) -> onVoters(question.voters()));
     host.answer(
         Questions.Unsubscribe.class,
         (question, answer) -> answer.accept(parts().catalog.unsubscribe(question.subscription())));
@@ -271,10 +270,11 @@ public final class Leaderless implements Service {
     }
   }
 
-  private void onAskWhoCounts(
-      Questions.AskWhoCounts question, Consumer<Function<Collection<Mark>, Mark>> answer) {
-    lacksVoters = question.lacksVoters();
-    answer.accept(marks -> config.given(marks, lacksVoters).weakestCounted(marks));
+  private void onVoters(VoterList list) {
+    voters.useVoters(list);
+    if (state == State.RUNNING) {
+      parts().onVoters();
+    }
   }
 
   /// Answers once the initial sync is complete and durable. It must be durable because a later scan
@@ -413,6 +413,7 @@ public final class Leaderless implements Service {
     try {
       if (error.isEmpty()) {
         opened = true;
+        voters.load();
         load(parts().replica.loadHeader());
       } else {
         stop(error);
@@ -485,7 +486,8 @@ public final class Leaderless implements Service {
               Invariant.present(self, "the service has not started"),
               config,
               storage,
-              () -> lacksVoters.getAsBoolean());
+              voters,
+              firstCopy::hasReachedSeeds);
       parts.replica.reportSizeTo(onSize);
     }
     return parts;

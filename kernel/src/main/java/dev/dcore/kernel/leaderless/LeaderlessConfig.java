@@ -2,10 +2,7 @@ package dev.dcore.kernel.leaderless;
 
 import dev.dcore.kernel.cluster.marks.Mark;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /// The settings of one member's leaderless replica.
 ///
@@ -21,7 +18,7 @@ import java.util.function.BooleanSupplier;
 /// @param absenceMax how long a member stays in the list of replicas ([Roster]) after it has
 ///   stopped gracefully, in wall-clock time. Each key's size limit is divided among the replicas
 ///   ([Allowance]), and the member keeps its portion for this long
-/// @param voters how many voters the cluster's store is known to have, or 0 if it may have none
+/// @param voters how many voters the member was told to expect, or 0 if there may be no store
 public record LeaderlessConfig(
     int replicasMin,
     long bytesMax,
@@ -58,22 +55,8 @@ public record LeaderlessConfig(
     return replicasMin > 1 ? replicasMin : Integer.MAX_VALUE;
   }
 
-  /// Applies [Mark#weakestCounted]. If the cluster has voters, then some members may vote, even if
-  /// this member has not heard of them yet.
   Mark weakestCounted(Collection<Mark> known) {
-    List<Mark> marks = new ArrayList<>(known);
-    if (voters > 0) {
-      marks.add(Mark.NONE);
-    }
-    return Mark.weakestCounted(marks, expected());
-  }
-
-  /// Returns the settings that apply among these members. A cluster of only temporary members never
-  /// gets the voters that it expects, and must not wait for them.
-  LeaderlessConfig given(Collection<Mark> known, BooleanSupplier lacksVoters) {
-    return voters > 0 && known.stream().noneMatch(Mark::mayVote) && lacksVoters.getAsBoolean()
-        ? withVoters(0)
-        : this;
+    return Mark.weakestCounted(known, expected());
   }
 
   public LeaderlessConfig withVoters(int count) {

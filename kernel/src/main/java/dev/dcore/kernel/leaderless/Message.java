@@ -29,18 +29,11 @@ sealed interface Message {
   /// @param seen the sender's version vector, which is the causal context of all rows in the
   ///   message
   /// @param epochMin the minimum epoch. Older writers must no longer write; see [Retirement]
-  /// @param enrolled the number of replicas in the sender's [Roster]
-  /// @param supportsAbridged whether the sender understands envelopes in which `abridged` is true.
-  ///   Release 0.3 does not
   /// @param abridged whether `seen` was shortened by omitting the dots of rows that are not in this
   ///   message; see [HeldDots]
+  /// @param voters the sender's [VoterSets], or nothing with a delta or an abridged reply
   record Envelope(
-      VersionVector seen,
-      long epochMin,
-      int enrolled,
-      Message message,
-      boolean supportsAbridged,
-      boolean abridged) {
+      VersionVector seen, long epochMin, Message message, boolean abridged, List<VoterSet> voters) {
     public Envelope {
       boolean acknowledges = message instanceof Rows rows && rows.rows().isEmpty();
       require(
@@ -66,8 +59,7 @@ sealed interface Message {
 
   /// Asks the receiver to merge some rows and to return others; answered by [Rows].
   record Exchange(List<Row> rows, List<Key> wanted) implements Message {
-    /// An empty exchange that is not part of a quorum operation. It is sent only to learn the
-    /// receiver's version vector and software release from the reply.
+    /// An empty exchange that is not part of a quorum operation. It is sent only for its envelope.
     static final Exchange GREETING = new Exchange(List.of(), List.of());
 
     public Exchange {
@@ -81,12 +73,6 @@ sealed interface Message {
   /// @param counted in the reply to an [Exchange], the members from which the requester must
   ///   compute its quorum size; see [Quorums#countedFor]
   record Rows(List<Row> rows, List<CountedMember> counted) implements Message {
-    /// Returns whether the sender runs release 0.3, which leaves `counted` empty and supports none
-    /// of the messages declared after [Surveyed].
-    boolean isFromOldRelease() {
-      return counted.isEmpty();
-    }
-
     /// Returns whether the sender runs release 0.6 or earlier, whose majorities ignore marks.
     boolean ignoresMarks() {
       return counted.isEmpty() || counted.getFirst().mark() == 0;
@@ -187,8 +173,7 @@ sealed interface Message {
       implements Message {}
 
   /// A delta that refers to one of the [Keyframes]. Its causal context is the envelope's vector
-  /// joined with that keyframe. This is a separate message type because release 0.3 does not know
-  /// keyframes, and would otherwise merge the delta with an incomplete context.
+  /// joined with that keyframe.
   ///
   /// @param keyframe the digest that identifies the keyframe
   record Relative(long keyframe, Delta delta) implements Message {}

@@ -73,23 +73,23 @@ final class Messages {
           .plain(14, "Relative", Message.Relative.class, DELTA)
           .build();
 
+  /// Field 3 is no longer used. Release 0.7 takes a sender without field 5 for 0.3.
   static final RecordCodec<Envelope> ENVELOPE =
       RecordCodec.<Envelope>of("envelope")
           .record(1, VECTOR, Envelope::seen)
           .number(2, Envelope::epochMin)
-          .number(3, Envelope::enrolled)
           .oneOf(4, TABLE, Envelope::message)
-          .flag(5, Envelope::supportsAbridged)
+          .flag(5, _ -> true)
           .flag(6, Envelope::abridged)
+          .list(7, Formats.VOTER_SET, Envelope::voters)
           .build(
               in ->
                   new Envelope(
                       in.record(1, VECTOR),
                       Formats.bounded(in.number(2)),
-                      in.integer(3),
                       in.oneOf(4, TABLE),
-                      in.flag(5),
-                      in.flag(6)));
+                      in.flag(6),
+                      in.list(7, Formats.VOTER_SET)));
 
   private Messages() {}
 

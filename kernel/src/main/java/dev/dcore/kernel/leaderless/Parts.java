@@ -55,6 +55,8 @@ final class Parts {
   private final Fence fence;
 
   private final Transfer transfer;
+  private final VoterSets voters;
+  final VoterChange voterChange;
   private final HandOver handOver;
   private final CatchUp catchUp;
   final Operations operations;
@@ -64,10 +66,12 @@ final class Parts {
       NodeIdentity identity,
       LeaderlessConfig config,
       Storage storage,
-      BooleanSupplier lacksVoters) {
+      VoterSets voters,
+      BooleanSupplier hasReachedSeeds) {
     HybridClock clock = new HybridClock(host::wallMillis, config.skewMax());
     this.host = host;
     this.storage = storage;
+    this.voters = voters;
     this.replicasMin = config.replicasMin();
     self = Objects.requireNonNull(host.member(identity.id()));
     replica = new Replica(host::trace, storage, clock, counters);
@@ -76,13 +80,7 @@ final class Parts {
     roster = new Roster(replica);
     peers =
         new Peers(
-            host,
-            storage,
-            replica,
-            counters,
-            roster::size,
-            this::onPeerMessage,
-            this::onPeersChanged);
+            host, storage, replica, counters, voters, this::onPeerMessage, this::onPeersChanged);
     deltas = new Deltas(host, storage, replica, peers);
     Folding folding = new Folding(self.id(), replica, roster, peers);
     localWriter =
@@ -92,13 +90,24 @@ final class Parts {
     fence = new Fence(self, storage, roster);
     enrolment = new Enrolment(host, self, replica, roster, localWriter, peers, fence, config);
     quorums =
-        new Quorums(host, self, replica, roster, peers, fence, enrolment, config, lacksVoters);
+        new Quorums(
+            host, self, replica, roster, peers, fence, enrolment, config, voters, hasReachedSeeds);
     retirement = new Retirement(host, self.id(), replica, roster, peers, repair, quorums, config);
     transfer = new Transfer(replica, peers, repair, fence);
+    voterChange = new VoterChange(host, self, voters, roster, transfer, quorums, counters);
     handOver =
         new HandOver(
-            host, self.name(), roster, transfer, enrolment, quorums, counters, localWriter.runId());
-    catchUp = new CatchUp(host, self, roster, transfer, enrolment, quorums, handOver, counters);
+            host,
+            self.name(),
+            roster,
+            transfer,
+            enrolment,
+            quorums,
+            voterChange,
+            counters,
+            localWriter.runId());
+    catchUp =
+        new CatchUp(host, self, voters, roster, transfer, enrolment, quorums, handOver, counters);
     operations =
         new Operations(
             host,
@@ -125,6 +134,7 @@ final class Parts {
     fence.onLoaded();
     enrolment.onLoaded();
     catchUp.poll();
+    onVoters();
     if (replica.seen().size() > 0) {
       peers.random().ifPresent(repair::schedulePull);
     }
@@ -136,6 +146,12 @@ final class Parts {
     retirement.onPeriod();
     localWriter.onPeriod();
     catchUp.poll();
+    onVoters();
+  }
+
+  void onVoters() {
+    voterChange.followStore();
+    voterChange.advance();
   }
 
   void update(Questions.Update update, Consumer<Answer<List<Entry>>> answer) {
@@ -181,7 +197,6 @@ final class Parts {
   /// Starts transferring this member's data to other members before it stops.
   void handOver(Questions.HandOver handOverRequest, Consumer<Answer<Boolean>> answer) {
     long deadlineNanos = operations.deadline(handOverRequest.timeoutNanos());
-    deltas.onStopping();
     handOver.begin(deadlineNanos, order, delivered -> answer.accept(Answer.of(delivered)));
   }
 
@@ -230,7 +245,7 @@ final class Parts {
         // Refuse anti-entropy during the initial sync: nearly every row would differ, and the
         // caller would learn nothing new.
         answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "the replica is still syncing"));
-      } else if (fence.excludesFromQuorums()
+      } else if ((fence.excludesFromQuorums() || ignoresVoters(from))
           && envelope.message() instanceof Message.Exchange exchange
           && !exchange.equals(Message.Exchange.GREETING)) {
         answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "the replica is out of quorums"));
@@ -242,6 +257,12 @@ final class Parts {
       peers.traceDropped(from, e);
       answer.accept(new Outcome.Rejected(ErrorCode.INVALID_ARGUMENT, e.reason()));
     }
+  }
+
+  /// Returns whether the member would count this replica in a majority that may miss the voters.
+  private boolean ignoresVoters(NodeId id) {
+    Member member = host.member(id);
+    return !voters.all().isEmpty() && (member == null || !member.protocol().hasVersion3());
   }
 
   private Message serve(NodeId from, Envelope request) throws MalformedFrame {
@@ -303,6 +324,7 @@ final class Parts {
         quorums.census().replicas(),
         replicasMin,
         quorums.shortageOfRunning(Consistency.MAJORITY) == null,
+        voters.names(),
         members,
         counters.snapshot());
   }

@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the other leaderless replicas, and sends and receives all messages for this replica.
@@ -59,15 +58,11 @@ final class Peers {
     /// Whether the member has sent us a message, which proves that it runs this service.
     boolean known;
 
-    /// Whether the member supports abridged version vectors. See [Envelope#supportsAbridged].
-    boolean supportsAbridged;
-
     /// Whether the member has reported that it does not run this service.
     boolean lacksReplica;
 
     int unacknowledgedBytes;
     int bytesSinceAckRequest;
-    int rosterSize;
     // As of the last comparison, `behind` counts the updates (dots) that the member lacked, and
     // `ahead` those that this replica lacked.
     long behind;
@@ -80,7 +75,7 @@ final class Peers {
   private final Storage storage;
   private final Replica replica;
   private final Counters counters;
-  private final IntSupplier rosterSize;
+  private final VoterSets voters;
   private final BiConsumer<NodeId, Envelope> onEnvelope;
   private final Runnable onNonReplica;
   private final Choice randomPeer;
@@ -92,7 +87,6 @@ final class Peers {
 
   /// Creates an instance that has not heard from any member yet.
   ///
-  /// @param rosterSize supplies the size of this replica's roster, its list of configured replicas
   /// @param onEnvelope a callback for each received envelope, called before its message is handled
   /// @param onNonReplica a callback for when a member turns out not to be a replica
   Peers(
@@ -100,14 +94,14 @@ final class Peers {
       Storage storage,
       Replica replica,
       Counters counters,
-      IntSupplier rosterSize,
+      VoterSets voters,
       BiConsumer<NodeId, Envelope> onEnvelope,
       Runnable onNonReplica) {
     this.host = host;
     this.storage = storage;
     this.replica = replica;
     this.counters = counters;
-    this.rosterSize = rosterSize;
+    this.voters = voters;
     this.onEnvelope = onEnvelope;
     this.onNonReplica = onNonReplica;
     this.randomPeer = host.choices().choice("peer");
@@ -186,9 +180,10 @@ final class Peers {
     return member == null ? id.toString() : member.name();
   }
 
-  /// Returns how many replicas the member had in its roster when it sent its last message.
-  int rosterSizeOf(NodeId id) {
-    return peer(id).rosterSize;
+  /// Returns whether a member of release 0.7 or earlier runs, or may return.
+  boolean listsOlderRelease() {
+    return host.members().stream()
+        .anyMatch(member -> !member.protocol().hasVersion3() && !host.isWrittenOff(member.id()));
   }
 
   /// Records that anti-entropy has just brought or found this replica in sync with the member.
@@ -236,30 +231,12 @@ final class Peers {
     }
   }
 
-  /// Broadcasts a delta like [#broadcast(Message)], but with an abridged version vector for the
-  /// members that support it.
+  /// Broadcasts a delta like [#broadcast(Message)], but with an abridged version vector.
   ///
-  /// @param abridged the message for those members: either the delta itself or a [Message.Relative]
-  /// @param context the abridged vector
-  void broadcast(Message.Delta delta, Message abridged, VersionVector context) {
-    Envelope whole = envelope(delta);
-    byte[] body = encode(abridged, context);
-    storage.whenSaved(
-        () -> {
-          byte[] wholeBody = null;
-          for (Member member : live()) {
-            // Release 0.3 merges an abridged Delta correctly, but its status report needs the whole
-            // vector, and it cannot decode a Relative. So send the whole vector to such members. If
-            // the member's release is unknown, send the abridged form only if it is a Delta.
-            Peer peer = peer(member.id());
-            if (peer.known ? peer.supportsAbridged : abridged instanceof Message.Delta) {
-              stream(member.id(), body);
-            } else {
-              wholeBody = wholeBody == null ? Messages.ENVELOPE.encode(whole) : wholeBody;
-              stream(member.id(), wholeBody);
-            }
-          }
-        });
+  /// @param delta a [Message.Delta] or a [Message.Relative]
+  void broadcast(Message delta, VersionVector abridged) {
+    byte[] body = encode(delta, abridged);
+    storage.whenSaved(() -> live().forEach(member -> stream(member.id(), body)));
   }
 
   /// Sends a broadcast to one member, unless the member has too many unacknowledged bytes.
@@ -338,8 +315,7 @@ final class Peers {
       live = null;
     }
     peer.known = true;
-    peer.supportsAbridged = envelope.supportsAbridged();
-    peer.rosterSize = envelope.enrolled();
+    voters.merge(envelope.voters());
     onEnvelope.accept(from, envelope);
     if (!envelope.abridged()) {
       compare(from, envelope.seen());
@@ -380,12 +356,12 @@ final class Peers {
 
   private byte[] encode(Message message, VersionVector abridged) {
     return Messages.ENVELOPE.encode(
-        new Envelope(abridged, replica.epochMin(), rosterSize.getAsInt(), message, true, true));
+        new Envelope(abridged, replica.epochMin(), message, true, List.of()));
   }
 
   private Envelope envelope(Message message) {
-    return new Envelope(
-        replica.seen(), replica.epochMin(), rosterSize.getAsInt(), message, true, false);
+    List<VoterSet> sets = message instanceof Message.Delta ? List.of() : voters.all();
+    return new Envelope(replica.seen(), replica.epochMin(), message, false, sets);
   }
 
   void count(byte[] body) {

@@ -6,10 +6,10 @@ import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.store.StateReader;
+import dev.dcore.kernel.voters.VoterList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -126,11 +126,11 @@ public final class Questions {
       implements Question<Void> {}
 
   /// Asks for the rule that picks the weakest counting mark among some members' marks. Write-offs
-  /// use it too.
-  ///
-  /// @param lacksVoters tells whether the cluster runs without the voters that it expects
-  public record AskWhoCounts(BooleanSupplier lacksVoters)
-      implements Question<Function<Collection<Mark>, Mark>> {}
+  /// use it too, in a cluster without a store.
+  public record AskWhoCounts() implements Question<Function<Collection<Mark>, Mark>> {}
+
+  /// Tells the replica the store's voters, at the start and after each change. There is no answer.
+  public record UseVoters(VoterList voters) implements Question<Void> {}
 
   /// Waits until the replica stops, and answers with the reason. Subscribers receive no changes
   /// after that.

@@ -14,14 +14,17 @@ import dev.dcore.kernel.leaderless.Message.Rows;
 import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.kernel.voters.VoterList;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -35,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 /// Quorum sizes follow from a [Census] of the configured replicas. These are mainly the members
 /// that have *enrolled* in the [Roster], the list of replicas. A member is no longer among them
 /// once it has *departed*, that is, transferred its data to the others and stopped ([HandOver]).
+///
+/// In a cluster with a store, a majority is instead one of each of the [VoterSets]. A phase starts
+/// over when a new set becomes complete, because its answers may predate the voters' copies.
 ///
 /// The roster can change during a phase, so each phase has its own census. It adds every member
 /// that this replica or a respondent has configured. It never removes a member that departs,
@@ -56,6 +62,9 @@ final class Quorums {
   /// A member's copy of a row.
   private record Copy(VersionVector seen, Row row) {}
 
+  /// @param copy the member's copy of the last key's row, or null in a spread phase
+  private record Reply(Member member, @Nullable Copy copy) {}
+
   private final Host host;
   private final Member self;
   private final Replica replica;
@@ -64,7 +73,8 @@ final class Quorums {
   private final Fence fence;
   private final Enrolment enrolment;
   private final LeaderlessConfig config;
-  private final BooleanSupplier lacksVoters;
+  private final VoterSets voters;
+  private final BooleanSupplier hasReachedSeeds;
   private final Timers<Phase> deadlines;
   private final Timers<Phase> restarts;
   private final Timers<Link> retries;
@@ -73,12 +83,9 @@ final class Quorums {
 
   private @Nullable List<Member> cachedLiveMembers;
   private long cachedRosterChanges;
+  private @Nullable VoterList cachedVoters;
   private @Nullable Census census;
-
-  /// Whether the census depends on [#lacksVoters], and what that was when it was taken.
-  private boolean knowsNoVoter;
-
-  private boolean cachedLacksVoters;
+  private boolean reachedSeeds;
 
   Quorums(
       Host host,
@@ -89,8 +96,10 @@ final class Quorums {
       Fence fence,
       Enrolment enrolment,
       LeaderlessConfig config,
-      BooleanSupplier lacksVoters) {
-    this.lacksVoters = lacksVoters;
+      VoterSets voters,
+      BooleanSupplier hasReachedSeeds) {
+    this.voters = voters;
+    this.hasReachedSeeds = hasReachedSeeds;
     this.host = host;
     this.self = self;
     this.replica = replica;
@@ -109,14 +118,15 @@ final class Quorums {
 
   /// Returns the configured replicas, whether or not they are running. These are the members in the
   /// roster, plus known members that have not enrolled yet.
-  @SuppressWarnings("ReferenceEquality") // Peers replaces the list whenever a member changes.
+  @SuppressWarnings("ReferenceEquality") // The lists are replaced whenever they change.
   Census census() {
     if (census == null
         || cachedLiveMembers != peers.live()
         || cachedRosterChanges != roster.changes()
-        || (knowsNoVoter && cachedLacksVoters != lacksVoters.getAsBoolean())) {
+        || cachedVoters != voters.ofStore()) {
       cachedLiveMembers = peers.live();
       cachedRosterChanges = roster.changes();
+      cachedVoters = voters.ofStore();
       census = takeCensus();
     }
     return census;
@@ -136,7 +146,14 @@ final class Quorums {
         marks.put(member.name(), Mark.of(member));
       }
     }
-    dead.forEach((name, id) -> marks.put(name, enrolment.markOf(name, id)));
+    // A learner that died before the first update must not block it, unless release 0.7 counts it.
+    dead.forEach(
+        (name, id) ->
+            marks.put(
+                name,
+                voters.isLearner(id) && !peers.listsOlderRelease()
+                    ? Mark.TEMPORARY
+                    : enrolment.markOf(name, id)));
     roster.everyone().forEach((name, id) -> marks.put(name, enrolment.markOf(name, id)));
     for (Member member : running()) {
       marks.put(member.name(), Mark.of(member));
@@ -144,9 +161,7 @@ final class Quorums {
         names.add(member.name());
       }
     }
-    knowsNoVoter = config.voters() > 0 && marks.values().stream().noneMatch(Mark::mayVote);
-    cachedLacksVoters = knowsNoVoter && lacksVoters.getAsBoolean();
-    return new Census(config.given(marks.values(), lacksVoters), names, marks);
+    return new Census(config, names, marks);
   }
 
   private List<Member> running() {
@@ -155,9 +170,54 @@ final class Quorums {
     return running;
   }
 
+  List<NodeId> runningIds() {
+    return running().stream().map(Member::id).toList();
+  }
+
   /// Returns why the running members cannot form a quorum, or null if they can.
   @Nullable Shortage shortageOfRunning(Consistency level) {
-    return census().shortage(level, running().stream().map(Member::name).toList(), 0, false);
+    return shortage(census(), level, running(), false);
+  }
+
+  private @Nullable Shortage shortage(
+      Census replicas, Consistency level, List<Member> present, boolean majorityOfAll) {
+    Shortage shortage = null;
+    if (voters.complete() == null) {
+      shortage =
+          replicas.shortage(level, present.stream().map(Member::name).toList(), majorityOfAll);
+    } else if (!level.equals(Consistency.MAJORITY)) {
+      shortage = replicas.shortageOfAll(level, present.size());
+    }
+    return shortage == null && voters.knowsVoters() && replicas.overlapsMajorities(level)
+        ? voters.shortage(level, present.stream().map(Member::id).toList())
+        : shortage;
+  }
+
+  /// Returns whether these other members are a majority once this one has departed.
+  boolean canReplaceSelf(Collection<Member> others) {
+    if (voters.complete() != null) {
+      return voters.shortage(Consistency.MAJORITY, others.stream().map(Member::id).toList())
+          == null;
+    }
+    return census().countAmong(others.stream().map(Member::name).toList())
+        >= census().majorityWithout(self.name());
+  }
+
+  /// Returns what this member must learn before it can know who counts, or null if nothing. A
+  /// member that expects a store waits for its voters, unless the cluster can have none. Any other
+  /// member must have met the cluster that its seeds name.
+  @Nullable String unknown() {
+    if (voters.knowsVoters()) {
+      return null;
+    }
+    if (config.voters() > 0 && census().hasMemberThatMayVote()) {
+      return peers.listsOlderRelease() ? null : "the store's voters";
+    }
+    if (config.voters() == 0 && (knowsOthers() || !roster.forgotten().isEmpty())) {
+      return null;
+    }
+    reachedSeeds = reachedSeeds || hasReachedSeeds.getAsBoolean();
+    return reachedSeeds ? null : "its seeds";
   }
 
   /// Returns the members that a peer must count if it uses this replica's answer. They are this
@@ -224,12 +284,12 @@ final class Quorums {
   }
 
   private String describe(Consistency level, Shortage shortage, String outcome) {
-    return "consistency %s needs %s of %s replicas%s, but only %s %s%s"
+    return "consistency %s needs %s of %s %s, but only %s %s%s"
         .formatted(
             level,
             shortage.required(),
             shortage.configured(),
-            shortage.countingOnly() ? " that count" : "",
+            shortage.of(),
             shortage.found(),
             outcome,
             hint(shortage));
@@ -239,9 +299,12 @@ final class Quorums {
     if (fence.excludesFromQuorums()) {
       return " (this member is stopping, or has yet to catch up with a majority)";
     }
+    if (shortage.of().equals(Shortage.VOTERS)) {
+      return " (`dcore voters` lists them)";
+    }
     Set<String> absent = new LinkedHashSet<>(census().names());
     running().forEach(member -> absent.remove(member.name()));
-    return shortage.countingOnly() || !absent.isEmpty()
+    return !shortage.of().equals(Shortage.REPLICAS) || !absent.isEmpty()
         ? " (`dcore write-off` stops counting a member that is permanently lost)"
         : "";
   }
@@ -271,7 +334,7 @@ final class Quorums {
   /// Rechecks the waiting phases after a membership change, and sends their requests to any new
   /// members.
   void onPeersChanged() {
-    links.values().removeIf(link -> !peers.isLive(link.member));
+    links.values().removeIf(link -> !peers.isLive(link.member.id()));
     List.copyOf(phases).forEach(Phase::check);
     if (!phases.isEmpty()) {
       for (Member member : peers.live()) {
@@ -312,14 +375,10 @@ final class Quorums {
     private final Consumer<Phase> then;
     private final Consumer<String> failed;
 
-    /// Maps the name of each other member that has answered to its copy of the last key's row. The
-    /// copy is null for an answer to a spread request.
-    private final Map<String, @Nullable Copy> answered = new LinkedHashMap<>();
+    /// The other members that have answered, by name.
+    private final Map<String, Reply> answered = new LinkedHashMap<>();
 
-    /// The size of the largest roster among the respondents. Release 0.3 reports only the size, not
-    /// the names.
-    private int largestRosterSize;
-
+    private final @Nullable VoterSet completeAtStart = voters.complete();
     private Census census = census();
 
     /// Whether a respondent that counts has completed its first copy of the data.
@@ -361,11 +420,12 @@ final class Quorums {
       Row ours = replica.get(keys.getFirst());
       VersionVector context = replica.seen().join(ours.residual());
       answered.forEach(
-          (name, copy) -> {
+          (name, reply) -> {
+            Copy copy = reply.copy();
             if (copy != null
                 && ours.hasSameDotsAs(copy.row().siblings())
                 && copy.seen().join(copy.row().residual()).covers(context)) {
-              writeBack.answered.put(name, copy);
+              writeBack.answered.put(name, reply);
             }
           });
       writeBack.begin();
@@ -373,7 +433,6 @@ final class Quorums {
 
     private Phase writeBack(Runnable done, Consumer<String> onFailure) {
       Phase writeBack = new Phase(keys, level, deadlineNanos, true, _ -> done.run(), onFailure);
-      writeBack.largestRosterSize = largestRosterSize;
       writeBack.census = census;
       return writeBack;
     }
@@ -399,12 +458,13 @@ final class Quorums {
 
     /// Returns who has answered so far. That includes this replica, unless it is fenced off from
     /// quorums because it is stopping or has not caught up since it departed.
-    private List<String> respondents() {
-      List<String> names = new ArrayList<>(answered.keySet());
+    private List<Member> respondents() {
+      List<Member> members = new ArrayList<>(answered.size() + 1);
+      answered.values().forEach(reply -> members.add(reply.member()));
       if (!fence.excludesFromQuorums()) {
-        names.add(self.name());
+        members.add(self);
       }
-      return names;
+      return members;
     }
 
     /// Returns whether a majority of the counting replicas is not enough, for one of two reasons:
@@ -412,7 +472,7 @@ final class Quorums {
     /// - A member of release 0.6 or earlier runs. Its majorities may contain no counting replica.
     /// - The counting respondents are all new and still empty, and others have yet to answer.
     private boolean needsMajorityOfAll() {
-      if (census.allCount()) {
+      if (census.allCount() || voters.complete() != null) {
         return false;
       }
       boolean isSource = census.counts(self.name()) && !replica.seen().floors().isEmpty();
@@ -424,26 +484,31 @@ final class Quorums {
     }
 
     private @Nullable Shortage shortage() {
-      return census.shortage(level, respondents(), largestRosterSize, needsMajorityOfAll());
+      return Quorums.this.shortage(census, level, respondents(), needsMajorityOfAll());
     }
 
     private void onAnswered(Link link, @Nullable Copy copy, List<CountedMember> theirs) {
       if (isPending()) {
         census = census.join(census()).with(theirs).with(List.of(counted(link.name)));
-        answered.put(link.name, copy);
+        answered.put(link.name, new Reply(link.member, copy));
         hasSource |= copy != null && census.counts(link.name) && !copy.seen().floors().isEmpty();
-        largestRosterSize = Math.max(largestRosterSize, peers.rosterSizeOf(link.member));
         check();
       }
     }
 
     private void check() {
       census = census.join(census());
-      if (shortage() != null) {
+      if (!Objects.equals(completeAtStart, voters.complete())) {
+        restartIn(0);
+      } else if (shortage() != null) {
         restartIfOutdated();
-      } else if (!mayBeDiscarded() && end()) {
+      } else if (!mayBeDiscarded() && !awaitsCluster() && end()) {
         then.accept(this);
       }
+    }
+
+    private boolean awaitsCluster() {
+      return census.overlapsMajorities(level) && unknown() != null;
     }
 
     /// Returns whether a retirement that does not wait for this member has closed the update's
@@ -454,11 +519,15 @@ final class Quorums {
     }
 
     private void restartIfOutdated() {
-      if (!outdated
-          && isPending()
-          && census().shortage(level, respondents(), 0, needsMajorityOfAll()) == null) {
+      if (Quorums.this.shortage(census(), level, respondents(), needsMajorityOfAll()) == null) {
+        restartIn(RETRY_NANOS);
+      }
+    }
+
+    private void restartIn(long nanos) {
+      if (!outdated && isPending()) {
         outdated = true;
-        restarts.set(this, RETRY_NANOS);
+        restarts.set(this, nanos);
       }
     }
 
@@ -473,10 +542,15 @@ final class Quorums {
     private void fail() {
       if (end()) {
         Shortage shortage = shortage();
-        failed.accept(
-            shortage == null
-                ? "consistency " + level + " was not reached in time"
-                : describe(level, shortage, "answered in time"));
+        if (shortage != null) {
+          failed.accept(describe(level, shortage, "answered in time"));
+        } else if (awaitsCluster()) {
+          failed.accept(
+              "%s cannot tell who counts for consistency %s, because it has not heard from %s"
+                  .formatted(self.name(), level, unknown()));
+        } else {
+          failed.accept("consistency " + level + " was not reached in time");
+        }
       }
     }
 
@@ -491,14 +565,14 @@ final class Quorums {
 
   /// The queue of items for one member.
   private final class Link {
-    private final NodeId member;
+    private final Member member;
     private final String name;
     private final Deque<Item> queue = new ArrayDeque<>();
     private boolean busy;
     private boolean ignoresMarks;
 
     Link(Member member) {
-      this.member = member.id();
+      this.member = member;
       this.name = member.name();
     }
 
@@ -537,7 +611,7 @@ final class Quorums {
       busy = !items.isEmpty();
       if (busy) {
         peers.call(
-            member,
+            member.id(),
             new Exchange(rows, wanted),
             Rows.class,
             (theirs, reply) -> onRows(items, wanted, theirs, reply),

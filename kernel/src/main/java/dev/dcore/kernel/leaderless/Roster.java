@@ -37,9 +37,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A departed member is no part of quorums. It may still be writing on the other side of a
 /// partition, though, so [Retirement] waits for it before pruning the version vector.
-///
-/// Releases up to 0.6 tell the forms apart by their length, and ignore a mark. Release 0.3 treats
-/// an empty value as a missing entry.
 final class Roster {
   private static final int ID_BYTES = 16;
   private static final int MARK_BYTES = ID_BYTES + 2;

@@ -20,6 +20,8 @@ import java.util.List;
 /// @param replicas the number of replicas on which quorums are based
 /// @param replicasMin see [LeaderlessConfig#replicasMin]
 /// @param hasMajority whether the running members are a majority of the replicas that count
+/// @param voters the voters that make up a majority, including former ones whose data is still
+///   being copied. It is empty while marks decide who counts
 /// @param roster the members that have registered as replicas, and those that died before they
 ///   could register, sorted by name
 public record Status(
@@ -35,11 +37,13 @@ public record Status(
     int replicas,
     int replicasMin,
     boolean hasMajority,
+    List<String> voters,
     List<Peer> roster,
     Counts counts) {
   static Status dormant(int replicas) {
     Counts none = new Counters().snapshot();
-    return new Status(false, 0, 0, 0, 0, 0, 0, 0, 0, replicas, replicas, true, List.of(), none);
+    return new Status(
+        false, 0, 0, 0, 0, 0, 0, 0, 0, replicas, replicas, true, List.of(), List.of(), none);
   }
 
   /// How far a member differs from this replica, according to the last whole version vector that it

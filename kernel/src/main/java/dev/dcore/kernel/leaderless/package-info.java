@@ -12,7 +12,8 @@
 /// | lineage | a group of writers that are retired together |
 /// | floor | one entry of the vector that replaces all retired writers of a lineage |
 /// | roster | the list of replicas, among which quorums are counted |
-/// | census | the configured replicas with their marks, which decide who counts in a majority |
+/// | voter set | the store's voters, of which a majority consists |
+/// | census | the configured replicas with their marks, which decide who counts without a store |
 ///
 /// Invariant: this package never reveals a state, to the application or to another member, before
 /// that state is durable.
@@ -29,6 +30,10 @@ package dev.dcore.kernel.leaderless;
 // - One CRDT for each set or map, as in Pekko. Repair and storage then cost the whole collection.
 // - Quorums drop a member some time after it has left. It may hold the only other copy of a write,
 //   or be running behind a partition.
+// - Quorums read the store's voters directly. New voters may lack what the old ones acknowledged,
+//   and members hear of a change at different times.
+// - The sets of voters as a row, like the roster. Every reply must carry them anyway, and a member
+//   could not add one before it may write.
 // - A majority of all members, whatever their marks. It could consist of disks that are declared to
 //   vanish, on the side of a partition that the other side writes off.
 // - Marks are read from the member list only. The list drops members that are away, and the others

@@ -44,6 +44,7 @@ import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.TransportEvent;
 import dev.dcore.kernel.voters.NamedVoters;
+import dev.dcore.kernel.voters.VoterList;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -109,9 +110,6 @@ public final class NodeRuntime implements Loop {
   private @Nullable SavedIdentity identity;
   private @Nullable MembersSnapshot savedMembers;
   private boolean started;
-
-  /// Whether this node has reached all its seeds while it awaits the bootstrap.
-  private boolean reachedSeeds;
 
   /// Whether the node has been asked to leave, but is still closing its session or resigning as a
   /// voter.
@@ -431,13 +429,14 @@ public final class NodeRuntime implements Loop {
       parts.forEach(part -> part.start(nodeIdentity));
       membership.start(savedIdentity, snapshot);
       former.start();
-      services.ask(new Questions.AskWhoCounts(this::lacksVoters), former::countBy);
+      services.ask(new Questions.AskWhoCounts(), former::countBy);
       services.ask(new TakeOver.Attach(former::hasLeft), _ -> {});
       services.ask(new NamedVoters.Attach(group), group::use);
       seeds.remember(snapshot);
       services.ask(
           new Questions.SetUnreachableNodes(seeds::unreachedSeeds, seeds::formerMembers), _ -> {});
       services.startAll(nodeIdentity);
+      services.ask(new VoterList.Watch(), this::onVoters);
       services.ask(new Surroundings.Attach(group.surroundings(seeds, membership)), _ -> {});
       services.ask(new Era.Ask(), group::useEra);
       services.ask(
@@ -450,10 +449,9 @@ public final class NodeRuntime implements Loop {
     }
   }
 
-  /// Whether the cluster has never had a store, as far as all of this node's seeds know.
-  private boolean lacksVoters() {
-    reachedSeeds = group.awaitsStore() && (reachedSeeds || seeds.unreachedSeeds().isEmpty());
-    return reachedSeeds;
+  private void onVoters(VoterList list) {
+    former.useVoters(list.voters().stream().map(VoterList.Voter::id).toList());
+    services.ask(new Questions.UseVoters(list), _ -> {});
   }
 
   private void onMemberChanged(MemberEvent event) {

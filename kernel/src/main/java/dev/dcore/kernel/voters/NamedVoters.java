@@ -182,6 +182,13 @@ public final class NamedVoters implements Service {
     if (store.hasSettledVoters()) {
       settled = latest;
       leads = raft.role() == Role.LEADER && store.group() != 0;
+      // A leader that has removed itself announces nothing, and may stop before the next election.
+      if (list.store() != 0
+          && store.group() == list.store()
+          && raft.commit() > list.version()
+          && !latest.equals(list.ids())) {
+        adopt(new VoterList(list.store(), raft.commit(), voters));
+      }
     }
     if (leads) {
       informed = true;

@@ -21,10 +21,10 @@ class CensusTest {
   void aMajorityOfAllMeetsTheMajoritiesOfOlderReleases() {
     Census census = census(THREE_VOTERS, "s1", "s2", "s3", "t1", "t2", "t3", "t4");
 
-    assertNull(census.shortage(MAJORITY, List.of("s1", "s2"), 7, false));
-    assertNotNull(census.shortage(MAJORITY, List.of("s1", "s2", "t1"), 7, true));
-    assertNotNull(census.shortage(MAJORITY, List.of("s1", "t1", "t2", "t3"), 7, true));
-    assertNull(census.shortage(MAJORITY, List.of("s1", "s2", "t1", "t2"), 7, true));
+    assertNull(census.shortage(MAJORITY, List.of("s1", "s2"), false));
+    assertNotNull(census.shortage(MAJORITY, List.of("s1", "s2", "t1"), true));
+    assertNotNull(census.shortage(MAJORITY, List.of("s1", "t1", "t2", "t3"), true));
+    assertNull(census.shortage(MAJORITY, List.of("s1", "s2", "t1", "t2"), true));
   }
 
   @Test
@@ -34,8 +34,8 @@ class CensusTest {
             .with(List.of(new CountedMember("s1", Roster.code(Mark.NONE))))
             .with(List.of(new CountedMember("t3", Roster.code(Mark.TEMPORARY))));
 
-    assertNotNull(census.shortage(MAJORITY, List.of("t1", "t2", "t3"), 0, false));
-    assertNull(census.shortage(MAJORITY, List.of("s1"), 0, false));
+    assertNotNull(census.shortage(MAJORITY, List.of("t1", "t2", "t3"), false));
+    assertNull(census.shortage(MAJORITY, List.of("s1"), false));
   }
 
   @Test
@@ -63,7 +63,7 @@ class CensusTest {
     Map<String, Mark> marks = new TreeMap<>(Map.of("s1", Mark.LASTING, "s2", Mark.NONE));
     Census census = new Census(LeaderlessConfig.DEFAULT, marks.keySet(), marks);
 
-    assertNotNull(census.shortage(MAJORITY, List.of("s1"), 0, false));
+    assertNotNull(census.shortage(MAJORITY, List.of("s1"), false));
   }
 
   /// The names of temporary members begin with `t`.

@@ -46,7 +46,7 @@ class LeaderlessBytesTest {
   @Test
   void theMarksOfKeyframesAndAbridgedVectorsArePinned() throws Exception {
     var delta = new Message.Delta(List.of(), VersionVector.EMPTY, 0, 1_900_000_000_000L);
-    var envelope = new Message.Envelope(SEEN, 2, 3, delta, true, true);
+    var envelope = new Message.Envelope(SEEN, 2, delta, true, List.of());
     Golden.check("crdt-abridged", Messages.ENVELOPE.encode(envelope));
     assertEquals(envelope, Messages.ENVELOPE.decode(Golden.read("crdt-abridged")));
   }
@@ -65,6 +65,19 @@ class LeaderlessBytesTest {
             Roster.marking(id, Mark.TEMPORARY),
             Roster.writeOff(id),
             LeaderlessSamples.encode(rows)));
+  }
+
+  @Test
+  void theSetsOfVotersArePinned() throws Exception {
+    var voter = new VoterSet.Voter(new NodeId(1, 2), "n1", true);
+    var sets = List.of(new VoterSet(3, -4, 5, List.of(voter)));
+    var envelope = new Message.Envelope(SEEN, 2, Message.Exchange.GREETING, false, sets);
+    Golden.check("crdt-voters", Messages.ENVELOPE.encode(envelope));
+    assertEquals(envelope, Messages.ENVELOPE.decode(Golden.read("crdt-voters")));
+    Golden.check(
+        "crdt-stored-voters",
+        Bytes.joined(Formats.VOTERS_KEY.bytes(), Formats.VOTER_SETS.encode(sets)));
+    assertEquals(sets, Formats.VOTER_SETS.decode(Formats.VOTER_SETS.encode(sets)));
   }
 
   @Test

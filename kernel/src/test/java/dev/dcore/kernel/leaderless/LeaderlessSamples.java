@@ -28,7 +28,7 @@ public final class LeaderlessSamples {
   }
 
   static byte[] encode(Message message) {
-    return Messages.ENVELOPE.encode(new Message.Envelope(SEEN, 2, 3, message, false, false));
+    return Messages.ENVELOPE.encode(new Message.Envelope(SEEN, 2, message, false, List.of()));
   }
 
   static List<Message> messages() {

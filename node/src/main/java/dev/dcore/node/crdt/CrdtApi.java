@@ -275,7 +275,11 @@ public final class CrdtApi {
       @Field("A hash that is equal on replicas with the same data.") String digest,
       @Field("The number of replicas from which quorum sizes are computed.") int configured,
       List<ReplicaInfo> replicas,
-      @Field(value = "The agent's `--crdt-replicas`.", optional = true) @Nullable Integer minimum) {
+      @Field(value = "The agent's `--crdt-replicas`.", optional = true) @Nullable Integer minimum,
+      @Field(
+              value = "The voters that make up a majority. Absent while the members' marks decide.",
+              optional = true)
+          @Nullable List<String> voters) {
     static ReplicaStatus of(String agent, Status status) {
       return new ReplicaStatus(
           agent,
@@ -286,7 +290,8 @@ public final class CrdtApi {
           HexFormat.of().toHexDigits(status.digest()),
           status.replicas(),
           status.roster().stream().map(ReplicaInfo::of).toList(),
-          status.replicasMin());
+          status.replicasMin(),
+          status.voters().isEmpty() ? null : status.voters());
     }
   }
 

@@ -3,14 +3,18 @@ package dev.dcore.sim.leaderless;
 import dev.dcore.kernel.cluster.Temporary;
 import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.leaderless.Leaderless;
 import dev.dcore.kernel.leaderless.LeaderlessConfig;
 import dev.dcore.kernel.leaderless.LeaderlessTrace;
+import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.leaderless.Status;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.TraceText;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.NodeConfig;
+import dev.dcore.kernel.runtime.RuntimeTrace;
+import dev.dcore.kernel.voters.VoterList;
 import dev.dcore.sim.crdt.Anomaly;
 import dev.dcore.sim.crdt.ReplicaHistory;
 import dev.dcore.sim.leaderless.Data.Row;
@@ -24,15 +28,17 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 
 /// The cluster of [CrdtScenario]. It passes the replicas' trace events to the checkers, and
 /// restarts a node that stops itself, as a supervisor would. It reports a violation if a replica
 /// stops on a healthy disk, drops messages or concurrent values (siblings), or discards updates
 /// without having been exposed.
 ///
-/// If the configuration names voters, the spare machines are temporary members from the start. Only
-/// the initial members then *count* in a majority.
+/// If the configuration expects voters, this class plays their store. The initial members vote, so
+/// only they *count* in a majority, and the spare machines are temporary members from the start.
 ///
 /// Terms:
 ///
@@ -82,6 +88,10 @@ final class CrdtCluster implements Observer {
   /// The members that the operator has asked to forget.
   private final Set<String> dismissed = new LinkedHashSet<>();
 
+  /// The voters that have started, by name.
+  private final Map<String, VoterList.Voter> voters = new TreeMap<>();
+
+  private long votersVersion;
   private boolean lineageFounderLost;
   private boolean memberAdded;
   private int reportedAnomalies;
@@ -272,6 +282,25 @@ final class CrdtCluster implements Observer {
   public void traced(SimProcess process, TraceEvent event) {
     if (event instanceof LeaderlessTrace trace) {
       onTrace(replicas.get(process.index()), trace);
+    } else if (event instanceof RuntimeTrace.Booted booted && hasTemporaries()) {
+      onBooted(replicas.get(process.index()), Objects.requireNonNull(NodeId.parse(booted.id())));
+    }
+  }
+
+  /// Tells the members who votes, once all voters have an id. A new disk inherits its name's vote.
+  private void onBooted(Replica replica, NodeId id) {
+    VoterList.Voter voter = new VoterList.Voter(id, replica.name());
+    if (counts(replica) && !voter.equals(voters.put(replica.name(), voter))) {
+      votersVersion++;
+    }
+    if (voters.size() == founders) {
+      var list =
+          new Questions.UseVoters(new VoterList(1, votersVersion, List.copyOf(voters.values())));
+      for (Replica each : replicas) {
+        if (each.process.running()) {
+          each.after(0, () -> each.process.ask(list, _ -> {}));
+        }
+      }
     }
   }
 

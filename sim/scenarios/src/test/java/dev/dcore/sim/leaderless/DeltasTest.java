@@ -4,17 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.crdt.Consistency;
-import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.leaderless.Change;
 import dev.dcore.kernel.leaderless.LeaderlessConfig;
 import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.leaderless.Status;
-import dev.dcore.kernel.messaging.Outcome;
-import dev.dcore.kernel.service.Service;
-import dev.dcore.kernel.transport.RecordCodec;
 import dev.dcore.sim.runtime.SimProcess;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -25,24 +20,6 @@ class DeltasTest {
   /// Periodic repair would add traffic and mask a delta that was not merged.
   private static final LeaderlessConfig QUIET =
       LeaderlessConfig.DEFAULT.withRepairPeriod(Duration.ofHours(1));
-
-  /// The fields of an envelope, still encoded.
-  private record Envelope(byte[] seen, byte[] message) {
-    boolean isDelta() {
-      return message[0] == DELTA || message[0] == RELATIVE;
-    }
-  }
-
-  private static final RecordCodec<Envelope> ENVELOPE =
-      RecordCodec.<Envelope>of("envelope")
-          .bytes(1, Envelope::seen)
-          .bytes(4, Envelope::message)
-          .build(in -> new Envelope(in.bytes(1), in.bytes(4)));
-
-  private static final byte DELTA = 1;
-  private static final byte EXCHANGE = 2;
-  private static final byte ROWS = 3;
-  private static final byte RELATIVE = 14;
 
   /// The minimum size of a writer's entry in a vector.
   private static final int DOT_BYTES_MIN = 24;
@@ -78,25 +55,6 @@ class DeltasTest {
     assertEquals(trio.status(trio.n1).digest(), trio.status(trio.n3).digest());
   }
 
-  /// A deletion consumes no dot, so the reply to the greeting cannot reveal that the peer lacks it.
-  @Test
-  void aMemberThatStopsSendsItsLastDeletionBeforeItGreetsTheOldRelease() {
-    Trio trio = quiet();
-    List<Envelope> requests = new ArrayList<>();
-    trio.n3.services(List.of(oldRelease(requests)));
-    trio.restart(trio.n3);
-    trio.cluster.runFor(Duration.ofSeconds(3));
-    requests.clear();
-    trio.put(trio.n1, "k", "begins the pause");
-    begin(trio, Trio.delete("k"));
-    trio.n1.ask(new Questions.HandOver(Trio.TIMEOUT_NANOS), _ -> {});
-    trio.cluster.runFor(Duration.ofMillis(100));
-
-    assertEquals(
-        List.of(DELTA, DELTA, EXCHANGE),
-        requests.stream().map(each -> each.message()[0]).limit(3).toList());
-  }
-
   @Test
   void aDeltaIsSmallerThanTheVectorEvenIfAllWritersHaveBeenOverwritten() {
     Trio trio = crowded();
@@ -109,44 +67,6 @@ class DeltasTest {
     assertTrue(bytes < WRITERS * DOT_BYTES_MIN, bytes + " bytes");
     assertEquals(List.of("last"), trio.values(trio.n3, "new"));
     assertEquals(repaired, trio.status(trio.n3).counts().repairedRows());
-  }
-
-  @Test
-  void aMemberOfTheOldReleaseGetsWholeVectors() {
-    Trio trio = crowded();
-    List<Envelope> requests = new ArrayList<>();
-    trio.n3.services(List.of(oldRelease(requests)));
-    trio.restart(trio.n3);
-    trio.cluster.runFor(Duration.ofSeconds(3));
-    for (int i = 0; i < 3; i++) {
-      putSlowly(trio, trio.n1, "new" + i);
-    }
-
-    List<Envelope> deltas = requests.stream().filter(Envelope::isDelta).toList();
-    assertEquals(3, deltas.size());
-    for (Envelope each : deltas) {
-      assertEquals(DELTA, each.message()[0]);
-      assertTrue(each.seen().length >= WRITERS * DOT_BYTES_MIN);
-    }
-  }
-
-  /// A stub of release 0.3, which records requests and acknowledges deltas in its envelope format.
-  private static Service.Factory oldRelease(List<Envelope> requests) {
-    return host -> {
-      host.serve(
-          "dcore.crdt",
-          (_, body, answer) -> {
-            Envelope request = ENVELOPE.decodeOwn(body, "a request");
-            requests.add(request);
-            if (request.isDelta()) {
-              // An empty vector in field 1, and the message in field 4.
-              answer.accept(new Outcome.Ok(new byte[] {1 << 3 | 2, 0, 4 << 3 | 2, 1, ROWS}));
-            } else {
-              answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, "it only takes deltas"));
-            }
-          });
-      return new Service() {};
-    };
   }
 
   private static Trio quiet() {

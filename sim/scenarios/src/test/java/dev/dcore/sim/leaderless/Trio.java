@@ -8,6 +8,7 @@ import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.leaderless.Change;
 import dev.dcore.kernel.leaderless.Entry;
 import dev.dcore.kernel.leaderless.Kind;
@@ -20,6 +21,7 @@ import dev.dcore.kernel.leaderless.Questions.Answer;
 import dev.dcore.kernel.leaderless.Status;
 import dev.dcore.kernel.runtime.NodeConfig;
 import dev.dcore.kernel.service.Question;
+import dev.dcore.kernel.voters.VoterList;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.service.SimulatedCluster;
 import java.nio.charset.StandardCharsets;
@@ -53,6 +55,7 @@ final class Trio {
   final SimProcess n1;
   final SimProcess n2;
   final SimProcess n3;
+  private VoterList voters = VoterList.NONE;
 
   Trio(LeaderlessConfig config) {
     this(config, 3);
@@ -60,8 +63,12 @@ final class Trio {
 
   /// For tests that need more than three members.
   Trio(LeaderlessConfig config, int members) {
+    this(config, members, 1);
+  }
+
+  Trio(LeaderlessConfig config, int members, long seed) {
     this.config = config;
-    cluster = SimulatedCluster.start(1, members, host -> new Leaderless(host, config));
+    cluster = SimulatedCluster.start(seed, members, host -> new Leaderless(host, config));
     n1 = cluster.nodes().get(0);
     n2 = cluster.nodes().get(1);
     n3 = cluster.nodes().get(2);
@@ -198,6 +205,29 @@ final class Trio {
   void start(SimProcess node) {
     node.start();
     cluster.runFor(Duration.ofMillis(200));
+    tellVoters(node);
+  }
+
+  /// Changes the voters as a store would, which members of release 0.7 do not notice.
+  void vote(long store, SimProcess... members) {
+    voters =
+        new VoterList(
+            store,
+            voters.version() + 1,
+            Stream.of(members).map(each -> new VoterList.Voter(id(each), each.name())).toList());
+    cluster.nodes().forEach(this::tellVoters);
+  }
+
+  private void tellVoters(SimProcess node) {
+    if (!voters.voters().isEmpty()
+        && node.running()
+        && node.config().settings().protocol().hasVersion3()) {
+      node.ask(new Questions.UseVoters(voters), _ -> {});
+    }
+  }
+
+  static NodeId id(SimProcess node) {
+    return node.members().getFirst().id();
   }
 
   /// Waits until all running members have the same data and no residual.

@@ -30,10 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests which members count. A layout has one letter for each member: `L` for lasting, `T` for
-/// temporary, `W` for without a replica, and `-` for no mark.
+/// Tests which members count in a cluster without a store. A layout has one letter for each member:
+/// `L` for lasting, `T` for temporary, `W` for without a replica, and `-` for no mark.
 class WhoCountsTest {
-  private static final LeaderlessConfig THREE_VOTERS = HASTY.withReplicasMin(3).withVoters(3);
+  private static final LeaderlessConfig THREE = HASTY.withReplicasMin(3);
   private static final Duration GRACE = Duration.ofSeconds(5);
 
   /// Long enough for a verdict, the grace period and the time in which a judgement settles.
@@ -42,7 +42,7 @@ class WhoCountsTest {
   @ParameterizedTest
   @ValueSource(strings = {"---TTTT", "LLL----", "---WWWW"})
   void membersThatStopHandNothingToThoseThatDoNotCount(String layout) {
-    Trio trio = enrolled(THREE_VOTERS, layout);
+    Trio trio = enrolled(THREE, layout);
     trio.stop(trio.n1);
     trio.stop(trio.n2);
     trio.stop(trio.n3);
@@ -55,10 +55,9 @@ class WhoCountsTest {
     assertTrue(roster(trio, 3).containsAll(List.of("n2", "n3")));
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"---TTTT", "LLL----"})
-  void aMajorityNeedsOnlyMembersThatCountEvenIfTheMinimumIncludesTheOthers(String layout) {
-    Trio trio = enrolled(THREE_VOTERS.withReplicasMin(7), layout);
+  @Test
+  void aMajorityNeedsOnlyMembersThatCountEvenIfTheMinimumIncludesTheOthers() {
+    Trio trio = enrolled(THREE.withReplicasMin(7), "---TTTT");
     from(trio, 2).forEach(SimProcess::kill);
 
     assertEquals(Refusal.NONE, write(trio, 0, MAJORITY));
@@ -67,7 +66,7 @@ class WhoCountsTest {
 
   @Test
   void unmarkedMembersCountUntilTheLastServerIsMarked() {
-    Trio trio = enrolled(THREE_VOTERS, "LL-----");
+    Trio trio = enrolled(THREE, "LL-----");
     cutOff(trio, 3);
     assertEquals(Refusal.NONE, write(trio, 3, MAJORITY));
     trio.heal();
@@ -83,7 +82,7 @@ class WhoCountsTest {
 
   @Test
   void theRosterRemembersMarksThatTheMemberListHasLost() {
-    Trio trio = enrolled(THREE_VOTERS, "LLL----");
+    Trio trio = enrolled(THREE, "LLL----");
     restartWithoutMemberLists(trio, 3);
 
     assertTrue(write(trio, 3, MAJORITY).sentence().contains("2 of 3 replicas that count"));
@@ -91,7 +90,7 @@ class WhoCountsTest {
 
   @Test
   void aLastingMemberThatIsForgottenAfterItsHandOverDoesNotMakeTheUnmarkedCount() {
-    Trio trio = enrolled(THREE_VOTERS, "LLL---");
+    Trio trio = enrolled(THREE, "LLL---");
     trio.stop(trio.n3);
     SimProcess busy = trio.cluster.nodes().getLast();
     for (int i = 0; i < 140; i++) {
@@ -105,15 +104,13 @@ class WhoCountsTest {
   }
 
   @Test
-  void temporaryMembersThatKnowNobodyElseAreAMajorityOnlyIfNoVotersAreExpected() {
-    assertEquals(ErrorCode.UNAVAILABLE, write(marked(THREE_VOTERS, "TTT"), 0, MAJORITY).code());
-    assertEquals(ErrorCode.UNAVAILABLE, write(marked(THREE_VOTERS, "TTT"), 0, ALL).code());
-    assertEquals(Refusal.NONE, write(marked(HASTY.withReplicasMin(3), "TTT"), 0, MAJORITY));
+  void temporaryMembersCountIfThereAreNoOthers() {
+    assertEquals(Refusal.NONE, write(marked(THREE, "TTT"), 0, MAJORITY));
   }
 
   @Test
   void membersThatStoppedBeforeTheFirstUpdateStillCount() {
-    Trio trio = marked(THREE_VOTERS, "LLL---");
+    Trio trio = marked(THREE, "LLL---");
     trio.stop(trio.n1, trio.n2, trio.n3);
 
     assertEquals(ErrorCode.UNAVAILABLE, write(trio, 3, MAJORITY).code());
@@ -121,7 +118,7 @@ class WhoCountsTest {
 
   @Test
   void aNumberThatOverlapsAMajorityOfAllAlsoOverlapsThoseThatCount() {
-    Trio trio = enrolled(THREE_VOTERS, "---TTTT");
+    Trio trio = enrolled(THREE, "---TTTT");
     cutOff(trio, 3);
 
     assertEquals(Refusal.NONE, write(trio, 3, Consistency.of(3)));
@@ -130,7 +127,7 @@ class WhoCountsTest {
 
   @Test
   void lastingMembersThatAreStillEmptyDoNotAnswerForTheCluster() {
-    Trio trio = marked(THREE_VOTERS, "---LLL");
+    Trio trio = marked(THREE, "---LLL");
     cutOff(trio, 3);
     trio.put(trio.n1, "k", "v");
     trio.cluster.simulation().queue().in(Duration.ofMillis(300).toNanos(), trio::heal);
@@ -141,7 +138,7 @@ class WhoCountsTest {
 
   @Test
   void allLastingMembersCanBeReplacedAtOnce() {
-    Trio trio = enrolled(THREE_VOTERS, "LLLLLL-T");
+    Trio trio = enrolled(THREE, "LLLLLL-T");
     assertEquals(Refusal.NONE, write(trio, 7, MAJORITY));
     trio.stop(trio.n1, trio.n2, trio.n3);
     from(trio, 5).forEach(SimProcess::kill);
@@ -152,7 +149,7 @@ class WhoCountsTest {
 
   @Test
   void updatesOfTemporaryMembersSurviveAPartitionThatOutlastsTheirGrace() {
-    Trio trio = enrolled(THREE_VOTERS, "---TTTT");
+    Trio trio = enrolled(THREE, "---TTTT");
     cutOff(trio, 3);
     assertEquals(ErrorCode.UNAVAILABLE, write(trio, 3, MAJORITY).code());
     trio.put(from(trio, 3).getFirst(), "offline", "1");
@@ -184,7 +181,7 @@ class WhoCountsTest {
 
   @Test
   void aTemporaryMemberThatHasHandedOverIsForgottenAfterItsGrace() {
-    Trio trio = enrolled(THREE_VOTERS, "---T");
+    Trio trio = enrolled(THREE, "---T");
     trio.stop(from(trio, 3).getFirst());
     trio.cluster.runFor(WRITE_OFF);
 
@@ -193,7 +190,7 @@ class WhoCountsTest {
 
   @Test
   void anUpdateIsNotAcknowledgedIfItsWriterWasRetiredOnTheWay() {
-    Trio trio = enrolled(THREE_VOTERS, "---T");
+    Trio trio = enrolled(THREE, "---T");
     SimProcess n4 = trio.cluster.nodes().getLast();
     List<Refusal> answers = new ArrayList<>();
     n4.disk().hang();
@@ -217,7 +214,7 @@ class WhoCountsTest {
 
   @Test
   void aRetirementThatCollectsAnUpdateInFlightDoesNotFailIt() {
-    Trio trio = enrolled(THREE_VOTERS, "---T");
+    Trio trio = enrolled(THREE, "---T");
     List<Refusal> answers = new ArrayList<>();
     trio.n1.pause();
     trio.addWriters();
@@ -240,7 +237,7 @@ class WhoCountsTest {
   @ParameterizedTest
   @ValueSource(strings = {"---TWWW", "LLLT---"})
   void crashedMembersThatDoNotCountBlockNoWriteOff(String layout) {
-    Trio trio = marked(THREE_VOTERS, layout);
+    Trio trio = marked(THREE, layout);
     from(trio, 3).forEach(SimProcess::kill);
     trio.cluster.runFor(WRITE_OFF);
 
@@ -250,7 +247,7 @@ class WhoCountsTest {
   @ParameterizedTest
   @ValueSource(strings = {"---TTTT", "LLL---T"})
   void membersThatDoNotCountWriteNobodyOff(String layout) {
-    Trio trio = marked(THREE_VOTERS, layout);
+    Trio trio = marked(THREE, layout);
     trio.stop(trio.n1, trio.n2, trio.n3);
     trio.cluster.nodes().getLast().kill();
     trio.cluster.runFor(WRITE_OFF);

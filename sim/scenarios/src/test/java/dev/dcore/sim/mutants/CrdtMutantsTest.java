@@ -1,6 +1,8 @@
 package dev.dcore.sim.mutants;
 
+import dev.dcore.sim.leaderless.ChangingVoters;
 import java.util.List;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,9 +122,9 @@ class CrdtMutantsTest {
           new Mutant(
               "counts-only-the-living-in-a-quorum",
               PACKAGE + "Quorums.java",
-              "return census.shortage(level, respondents(), largestRosterSize, needsMajorityOfAll());\n"
-                  + "return census().shortage(level, running().stream().map(Member::name).toList(), 0, false);",
-              "return respondents().size() >= level.required(running().size()) ? null : new Shortage(0, 0, 0, false);\n"
+              "return Quorums.this.shortage(census, level, respondents(), needsMajorityOfAll());\n"
+                  + "return shortage(census(), level, running(), false);",
+              "return respondents().size() >= level.required(running().size()) ? null : new Shortage(0, 0, 0, Shortage.REPLICAS);\n"
                   + "return null;",
               4),
           new Mutant(
@@ -150,6 +152,45 @@ class CrdtMutantsTest {
               "if (seen.covers(residual.context) && residual.emptyRows.isEmpty()) {",
               1));
 
+  private static final List<Mutant> OF_VOTER_CHANGES =
+      List.of(
+          new Mutant(
+              "counts-a-new-voter-that-has-not-copied",
+              PACKAGE + "VoterChange.java",
+              "} else if (hasEnoughCopies(newest)) {",
+              "} else if (true) {",
+              1),
+          new Mutant(
+              "ignores-new-voters-while-they-copy",
+              PACKAGE + "VoterSets.java",
+              "List<VoterSet> needed = sets;",
+              "List<VoterSet> needed = complete == null ? sets : List.of(complete);",
+              7),
+          new Mutant(
+              "ignores-old-voters-while-the-new-ones-copy",
+              PACKAGE + "VoterSets.java",
+              "List<VoterSet> needed = sets;",
+              "List<VoterSet> needed = complete == null ? sets : List.of(sets.getLast());",
+              1));
+
+  /// One run in which the voters change.
+  public static final class VoterChangeRun implements LongFunction<List<String>> {
+    @Override
+    public List<String> apply(long seed) {
+      return new ChangingVoters(seed).run();
+    }
+  }
+
+  static List<Mutant> triedOfVoterChanges() {
+    return Zoo.tried(OF_VOTER_CHANGES);
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("triedOfVoterChanges")
+  void isFoundWhileTheVotersChange(Mutant mutant) {
+    System.out.println(Zoo.kill(mutant, VoterChangeRun.class));
+  }
+
   static List<Mutant> tried() {
     return Zoo.tried(MUTANTS);
   }
@@ -163,5 +204,6 @@ class CrdtMutantsTest {
   @Test
   void allHaveTheirLinesInTheCode() {
     MUTANTS.forEach(MutantCompiler::mutatedSource);
+    OF_VOTER_CHANGES.forEach(MutantCompiler::mutatedSource);
   }
 }

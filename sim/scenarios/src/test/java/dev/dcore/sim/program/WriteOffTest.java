@@ -81,6 +81,25 @@ class WriteOffTest {
         DcoreException.class, () -> early.crdts().counter("visits").add(1, Consistency.MAJORITY));
   }
 
+  @Test
+  void onlyAMajorityOfTheVotersWritesOff() throws Exception {
+    Node voter = up(member("a").expect(1));
+    Node b = up(member("b", voter).expect(1));
+    Node c = up(member("c", voter).expect(1));
+    Node web = up(member("web", voter).expect(1).temporary(GRACE));
+    await(() -> states(b, "web").contains(MemberState.ALIVE));
+    voter.close();
+    web.halt();
+    Thread.sleep(GRACE.multipliedBy(3));
+    assertEquals(Fate.Kind.ABSENT, fate(b, "web"));
+
+    Node back = up(member("a", b).expect(1));
+    await(() -> states(back, "web").contains(MemberState.DEAD));
+    b.halt();
+    c.halt();
+    Simulated.await("web is kept", LISTED, () -> fate(back, "web") == Fate.Kind.WRITTEN_OFF);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void replicasAndServicesFollowTheCommandAndAReturnUndoesIt(boolean gossip) throws Exception {
