@@ -206,7 +206,7 @@ final class Quorums {
   /// Returns what this member must learn before it can know who counts, or null if nothing. A
   /// member that expects a store waits for its voters, unless the cluster can have none. Any other
   /// member must have met the cluster that its seeds name.
-  @Nullable String unknown() {
+  private @Nullable String unknown() {
     if (voters.knowsVoters()) {
       return null;
     }

@@ -95,8 +95,7 @@ final class Retirement {
         && roster.departed().isEmpty()
         && roster.members().values().stream().allMatch(peers::isLive)
         && peers.live().size() == roster.size() - 1
-        && quorums.shortageOfRunning(Consistency.MAJORITY) == null
-        && quorums.unknown() == null;
+        && quorums.shortageOfRunning(Consistency.MAJORITY) == null;
   }
 
   /// Returns whether it is worth trying to retire the writers that began before this epoch. That is

@@ -530,11 +530,6 @@ final class GroupPart
     return replica != null && replica.voters().contains(id);
   }
 
-  /// Whether this node expects a store, and has neither a replica of it nor an answer from one.
-  boolean awaitsStore() {
-    return awaitsBootstrap() || (upstream != null && servingGroup == GroupOrigin.UNKNOWN);
-  }
-
   /// Whether the replica still waits for its first voters.
   private boolean awaitsBootstrap() {
     GroupConfig group = config.group();
