@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests real agents started by `up --coordinator gossip --shared-keys`. `GossipTest` covers the
-/// same behaviour in the simulator in every `check`.
+/// Tests real agents started by `up --coordinator gossip`. `GossipTest` covers the same behaviour
+/// in the simulator in every `check`.
 @Tag("real-time")
 @Tag("soak")
 @Tag("soak-only")
@@ -28,7 +28,7 @@ class GossipIT {
   @BeforeAll
   static void up() throws Exception {
     dcore = new Dcore(directory);
-    run("up --coordinator gossip --shared-keys --detach --dns " + Dns.freePorts(NAMES.size()));
+    run("up --coordinator gossip --detach --dns " + Dns.freePorts(NAMES.size()));
   }
 
   @AfterAll

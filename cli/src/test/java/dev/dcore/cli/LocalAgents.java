@@ -32,6 +32,15 @@ final class LocalAgents implements AutoCloseable {
     return start(dcore);
   }
 
+  /// Like [#up], with `--coordinator gossip --shared-keys=false`.
+  static LocalAgents upWithStandaloneStores(Dcore dcore, int nodes) throws Exception {
+    ClusterPlan.Request request =
+        new ClusterPlan.Request(nodes, null, "gossip", null, true, List.of());
+    ClusterFile cluster = ClusterPlan.make(dcore.dataDirectory(), request).cluster();
+    cluster.withSharedKeys(false).write(dcore.dataDirectory());
+    return start(dcore);
+  }
+
   /// Starts the recorded cluster, and returns when each agent sees all others.
   static LocalAgents start(Dcore dcore) throws Exception {
     ClusterFile cluster = dcore.cluster();

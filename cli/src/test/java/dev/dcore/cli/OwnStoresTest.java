@@ -37,7 +37,7 @@ class OwnStoresTest {
   @BeforeEach
   void start() throws Exception {
     dcore = new Dcore(directory);
-    agents = LocalAgents.up(dcore, 2, "gossip");
+    agents = LocalAgents.upWithStandaloneStores(dcore, 2);
   }
 
   @AfterEach

@@ -29,7 +29,6 @@ class SharedKeysBackupTest {
   void backUpAndMakeMistakes() throws Exception {
     dcore = new Dcore(directory);
     LocalAgents.up(dcore, 2, "gossip").close();
-    dcore.cluster().withSharedKeys(true).write(dcore.dataDirectory());
     homes =
         dcore.cluster().nodes().stream()
             .map(each -> each.directory(dcore.dataDirectory()))

@@ -26,7 +26,7 @@ class StoreIT {
     dcore = new Dcore(directory);
     // `up` must not pass these variables to its agents, which would reject the values.
     new Dcore(directory, Map.of("DCORE_CONFIG", "nope", "DCORE_LOG_LEVEL", "nope"))
-        .run("up", "--nodes", "1", "--coordinator", "gossip", "--detach")
+        .run("up", "--nodes", "1", "--coordinator", "gossip", "--shared-keys=false", "--detach")
         .succeeded();
   }
 

@@ -1,7 +1,6 @@
 package dev.dcore.cli;
 
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,12 +8,10 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import ch.qos.logback.core.read.ListAppender;
 import dev.dcore.node.Coordinators;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.members.OptionComparison;
-import dev.dcore.node.store.StoreFeature;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -25,39 +22,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/// Checks the warnings for a program that forgets to share its store. The test is in this module
+/// Checks the warning for members that differ in sharing their keys. The test is in this module
 /// because it needs a logging backend.
 @Tag("real-time")
 class UnsharedKeysTest {
   @TempDir private Path directory;
 
   @Test
-  void eachMemberWarnsOnceThatItsKeysAreItsOwnAndALoneNodeDoesNot() throws Exception {
-    Logger logger = (Logger) LoggerFactory.getLogger(StoreFeature.class);
-    ListAppender<ILoggingEvent> log = new ListAppender<>();
-    log.start();
-    logger.addAppender(log);
-    logger.setLevel(Level.WARN);
-    try (Node first = builder("first").start().awaitUp(PATIENCE)) {
-      var _ = first.keyValues();
-      assertEquals(List.of(), log.list);
-
-      try (Node second = builder("second").seeds(first.address().toString()).start()) {
-        assertTrue(first.cluster().awaitStableView(view -> view.members().size() == 2, PATIENCE));
-        List.of(first, second, first, second).forEach(Node::keyValues);
-      }
-    } finally {
-      logger.setLevel(null);
-      logger.detachAppender(log);
-    }
-
-    assertEquals(
-        List.of("first", "second"),
-        log.list.stream().map(event -> event.getArgumentArray()[0]).toList());
-  }
-
-  @Test
-  void aForgottenFlagIsLoggedAndDoctorNamesItOnEitherAgent() throws Exception {
+  void aDifferenceIsLoggedAndDoctorNamesItOnEitherAgent() throws Exception {
     Logger logger = (Logger) LoggerFactory.getLogger(OptionComparison.class);
     CountDownLatch both = new CountDownLatch(2);
     AppenderBase<ILoggingEvent> log =
@@ -70,9 +42,10 @@ class UnsharedKeysTest {
     log.start();
     logger.addAppender(log);
     logger.setLevel(Level.WARN);
-    NodeBuilder sharing = builder("n1").coordinator(Coordinators.gossip()).sharedKeys(true);
+    NodeBuilder sharing = builder("n1").coordinator(Coordinators.gossip());
     try (Node first = sharing.admin().start();
-        Node second = builder("n2").seeds(first.address().toString()).admin().start()) {
+        Node second =
+            builder("n2").sharedKeys(false).seeds(first.address().toString()).admin().start()) {
       assertTrue(both.await(PATIENCE.toSeconds(), TimeUnit.SECONDS));
       for (Node node : List.of(first, second)) {
         String said =

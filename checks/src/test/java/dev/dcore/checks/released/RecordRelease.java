@@ -137,7 +137,16 @@ class RecordRelease {
   @Test
   void own() throws Exception {
     release.run(
-        directory, "up", "--detach", "--cluster", "own", "--nodes", "1", "--coordinator", "gossip");
+        directory,
+        "up",
+        "--detach",
+        "--cluster",
+        "own",
+        "--nodes",
+        "1",
+        "--coordinator",
+        "gossip",
+        "--shared-keys=false");
     LongLivedCertificates.replaceAll(calls.data());
     store("early");
     calls.post("/v1/store/checkpoint");
