@@ -84,7 +84,7 @@ class AccessTest {
       Authority.load(issuer).copyTo(own);
     }
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    return Agent.start(Node.builder().name(name).seeds(seeds), home, any);
+    return Agent.start(Node.builder().name(name).seeds(seeds).sharedKeys(false), home, any);
   }
 
   @AfterAll

@@ -81,9 +81,9 @@ public interface Dcore extends AutoCloseable {
   /// Returns the linearizable key-value store, which has transactions, leases and watches.
   /// [TextKeyValues#bytes] offers an asynchronous, byte-oriented API to the same keys.
   ///
-  /// All members share the store if they were started with [NodeBuilder#expect],
-  /// [NodeBuilder#voters] or a [NodeBuilder#coordinator] that stores keys. Otherwise each member
-  /// has a standalone store, and this method returns the one on this node or on the client's agent.
+  /// All members share the store. The exception is a standalone store, which a node has if it began
+  /// alone and without seeds, or with [NodeBuilder#sharedKeys] set to false. This method then
+  /// returns the store of this node or of the client's agent.
   TextKeyValues keyValues();
 
   /// Returns the handle for locks, semaphores, elections, barriers and counters. Every call returns

@@ -53,7 +53,13 @@ class ReleasedManualIT {
     }
   }
 
-  private static final List<Step> STEPS = List.of();
+  private static final List<Step> STEPS =
+      List.of(
+          new Step(
+              "reconcile",
+              "add `--shared-keys=false`",
+              "--coordinator gossip",
+              "--coordinator gossip --shared-keys=false"));
 
   private static final Pattern COMMAND =
       Pattern.compile("(?ms)^#+ dcore ([a-z -]+)\n+```text\n(.*?)^```");

@@ -260,9 +260,8 @@ final class AgentChecks {
                 check,
                 agentLabel
                     + " has a standalone store, which no other agent shares: to use the "
-                    + "cluster's store, start it with the other agents' --coordinator and "
-                    + "--shared-keys; if they use raft, start it with an empty directory "
-                    + "and --expect"));
+                    + "cluster's store, start it with an empty directory, seeds and the "
+                    + "other agents' --coordinator"));
       }
     }
   }

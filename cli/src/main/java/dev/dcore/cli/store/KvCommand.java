@@ -43,7 +43,7 @@ import picocli.CommandLine.TypeConversionException;
     description = {
       "Reads, writes and watches keys in the store.",
       "Agents started by `dcore up` replicate the store, and any of them can serve "
-          + "requests. An agent started without --voters or --expect has a standalone store."
+          + "requests. An agent without voters and seeds has a standalone store."
     },
     subcommands = {
       KvCommand.Put.class,

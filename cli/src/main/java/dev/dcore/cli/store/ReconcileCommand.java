@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
     name = "reconcile",
     description = {
       "Merges keys that differ between standalone stores.",
-      "Without --shared-keys, each gossip agent has its own keys. This command merges the "
+      "With --shared-keys=false, each gossip agent has its own keys. This command merges the "
           + "agents' values for each key and writes the result to all of them. It skips keys that "
           + "have a lease or change during the merge.",
       "Exits 1 if a key cannot be merged, and prints why. Also exits 1 if an agent was "

@@ -125,7 +125,9 @@ class ClusterPlanTest {
   @Test
   void theTransportCannotChangeWhileAnAgentRuns() throws Exception {
     ClusterFile cluster = transported(AgentTransport.WEBSOCKET).cluster();
-    assertEquals(List.of("--transport", "websocket"), cluster.arguments(List.of()));
+    assertEquals(
+        List.of("--transport", "websocket", "--coordinator", "gossip", "--shared-keys=true"),
+        cluster.arguments(List.of()));
     runFirst(cluster);
     assertEquals("websocket", plan(null, null).cluster().transport());
     CommandFailed failed = assertThrows(CommandFailed.class, () -> transported(AgentTransport.TCP));
