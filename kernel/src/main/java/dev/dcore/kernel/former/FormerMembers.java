@@ -1,10 +1,12 @@
 package dev.dcore.kernel.former;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.marks.Mark;
+import dev.dcore.kernel.cluster.seeding.MembersSnapshot;
 import dev.dcore.kernel.cluster.swim.LifecycleConfig;
 import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -22,16 +24,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// Keeps a [Departure] for each member that has died or left, and decides when it is written off.
 /// The records are saved with the member list and passed on by the [Relay], so an age outlives the
 /// process that began to count it. Time during which no member runs does not count.
 ///
 /// A record concerns one incarnation, so a member that returns voids it. It expires after three
-/// times the longest listing, together with the member's tombstone.
+/// times the longest listing, together with the member's tombstone. While the store has no leader,
+/// a replica's record stays, because that replica may take the store over elsewhere.
 public final class FormerMembers {
   /// The longest time between two saves of the ages. Ages below it are not worth sending.
   private static final long PERIOD_NANOS_MAX = Duration.ofMinutes(5).toNanos();
@@ -64,6 +70,11 @@ public final class FormerMembers {
   private final Followers followers;
   private final Departures departures;
   private final Relay relay;
+
+  /// The members that ran before this node restarted, and of which it has heard nothing since. They
+  /// may well be alive, so these records are not passed on.
+  private final Departures unseen;
+
   private final Timers<Boolean> timer;
   private final long listedNanosMax;
   private final long periodNanos;
@@ -76,6 +87,7 @@ public final class FormerMembers {
 
   private Function<Collection<Mark>, Mark> weakestCounted = marks -> Mark.weakestCounted(marks, 1);
   private List<NodeId> voters = List.of();
+  private BooleanSupplier lacksLeader = () -> false;
   private long reviewAtNanos = Long.MAX_VALUE;
 
   public FormerMembers(Host host, Swim swim, LifecycleConfig lifecycle, Followers followers) {
@@ -83,18 +95,20 @@ public final class FormerMembers {
     this.swim = swim;
     this.followers = followers;
     this.departures = new Departures(host::nowNanos);
+    this.unseen = new Departures(host::nowNanos);
     this.relay = new Relay(host, departures, this::isGone);
     this.timer = host.timers(_ -> review());
     this.listedNanosMax = Math.max(lifecycle.deadKeptNanos(), lifecycle.leftKeptNanos());
     this.periodNanos =
         Math.clamp(lifecycle.leftKeptNanos() / 8, SETTLE_NANOS / 2, PERIOD_NANOS_MAX);
     host.serve(Relay.SUBJECT, (_, body, answer) -> answer.accept(onRelayed(body)));
-    host.answer(WriteOff.class, (command, answer) -> answer.accept(onWriteOff(command)));
+    host.answer(WriteOff.class, (command, answer) -> answer.accept(writeOff(command)));
     host.answer(Fate.Ask.class, (ask, answer) -> answer.accept(fates(ask.names())));
   }
 
   public byte[] encode() {
-    return Departure.LIST.encode(departures.changedAfter(0));
+    return Bytes.joined(
+        Departure.LIST.encode(departures.changedAfter(0)), Departure.UNSEEN.encode(unseen()));
   }
 
   /// Loads what [#encode] returned before a restart.
@@ -104,6 +118,11 @@ public final class FormerMembers {
       if (each.isWrittenOff()) {
         announced.add(each.id());
       }
+    }
+    Departure.UNSEEN.decode(saved).forEach(unseen::put);
+    for (MembersSnapshot.Living each : MembersSnapshot.decode(saved).living()) {
+      unseen.put(
+          new Departure(each.id(), each.name(), each.incarnation(), Departure.Stage.DEAD, 0, 0));
     }
   }
 
@@ -131,6 +150,35 @@ public final class FormerMembers {
   public boolean hasLeft(NodeId id) {
     Departure departure = departures.get(id);
     return departure != null && departure.stage() != Departure.Stage.DEAD && isGone(departure);
+  }
+
+  /// Returns the names of the members that may have a replica, and are neither running nor written
+  /// off. A member whose name another one has taken is left out: its directory was replaced.
+  public SortedMap<NodeId, String> absentReplicas() {
+    SortedMap<NodeId, String> absent = new TreeMap<>();
+    swim.members().forEach(this::observe);
+    for (Departure each : Stream.concat(departures.all().stream(), unseen().stream()).toList()) {
+      Member named = swim.member(each.name());
+      boolean isReplaced = named != null && !named.id().equals(each.id());
+      if (isGone(each) && !each.isWrittenOff() && !each.withoutReplica() && !isReplaced) {
+        absent.put(each.id(), each.name());
+      }
+    }
+    return absent;
+  }
+
+  /// Keeps the records of absent replicas from expiring while the condition holds.
+  public void keepReplicasWhile(BooleanSupplier storeLacksLeader) {
+    lacksLeader = storeLacksLeader;
+  }
+
+  private List<Departure> unseen() {
+    for (Departure each : unseen.all()) {
+      if (swim.member(each.id()) != null || departures.get(each.id()) != null || isExpired(each)) {
+        unseen.remove(each.id());
+      }
+    }
+    return unseen.changedAfter(0).stream().limit(MembersSnapshot.LIVING_MAX).toList();
   }
 
   public void onMember(MemberEvent event) {
@@ -168,7 +216,7 @@ public final class FormerMembers {
     }
   }
 
-  private WriteOff.Result onWriteOff(WriteOff command) {
+  public WriteOff.Result writeOff(WriteOff command) {
     String member = command.member();
     Member listed = swim.member(member);
     if (listed != null && listed.state().participates()) {
@@ -177,15 +225,18 @@ public final class FormerMembers {
     if (listed != null) {
       observe(listed);
     }
-    // A node that has restarted may know a voter only by its id.
     NodeId typed = NodeId.parse(member);
+    unseen().stream()
+        .filter(each -> each.name().equals(member) || each.id().equals(typed))
+        .forEach(departures::merge);
+    // A node that has restarted may know a voter only by its id.
     NodeId id = typed != null && followers.isVoter(typed) ? typed : command.id();
     if (id != null && swim.member(id) == null) {
       departures.merge(new Departure(id, member, 0, Departure.Stage.DEAD, 0, 0));
     }
     List<Departure> named =
         departures.all().stream()
-            .filter(each -> each.name().equals(member) || each.id().equals(NodeId.parse(member)))
+            .filter(each -> each.name().equals(member) || each.id().equals(typed))
             .filter(this::isGone)
             .toList();
     named.forEach(each -> writeOff(each, true));
@@ -347,7 +398,8 @@ public final class FormerMembers {
 
   private boolean isExpired(Departure departure) {
     long waitedNanos = departure.isWrittenOff() ? 0 : departure.graceNanos();
-    return (departure.ageNanos() - waitedNanos) / 3 >= listedNanosMax;
+    return (departure.ageNanos() - waitedNanos) / 3 >= listedNanosMax
+        && (departure.isWrittenOff() || departure.withoutReplica() || !lacksLeader.getAsBoolean());
   }
 
   // --------------------------------------------------------------------------------------- fates

@@ -29,8 +29,8 @@ import dev.dcore.kernel.pressure.CallControl;
 import dev.dcore.kernel.pressure.Pressure;
 import dev.dcore.kernel.replica.EraExchange;
 import dev.dcore.kernel.replica.Steps;
+import dev.dcore.kernel.replica.Survivors;
 import dev.dcore.kernel.restore.Era;
-import dev.dcore.kernel.restore.TakeOver;
 import dev.dcore.kernel.runtime.AskOccupancy;
 import dev.dcore.kernel.runtime.AskTransfers;
 import dev.dcore.kernel.runtime.Command;
@@ -430,7 +430,7 @@ public final class NodeRuntime implements Loop {
       membership.start(savedIdentity, snapshot);
       former.start();
       services.ask(new Questions.AskWhoCounts(), former::countBy);
-      services.ask(new TakeOver.Attach(former::hasLeft), _ -> {});
+      services.ask(new Survivors.Attach(former, changes::submit), _ -> {});
       services.ask(new NamedVoters.Attach(group), group::use);
       seeds.remember(snapshot);
       services.ask(

@@ -264,7 +264,7 @@ final class Succession {
     }
     return restored
         + "; this replica will join them once a majority of the earlier voters is gone;"
-        + " after a takeover, that needs no action; if the restore was a mistake, stop the restored agents, back up an earlier voter with `dcore backup FILE"
+        + " after a takeover, stop the earlier voters that still run; if the restore was a mistake, stop the restored agents, back up an earlier voter with `dcore backup FILE"
         + " --read local`, and restore that file with --min-revision "
         + (successor().position() + 1);
   }

@@ -1,7 +1,8 @@
 package dev.dcore.kernel.replica;
 
+import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.marks.Flag;
 import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.kernel.cluster.topology.Zone;
@@ -10,10 +11,15 @@ import dev.dcore.kernel.consensus.LogEnd;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.former.FormerMembers;
+import dev.dcore.kernel.former.WriteOff;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.restore.TakeOver;
+import dev.dcore.kernel.runtime.GroupAnswer;
+import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.service.Host;
+import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.RecordCodec;
@@ -25,9 +31,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out a [TakeOver]. The replica with the most advanced log begins a new era from it, and
@@ -38,9 +45,18 @@ import org.jspecify.annotations.Nullable;
 ///   BEGIN     to the most advanced one         begin an era with these survivors
 /// ```
 ///
-/// Invariant: no era begins while the voters that have not left could form a majority, because they
-/// may be serving the store behind a partition.
-final class Survivors {
+/// Invariant: no era begins while a member with a replica is neither surveyed nor written off,
+/// because it may have later writes, or run a store behind a partition. The exception is a voter
+/// that stopped gracefully. It has passed its log on, and the takeover itself writes it off.
+@Internal
+public final class Survivors {
+  /// Connects the takeover to the rest of its node. It has no answer.
+  ///
+  /// @param changes submits a change of the voters
+  public record Attach(
+      FormerMembers former, BiConsumer<GroupRequest, Consumer<GroupAnswer>> changes)
+      implements Question<Void> {}
+
   private static final String LOG_END = "dcore-log-end";
   private static final String BEGIN = "dcore-take-over";
   private static final long SURVEY_NANOS = Duration.ofSeconds(10).toNanos();
@@ -52,8 +68,13 @@ final class Survivors {
   /// How much longer the answer waits for the other survivors, so that a call to them succeeds.
   private static final long FOLLOW_NANOS = Duration.ofSeconds(20).toNanos();
 
-  /// @param preferred the survivors that are most likely to be servers
-  private record Begin(List<NodeId> survivors, List<NodeId> preferred) {}
+  /// How long a write-off that was made on another member may take to arrive.
+  private static final long RELAY_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /// @param survivors the members that have said where their logs end
+  /// @param preferred those of them that should vote, best first
+  /// @param withoutLog the members that have answered that they run no replica
+  private record Begin(List<NodeId> survivors, List<NodeId> preferred, List<NodeId> withoutLog) {}
 
   private record Answer(Member member, Outcome logEnd) {}
 
@@ -70,13 +91,13 @@ final class Survivors {
   private final Host host;
   private final Timers<Runnable> timers;
   private @Nullable Succession succession;
-  private Predicate<NodeId> hasLeft = _ -> false;
+  private @Nullable Attach node;
 
   Survivors(Host host) {
     this.host = host;
     this.timers = host.timers(Runnable::run);
     host.answer(TakeOver.class, (_, answer) -> survey(answer));
-    host.answer(TakeOver.Attach.class, (attach, _) -> hasLeft = attach.hasLeft());
+    host.answer(Attach.class, (attach, _) -> onAttach(attach));
     host.serve(LOG_END, (_, _, answer) -> answer.accept(logEnd()));
     host.serve(BEGIN, (_, body, answer) -> onBegin(body, answer));
   }
@@ -85,13 +106,24 @@ final class Survivors {
     succession = replica;
   }
 
+  private void onAttach(Attach attach) {
+    node = attach;
+    attach.former().keepReplicasWhile(this::lacksLeader);
+  }
+
+  private boolean lacksLeader() {
+    Succession replica = succession;
+    return replica != null && !replica.isReplicaStopped() && replica.status().leader() == null;
+  }
+
+  private Attach node() {
+    return Invariant.present(node, "the node has not started");
+  }
+
   // ------------------------------------------------------------------------------------ the survey
 
   private void survey(Consumer<Refusal> answer) {
-    List<Member> asked =
-        host.members().stream()
-            .filter(member -> member.state().participates() && !Flag.WITHOUT_REPLICA.marks(member))
-            .toList();
+    List<Member> asked = host.members().stream().filter(Survivors::runsReplica).toList();
     List<Answer> answers = new ArrayList<>();
     for (Member member : asked) {
       host.call(
@@ -113,14 +145,17 @@ final class Survivors {
 
   private void onSurveyed(List<Answer> answers, Consumer<Refusal> answer) {
     // Every node must choose alike, or concurrent calls would begin two eras.
-    answers.sort(BY_DURABILITY.thenComparing(it -> it.member().id()));
+    answers.sort(BY_DURABILITY.thenComparing(it -> it.member().name()));
     Map<NodeId, LogEnd> ends = new LinkedHashMap<>();
+    List<NodeId> withoutLog = new ArrayList<>();
     List<NodeId> unknown = new ArrayList<>();
     for (Answer each : answers) {
       try {
         if (each.logEnd() instanceof Outcome.Ok(byte[] body)) {
           ends.put(each.member().id(), LOG_ENDS.decode(body));
-        } else if (!(each.logEnd() instanceof Outcome.Rejected rejected && hasNoLog(rejected))) {
+        } else if (each.logEnd() instanceof Outcome.Rejected rejected && hasNoLog(rejected)) {
+          withoutLog.add(each.member().id());
+        } else {
           unknown.add(each.member().id());
         }
       } catch (MalformedFrame _) {
@@ -145,10 +180,9 @@ final class Survivors {
     List<NodeId> preferred =
         answers.stream()
             .filter(it -> BY_DURABILITY.compare(it, answers.getFirst()) == 0)
-            .filter(it -> Mark.of(it.member()).mayVote())
             .map(it -> it.member().id())
             .toList();
-    byte[] body = BEGINS.encode(new Begin(List.copyOf(ends.keySet()), preferred));
+    byte[] body = BEGINS.encode(new Begin(List.copyOf(ends.keySet()), preferred, withoutLog));
     host.call(
         ends.keySet().stream()
             .filter(id -> furthest.equals(ends.get(id)))
@@ -192,94 +226,137 @@ final class Survivors {
 
   private void onBegin(byte[] body, Consumer<Outcome> answer) {
     try {
-      begin(BEGINS.decode(body), host.nowNanos() + FOLLOW_NANOS, answer);
+      begin(BEGINS.decode(body), host.nowNanos(), answer);
     } catch (MalformedFrame e) {
       answer.accept(new Outcome.Rejected(ErrorCode.INVALID_ARGUMENT, e.reason()));
     }
   }
 
-  private void begin(Begin request, long deadlineNanos, Consumer<Outcome> answer) {
-    List<NodeId> survivors = request.survivors();
+  private void begin(Begin request, long sinceNanos, Consumer<Outcome> answer) {
     Succession replica = succession;
     if (replica == null || replica.isReplicaStopped() || replica.logEnd() == null) {
       answer.accept(logEnd());
       return;
     }
+    Member self = host.members().getFirst();
     Configuration voters = replica.status().configuration();
     List<Member> chosen = choose(voters, request);
-    Refusal refusal = check(voters, survivors, chosen);
+    Refusal refusal = check(voters, request).or(check(voters, chosen));
     if (refusal.isEmpty()) {
-      List<NodeId> ids = chosen.stream().map(Member::id).toList();
+      // Only this replica has the new state, so it votes at first even if it was not chosen.
+      List<NodeId> ids =
+          Stream.concat(Stream.of(self), chosen.stream()).map(Member::id).distinct().toList();
       refusal = replica.beginEra(host.nowNanos(), host.wallMillis(), ids);
     }
+    long patienceNanos = refusal.code() == ErrorCode.UNAVAILABLE ? FOLLOW_NANOS : RELAY_NANOS;
     if (refusal.isEmpty()) {
-      awaitFollowers(replica, survivors, host.nowNanos() + BEGIN_NANOS, answer);
-    } else if (refusal.code() == ErrorCode.UNAVAILABLE && host.nowNanos() < deadlineNanos) {
-      timers.set(() -> begin(request, deadlineNanos, answer), POLL_NANOS);
+      voters.all().stream()
+          .filter(id -> !runs(id))
+          .forEach(id -> node().former().writeOff(new WriteOff(id.toString(), id)));
+      awaitFollowers(
+          replica,
+          request.survivors(),
+          host.nowNanos() + BEGIN_NANOS,
+          Mark.of(self).mayVote() ? answer : outcome -> resign(outcome, answer));
+    } else if (host.nowNanos() - sinceNanos < patienceNanos && !voters.decides(this::runs)) {
+      timers.set(() -> begin(request, sinceNanos, answer), POLL_NANOS);
     } else {
       answer.accept(Outcome.failed(refusal));
     }
   }
 
-  private Refusal check(Configuration voters, List<NodeId> survivors, List<Member> chosen) {
-    Predicate<NodeId> runs = id -> is(id, member -> member.state().participates());
-    Predicate<NodeId> crashed =
-        id -> !runs.test(id) && !hasLeft.test(id) && !is(id, it -> it.state() == MemberState.LEFT);
+  /// Checks that the old store has ended, and that no replica can continue it elsewhere.
+  private Refusal check(Configuration voters, Begin request) {
     List<NodeId> unasked =
-        voters.all().stream().filter(id -> runs.test(id) && !survivors.contains(id)).toList();
-    String reason = null;
-    if (voters.decides(runs)) {
-      reason =
+        host.members().stream()
+            .filter(Survivors::runsReplica)
+            .map(Member::id)
+            .filter(id -> !request.survivors().contains(id))
+            .filter(id -> voters.all().contains(id) || !request.withoutLog().contains(id))
+            .toList();
+    if (voters.decides(this::runs)) {
+      return refusal(
           "a majority of the voters is running, so there is nothing to take over:"
-              + " run `dcore write-off NAME` for a voter that is gone for good";
-    } else if (voters.decides(runs.or(crashed))) {
-      reason =
-          names(voters.all().stream().filter(crashed).toList())
-              + " may not have stopped gracefully, and may still serve the store or have later writes:"
-              + " start them, or run `dcore write-off NAME` on "
-              // A new member may not know these voters.
-              + host.members().getFirst().name()
-              + " for those that are gone for good";
-    } else if (!unasked.isEmpty()) {
-      reason =
-          names(unasked)
-              + " may have later writes, but cannot take over: upgrade or repair them, or stop them";
-    } else if (!unmet(voters, chosen).isEmpty()) {
-      reason =
-          "the survivors could not write under the quorum policy ("
-              + unmet(voters, chosen)
-              + "): change their tags with `dcore tags`, and try again";
+              + " run `dcore voters` to replace a voter that is gone for good");
     }
-    return reason == null ? Refusal.NONE : new Refusal(ErrorCode.FAILED_PRECONDITION, reason);
+    List<String> absent = absent(voters);
+    if (!absent.isEmpty()) {
+      return refusal(
+          String.join(", ", absent)
+              + " cannot be reached, and may have later writes or still serve the store:"
+              + " start them, or run `dcore write-off NAME` on "
+              // A new member may not know them.
+              + host.name()
+              + " for each that is gone for good");
+    }
+    return unasked.isEmpty()
+        ? Refusal.NONE
+        : refusal(
+            names(unasked)
+                + " may have later writes, but cannot take over: try again, and if this lasts,"
+                + " repair them, or stop them and write them off");
+  }
+
+  /// Returns the replicas that must be written off first, as `dcore write-off` takes them.
+  private List<String> absent(Configuration voters) {
+    FormerMembers former = node().former();
+    Map<NodeId, String> absent = former.absentReplicas();
+    for (NodeId voter : voters.all()) {
+      if (runs(voter) || former.hasLeft(voter)) {
+        absent.remove(voter);
+      } else {
+        absent.putIfAbsent(voter, voter.toString());
+      }
+    }
+    return absent.values().stream().distinct().sorted().toList();
+  }
+
+  private static Refusal check(Configuration before, List<Member> chosen) {
+    if (chosen.isEmpty()) {
+      return refusal("only temporary members survive: start a member that may vote, and try again");
+    }
+    String unmet = unmet(before, chosen);
+    return unmet.isEmpty()
+        ? Refusal.NONE
+        : refusal(
+            "the survivors could not write under the quorum policy ("
+                + unmet
+                + "): change their tags with `dcore tags`, and try again");
+  }
+
+  private static Refusal refusal(String reason) {
+    return new Refusal(ErrorCode.FAILED_PRECONDITION, reason);
   }
 
   /// Chooses this node and preferred survivors from as many zones as possible: no more than there
-  /// were, and three rather than four. Others are added while the quorum policy is not met.
+  /// were, and three rather than four. Others are added while the quorum policy is not met. A
+  /// temporary member is never chosen.
   private List<Member> choose(Configuration before, Begin request) {
-    List<Member> chosen = new ArrayList<>(List.of(host.members().getFirst()));
-    List<Member> preferred = others(request.preferred(), chosen);
-    int count = Math.min(before.voters().size(), 1 + preferred.size());
+    List<Member> chosen = candidates(List.of(host.members().getFirst().id()), List.of());
+    int max = Configuration.VOTERS_MAX - 1 + chosen.size();
+    List<Member> preferred = candidates(request.preferred(), chosen);
+    int count = Math.min(Math.min(before.voters().size(), max), chosen.size() + preferred.size());
     while (chosen.size() < (count > 2 && count % 2 == 0 ? count - 1 : count)) {
       chosen.add(next(preferred, chosen));
     }
-    List<Member> rest = others(request.survivors(), chosen);
-    while (!unmet(before, chosen).isEmpty()
-        && !rest.isEmpty()
-        && chosen.size() < Configuration.VOTERS_MAX) {
+    List<Member> rest = candidates(request.survivors(), chosen);
+    while (!unmet(before, chosen).isEmpty() && !rest.isEmpty() && chosen.size() < max) {
       chosen.add(next(rest, chosen));
     }
     return chosen;
   }
 
-  private List<Member> others(List<NodeId> ids, List<Member> chosen) {
-    List<Member> others = new ArrayList<>();
+  private List<Member> candidates(List<NodeId> ids, List<Member> chosen) {
+    List<Member> candidates = new ArrayList<>();
     for (NodeId id : ids.stream().distinct().toList()) {
       Member member = host.member(id);
-      if (member != null && chosen.stream().noneMatch(it -> it.id().equals(id))) {
-        others.add(member);
+      if (member != null
+          && Mark.of(member).mayVote()
+          && chosen.stream().noneMatch(it -> it.id().equals(id))) {
+        candidates.add(member);
       }
     }
-    return others;
+    return candidates;
   }
 
   /// Removes and returns the first candidate among those whose zone has the fewest voters.
@@ -319,9 +396,31 @@ final class Survivors {
     }
   }
 
-  private boolean is(NodeId id, Predicate<Member> condition) {
+  /// Gives up this node's vote once the new store serves.
+  private void resign(Outcome begun, Consumer<Outcome> answer) {
+    Outcome stillVotes =
+        new Outcome.Indeterminate(
+            "the survivors have taken over, but the temporary member "
+                + host.name()
+                + " may still vote: remove it with `dcore voters`");
+    if (begun instanceof Outcome.Ok) {
+      node()
+          .changes()
+          .accept(
+              new GroupRequest.ChangeVoters(List.of(), List.of(host.members().getFirst().id())),
+              result -> answer.accept(result instanceof GroupAnswer.Done ? begun : stillVotes));
+    } else {
+      answer.accept(begun);
+    }
+  }
+
+  private static boolean runsReplica(Member member) {
+    return member.state().participates() && !Flag.WITHOUT_REPLICA.marks(member);
+  }
+
+  private boolean runs(NodeId id) {
     Member member = host.member(id);
-    return member != null && condition.test(member);
+    return member != null && member.state().participates();
   }
 
   private String names(List<NodeId> ids) {

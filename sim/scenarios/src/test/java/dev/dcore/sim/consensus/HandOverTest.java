@@ -10,6 +10,7 @@ import dev.dcore.kernel.cluster.Temporary;
 import dev.dcore.kernel.cluster.marks.Flag;
 import dev.dcore.kernel.consensus.QuorumPolicy;
 import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.former.Fate;
 import dev.dcore.kernel.former.WriteOff;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
@@ -24,9 +25,11 @@ import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.testing.Soak;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -151,8 +154,10 @@ final class HandOverTest {
     assertTrue(takeOver(survivor).sentence().contains("nothing to take over"));
     old.forEach(SimProcess::kill);
     group.runFor(60);
-    assertTrue(takeOver(survivor).sentence().startsWith("n1, n2, n3 may not have stopped"));
-    List.of("n1", "n2").forEach(name -> survivor.ask(new WriteOff(name, null), _ -> {}));
+    assertTrue(takeOver(survivor).sentence().startsWith("n1, n2, n3 cannot be reached"));
+    writeOff(survivor, "n1", "n2");
+    assertTrue(takeOver(survivor).sentence().startsWith("n3 cannot be reached"));
+    writeOff(survivor, "n3");
 
     assertEquals(Refusal.NONE, takeOver(survivor));
     assertVoters(List.of(survivor));
@@ -166,12 +171,82 @@ final class HandOverTest {
     survivor.kill();
     old.forEach(SimProcess::kill);
     start(List.of(survivor));
-    assertTrue(takeOver(survivor).sentence().contains("may not have stopped gracefully"));
-    for (NodeId voter : ids(old.subList(0, 2))) {
+    assertTrue(takeOver(survivor).sentence().contains("cannot be reached"));
+    for (NodeId voter : ids(old)) {
       assertEquals(WriteOff.Result.DONE, ask(survivor, new WriteOff(voter.toString(), null)));
     }
 
     assertEquals(Refusal.NONE, takeOver(survivor));
+  }
+
+  /// The other side must stay known through restarts, and for longer than members are remembered.
+  @ParameterizedTest
+  @CsvSource({"0, 0", "2, 0", "0, 600"})
+  void neitherSideOfAPartitionTakesOver(int restarts, int seconds) {
+    List<SimProcess> old = begin(3);
+    group.listGoneMembersFor(Duration.ofMinutes(2));
+    List<SimProcess> survivors = join(2, 5);
+    leave(old);
+    SimProcess x = survivors.getFirst();
+    SimProcess z = survivors.getLast();
+    group.simulation.network().cut(x.index(), z.index());
+    group.simulation.network().cut(z.index(), x.index());
+    for (int i = 0; i < restarts; i++) {
+      z.kill();
+      start(List.of(z));
+      z.command(new Command.SetMetadata(tagged("saved", "time" + i)));
+      group.runFor(20);
+    }
+    group.runFor(30 + seconds);
+
+    assertTrue(takeOver(x).sentence().contains("n5 cannot be reached"));
+    assertTrue(takeOver(z).sentence().contains("n4 cannot be reached"));
+    writeOff(z, "n4");
+    assertEquals(Refusal.NONE, takeOver(z));
+  }
+
+  @Test
+  void aLearnerThatHasLeftIsWaitedForAndAMemberWithoutAReplicaIsNot() {
+    List<SimProcess> old = begin(1);
+    List<SimProcess> survivors = join(2, 2);
+    SimProcess light = group.learner(Flag.WITHOUT_REPLICA.mark(Metadata.EMPTY));
+    group.runFor(2);
+    leave(List.of(light));
+    leave(old);
+    leave(survivors.subList(1, 2));
+    assertTrue(takeOver(survivors.getFirst()).sentence().startsWith("n3 cannot be reached"));
+    start(survivors.subList(1, 2));
+
+    assertEquals(Refusal.NONE, takeOver(survivors.getFirst()));
+  }
+
+  @Test
+  void aTakeOverWritesOffTheVotersThatItReplaces() {
+    List<SimProcess> old = begin(1);
+    List<SimProcess> survivors = join(2, 2);
+    leave(old);
+    assertEquals(Refusal.NONE, takeOver(survivors.getFirst()));
+    group.runFor(2);
+
+    Fate fate = ask(survivors.getLast(), new Fate.Ask(Set.of("n1"))).get("n1");
+    assertEquals(Fate.Kind.WRITTEN_OFF, fate.kind());
+  }
+
+  @Test
+  void aTemporarySurvivorPassesItsLogOnAndKeepsNoVote() {
+    List<SimProcess> old = begin(1);
+    SimProcess temporary = group.learner(TEMPORARY);
+    SimProcess stale = join(1, 5).getFirst();
+    leave(List.of(stale));
+    group.put(temporary, "late", "kept");
+    leave(old);
+    writeOff(temporary, stale.name());
+    assertTrue(takeOver(temporary).sentence().startsWith("only temporary members survive"));
+    start(List.of(stale));
+
+    assertEquals(Refusal.NONE, takeOver(stale));
+    assertVoters(List.of(stale));
+    assertEquals("kept", group.get(stale, "late", ReadLevel.LINEARIZABLE));
   }
 
   @Test
@@ -300,6 +375,12 @@ final class HandOverTest {
     Map<String, String> all = tags.asMap();
     all.put(tag, value);
     return Metadata.of(all);
+  }
+
+  private void writeOff(SimProcess at, String... names) {
+    for (String name : names) {
+      assertEquals(WriteOff.Result.DONE, ask(at, new WriteOff(name, null)));
+    }
   }
 
   private Refusal takeOver(SimProcess at) {

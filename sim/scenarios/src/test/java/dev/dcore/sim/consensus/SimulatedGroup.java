@@ -1,5 +1,6 @@
 package dev.dcore.sim.consensus;
 
+import dev.dcore.kernel.cluster.swim.LifecycleConfig;
 import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.cluster.swim.SwimConfig;
 import dev.dcore.kernel.consensus.Role;
@@ -65,6 +66,8 @@ final class SimulatedGroup implements Observer {
 
   /// The services of nodes added from now on.
   private List<Service.Factory> services = List.of();
+
+  private SwimConfig swim = SwimConfig.DEFAULT;
 
   /// @param nodes the number of nodes; they are named n1, n2, … and have matching ids
   SimulatedGroup(long seed, int nodes, int voting) {
@@ -158,6 +161,12 @@ final class SimulatedGroup implements Observer {
     return node(number);
   }
 
+  /// Shortens how long the members that are added from now on list one that is gone.
+  void listGoneMembersFor(Duration time) {
+    long nanos = time.toNanos();
+    swim = swim.with(new LifecycleConfig(1_000_000_000, 1_000_000_000, nanos, nanos));
+  }
+
   private void add(int number, GroupConfig group) {
     add(number, group, Simulation.address("n" + number), Metadata.EMPTY);
   }
@@ -170,7 +179,7 @@ final class SimulatedGroup implements Observer {
 
   private void add(int number, GroupConfig group, Swim.Settings settings) {
     SimProcess process =
-        simulation.add(new NodeConfig("simulated", SwimConfig.DEFAULT, settings).withGroup(group));
+        simulation.add(new NodeConfig("simulated", swim, settings).withGroup(group));
     process.disk().load(IdentityFiles.of(id(number)));
     process.services(services);
   }
