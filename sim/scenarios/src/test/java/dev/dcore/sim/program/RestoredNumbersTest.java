@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.coordinators.Grant;
+import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.Lock;
 import dev.dcore.io.coordinators.StoreCalls;
 import dev.dcore.io.runtime.TransportKind;
@@ -74,6 +75,24 @@ class RestoredNumbersTest {
         kept = above(kept, change(node));
         absent = above(absent, node.configuration().set("in no backup", new byte[1]).number());
       }
+    }
+  }
+
+  @Test
+  void aRestoredStoreWritesAtOnceAndGrantsALockOnlyAfterALease() throws Exception {
+    Path backup = directory.resolve("backup");
+    NodeId voter = Node.identity(directory.resolve("n1"));
+    try (Node node = start(voter)) {
+      backUp(node, backup);
+    }
+    Group.restore(backup, List.of(directory.resolve("n1")), List.of(voter));
+    long restoredNanos = Simulated.nanos();
+
+    try (Node node = start(voter)) {
+      node.keyValues().put("k", "written at once");
+      assertTrue(Simulated.nanos() - restoredNanos < LinearizableStore.LEASE.toNanos() / 2);
+      node.locks().lock("l").acquire(Duration.ofSeconds(15)).close();
+      assertTrue(Simulated.nanos() - restoredNanos >= LinearizableStore.LEASE.toNanos());
     }
   }
 
