@@ -1,11 +1,11 @@
 package dev.dcore.spring;
 
-import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.node.properties.Misconfigured;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.FileSystemUtils;
 
 /// The data directory of a test's member. It is created on first use, and deleted by [#close]. Stop
 /// the member before calling that method.
@@ -27,7 +27,7 @@ final class TemporaryDirectory implements AutoCloseable {
   @Override
   public synchronized void close() throws IOException {
     if (path != null) {
-      PrivateFiles.deleteTree(path);
+      FileSystemUtils.deleteRecursively(path);
       path = null;
     }
   }
