@@ -126,7 +126,7 @@ public abstract class Group {
   public abstract CompletableFuture<HistoryUsage> history();
 
   /// Replaces the set of voters. Completes when a majority of the old voters and a majority of the
-  /// new voters have committed the change.
+  /// new voters have committed the change, and the new ones have copied the replicated data types.
   public abstract CompletableFuture<Void> reconfigure(List<NodeId> voters);
 
   /// Adds and removes voters. Concurrent calls cannot overwrite each other's changes, as they can

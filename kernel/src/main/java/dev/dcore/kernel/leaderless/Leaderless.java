@@ -128,6 +128,7 @@ public final class Leaderless implements Service {
     host.answer(Questions.Snapshot.class, this::onSnapshot);
     host.answer(Questions.AwaitStop.class, this::onAwaitStop);
     host.answer(Questions.AskWhoCounts.class, (_, answer) -> answer.accept(config::weakestCounted));
+    host.answer(Questions.AskKeepers.class, (_, answer) -> answer.accept(keepers()));
     host.answer(Questions.UseVoters.class, (question, _) -> onVoters(question.voters()));
     host.answer(
         Questions.Unsubscribe.class,
@@ -268,6 +269,12 @@ public final class Leaderless implements Service {
               Optional.empty(),
               call -> call.accept(Answer.of(Optional.of(keys.snapshot()))));
     }
+  }
+
+  private Optional<List<VoterList.Voter>> keepers() {
+    boolean follows =
+        state == State.LOADING || (state == State.RUNNING && parts().voterChange.followsStore());
+    return follows ? Optional.of(voters.keepers()) : Optional.empty();
   }
 
   private void onVoters(VoterList list) {

@@ -132,6 +132,12 @@ public final class Questions {
   /// Tells the replica the store's voters, at the start and after each change. There is no answer.
   public record UseVoters(VoterList voters) implements Question<Void> {}
 
+  /// Asks for the latest voters that have all acknowledged updates. After a change of the store's
+  /// voters, these are the former ones until the new ones have copied the data. The list is empty
+  /// while the first voters copy. It is absent if the replica is dormant or has stopped, or if
+  /// members of release 0.7 keep it from counting voters.
+  public record AskKeepers() implements Question<Optional<List<VoterList.Voter>>> {}
+
   /// Waits until the replica stops, and answers with the reason. Subscribers receive no changes
   /// after that.
   public record AwaitStop() implements Question<String> {}

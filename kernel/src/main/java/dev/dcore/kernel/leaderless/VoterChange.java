@@ -60,6 +60,10 @@ final class VoterChange {
     return sets.complete() == null ? sets.changes() + roster.changes() : -sets.changes();
   }
 
+  boolean followsStore() {
+    return !sets.all().isEmpty() || !peers.listsOlderRelease();
+  }
+
   /// Adds the store's voters as a new set, if they are news and a majority of them is running.
   void followStore() {
     VoterList list = sets.ofStore();

@@ -55,6 +55,13 @@ final class VoterSets {
     return complete;
   }
 
+  /// Returns the voters of the complete set, if there is one.
+  List<VoterList.Voter> keepers() {
+    return complete == null
+        ? List.of()
+        : complete.voters().stream().map(it -> new VoterList.Voter(it.id(), it.name())).toList();
+  }
+
   /// Returns the names of the voters that count, or nothing while the [Census] still does.
   List<String> names() {
     return sets.stream()

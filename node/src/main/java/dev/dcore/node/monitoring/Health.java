@@ -4,9 +4,12 @@ import dev.dcore.io.platform.Upkeep;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.founding.Founding;
+import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.voters.VoterList.Voter;
 import dev.dcore.kernel.voters.VotersReport;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
@@ -117,11 +120,23 @@ public record Health(List<String> reasons) {
 
   private static Health hasItsVote(Node node) {
     try {
-      String pending = await(() -> node.ask(new VotersReport.Ask())).pendingVote();
-      return pending.isEmpty() ? new Health(List.of()) : unhealthy(pending);
+      VotersReport report = await(() -> node.ask(new VotersReport.Ask()));
+      if (!report.pendingVote().isEmpty()) {
+        return unhealthy(report.pendingVote());
+      }
+      // The replicated data follows a vote a moment later. Until then, no other disk may be lost.
+      List<Voter> keepers =
+          named(node, await(() -> node.ask(new Questions.AskKeepers())).orElse(List.of()));
+      return keepers.isEmpty() || keepers.containsAll(named(node, report.voters()))
+          ? new Health(List.of())
+          : unhealthy(node.name() + " has its vote, but is still copying the replicated data");
     } catch (CompletionException e) {
       return unhealthy(reason(e));
     }
+  }
+
+  private static List<Voter> named(Node node, List<Voter> voters) {
+    return voters.stream().filter(each -> each.name().equals(node.name())).toList();
   }
 
   /// Checks that the node's external coordinator, if it has one, accepts a write within this time.
@@ -174,7 +189,11 @@ public record Health(List<String> reasons) {
       boolean busy = !read.isDone() && await(group::status).raft().leader() != null;
       var _ =
           read.orTimeout(busy ? BUSY_TIMEOUT.toMillis() - millis : 0, TimeUnit.MILLISECONDS).join();
-      return new Health(List.of());
+      // A snapshot serves reads before it is durable, and only then tells the replica who votes.
+      GroupAnswer.Status status = await(group::status);
+      return status.state() > Math.max(status.raft().lastIndex(), status.raft().commit())
+          ? unhealthy("this replica is still saving the copy of the store that it has received")
+          : new Health(List.of());
     } catch (CompletionException e) {
       if (e.getCause() instanceof TimeoutException) {
         return unhealthy(

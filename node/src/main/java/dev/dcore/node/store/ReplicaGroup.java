@@ -9,8 +9,10 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.consensus.Quorum;
 import dev.dcore.kernel.consensus.QuorumPolicy;
 import dev.dcore.kernel.consensus.RaftStatus;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.persistence.checkpoint.CheckpointConfig;
 import dev.dcore.kernel.persistence.checkpoint.CheckpointEffect;
 import dev.dcore.kernel.persistence.state.StateView;
@@ -28,11 +30,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /// Implements the API's [Group] by turning each call into a request to this node's [ReplicaClient].
 /// It copies the callers' arrays, so they may reuse them. Thread-safe.
@@ -40,6 +45,15 @@ public final class ReplicaGroup extends Group {
   /// A voter that has not responded for this long counts as down. Even an idle leader gets several
   /// responses a second.
   private static final long UNRESPONSIVE_NANOS = Duration.ofSeconds(3).toNanos();
+
+  /// A change of voters waits a minute for them to copy the replicated data.
+  private static final int COPY_POLLS_MAX = 300;
+
+  private static final Duration COPY_POLL = Duration.ofMillis(200);
+
+  private static final String NOT_COPIED =
+      "the voters have changed, but the new ones have not yet copied the replicated data: keep the"
+          + " former voters running until `dcore crdt status --json` no longer lists them";
 
   private final ReplicaClient replica;
   final StoredKeyValues keys;
@@ -117,12 +131,41 @@ public final class ReplicaGroup extends Group {
 
   @Override
   public CompletableFuture<Void> reconfigure(List<NodeId> voters) {
-    return change(new GroupRequest.Reconfigure(voters));
+    Set<NodeId> wanted = new TreeSet<>(voters);
+    return changeVoters(new GroupRequest.Reconfigure(voters), wanted::equals);
   }
 
   @Override
   public CompletableFuture<Void> changeVoters(List<NodeId> add, List<NodeId> remove) {
-    return change(new GroupRequest.ChangeVoters(add, remove));
+    List<NodeId> added = List.copyOf(add);
+    List<NodeId> removed = remove.stream().filter(id -> !added.contains(id)).toList();
+    return changeVoters(
+        new GroupRequest.ChangeVoters(add, remove),
+        ids -> ids.containsAll(added) && Collections.disjoint(ids, removed));
+  }
+
+  /// Also waits for the replicated data, because the caller may delete the former voters next.
+  private CompletableFuture<Void> changeVoters(GroupRequest request, Predicate<Set<NodeId>> isNew) {
+    return change(request).thenCompose(_ -> awaitKeepers(isNew, COPY_POLLS_MAX));
+  }
+
+  private CompletableFuture<Void> awaitKeepers(Predicate<Set<NodeId>> isNew, int pollsLeft) {
+    if (pollsLeft == 0) {
+      return CompletableFuture.failedFuture(new GroupFailed(ErrorCode.INDETERMINATE, NOT_COPIED));
+    }
+    Executor later = replica.context().scheduler().after(COPY_POLL);
+    return replica
+        .context()
+        .ask(new Questions.AskKeepers())
+        .thenCompose(
+            keepers -> {
+              Set<NodeId> ids = new TreeSet<>();
+              keepers.orElse(List.of()).forEach(each -> ids.add(each.id()));
+              return keepers.isEmpty() || (!ids.isEmpty() && isNew.test(ids))
+                  ? CompletableFuture.completedFuture(null)
+                  : CompletableFuture.completedFuture(pollsLeft - 1)
+                      .thenComposeAsync(left -> awaitKeepers(isNew, left), later);
+            });
   }
 
   @Override
