@@ -47,6 +47,7 @@ final class Census {
   ///   node was restored from a backup.
   /// @param voters the names that the node was given for the first voters, while it waits for them
   /// @param seeds the members that the node knows as seeds. It reports them only in phase 1
+  /// @param current the present voters of the node's store, if it knows them. Reported like `leads`
   record View(
       long digest,
       List<Holder> holders,
@@ -54,7 +55,8 @@ final class Census {
       boolean knowsRestores,
       boolean leads,
       String voters,
-      List<Holder> seeds) {}
+      List<Holder> seeds,
+      List<Holder> current) {}
 
   private static final RecordCodec<View> VIEW =
       RecordCodec.<View>of("view")
@@ -65,6 +67,7 @@ final class Census {
           .flag(14, View::leads)
           .text(15, View::voters)
           .list(16, Holder.CODEC, View::seeds)
+          .list(17, Holder.CODEC, View::current)
           .build(
               in ->
                   new View(
@@ -74,7 +77,8 @@ final class Census {
                       in.flag(13),
                       in.flag(14),
                       in.text(15),
-                      in.list(16, Holder.CODEC)));
+                      in.list(16, Holder.CODEC),
+                      in.list(17, Holder.CODEC)));
 
   /// The nodes that are bootstrapping, or belong to a store that the asking node may join.
   private final Map<NodeId, AcceptorState> acceptors = new LinkedHashMap<>();
@@ -92,7 +96,7 @@ final class Census {
   static byte[] encodeResponse(List<Holder> holders) {
     return encodeResponse(
         AcceptorState.waiting(0),
-        new View(ABSENT, holders, List.of(), false, false, "", List.of()));
+        new View(ABSENT, holders, List.of(), false, false, "", List.of(), List.of()));
   }
 
   static byte[] encodeResponse(AcceptorState acceptor, View view) {
@@ -188,23 +192,29 @@ final class Census {
   }
 
   /// Looks for evidence that another store can still accept writes. The evidence is a response from
-  /// that store's leader, or from a majority of its initial voters. Returns those nodes, or an
-  /// empty set if only stray replicas of other stores remain.
+  /// that store's leader, or from a majority of its voters. Returns those nodes, or an empty set if
+  /// only stray replicas of other stores remain.
   ///
-  /// A leader is not counted if a majority of its store's initial voters have been restored from a
-  /// backup. Such a leader will follow the restored store once that store starts.
+  /// A store is not counted if a majority of its initial voters have been restored from a backup.
+  /// It will follow the restored store once that store starts.
   Set<NodeId> nodesOfOtherRunningStores() {
     Set<NodeId> running = new TreeSet<>();
     nodesOfOtherStores.forEach(
         (node, theirs) -> {
-          List<NodeId> present =
-              theirs.firstVoters().stream().filter(id -> belongsTo(id, theirs)).toList();
-          if (2 * present.size() > theirs.firstVoters().size()) {
+          long restored = theirs.firstVoters().stream().filter(offers::containsKey).count();
+          View view = views.get(node);
+          if (view == null || 2 * restored > theirs.firstVoters().size()) {
+            return;
+          }
+          List<NodeId> voters =
+              view.current().isEmpty()
+                  ? theirs.firstVoters()
+                  : view.current().stream().map(Holder::id).toList();
+          List<NodeId> present = voters.stream().filter(id -> belongsTo(id, theirs)).toList();
+          if (2 * present.size() > voters.size()) {
             running.addAll(present);
           }
-          View view = views.get(node);
-          long restored = theirs.firstVoters().stream().filter(offers::containsKey).count();
-          if (view != null && view.leads() && 2 * restored <= theirs.firstVoters().size()) {
+          if (view.leads()) {
             running.add(node);
           }
         });

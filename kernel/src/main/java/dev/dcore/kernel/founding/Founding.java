@@ -23,6 +23,7 @@ import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.transport.MalformedFrame;
+import dev.dcore.kernel.voters.VoterList;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -384,7 +385,11 @@ public final class Founding implements Service {
                 .map(Holder::of)
                 .toList();
     String voters = saved.decided() ? "" : firstVoters.text();
-    return new Census.View(digest, holders, offer, request.restoring(), leads, voters, seeds);
+    List<Holder> current =
+        (request.restoring() ? node().knownVoters() : VoterList.NONE)
+            .voters().stream().map(it -> new Holder(it.id(), it.name())).toList();
+    return new Census.View(
+        digest, holders, offer, request.restoring(), leads, voters, seeds, current);
   }
 
   /// Updates the acceptor state and writes it to disk.

@@ -63,6 +63,11 @@ public interface Surroundings {
     return VoterList.NONE;
   }
 
+  /// Returns the last list of this node's store that a leader has announced.
+  default VoterList knownVoters() {
+    return VoterList.NONE;
+  }
+
   /// Reports the list of voters that the leader has announced.
   default void onAnnounced(VoterList voters) {}
 

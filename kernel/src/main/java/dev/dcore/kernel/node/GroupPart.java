@@ -337,6 +337,12 @@ final class GroupPart
       }
 
       @Override
+      public VoterList knownVoters() {
+        VoterList known = namedVoters == null ? VoterList.NONE : namedVoters.list();
+        return known.store() == store() ? known : VoterList.NONE;
+      }
+
+      @Override
       public void onAnnounced(VoterList voters) {
         if (namedVoters != null) {
           namedVoters.onAnnounced(voters);

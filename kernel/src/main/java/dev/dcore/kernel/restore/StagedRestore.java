@@ -82,8 +82,12 @@ public record StagedRestore(
   }
 
   /// Returns this record adjusted for a node that is started with the voters' names. They apply
-  /// unless the restore has named members of its own.
+  /// unless the restore has named members of its own, or has listed enough voters by id. Restored
+  /// members that have only seeds know nothing but those ids.
   public StagedRestore startedNaming(List<String> names) {
+    if (members.isEmpty() && voters.size() >= Math.max(2, names.size())) {
+      return unconfirmed();
+    }
     return new StagedRestore(
         backup, known, knownTerm, floor, members.isEmpty() ? names : members, List.of(), false);
   }

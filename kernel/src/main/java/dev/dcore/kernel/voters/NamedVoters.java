@@ -147,6 +147,10 @@ public final class NamedVoters implements Service {
     }
   }
 
+  public VoterList list() {
+    return list;
+  }
+
   /// Returns the list for this node to announce, or [VoterList#NONE] if it does not lead.
   public VoterList announcement() {
     return leads ? list : VoterList.NONE;
