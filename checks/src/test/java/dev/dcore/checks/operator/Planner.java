@@ -15,7 +15,7 @@ final class Planner {
   private static final int MEMBERS_MAX = 7;
 
   /// One partition in this many lasts for over an hour.
-  private static final int LONG_PARTITION_ODDS = 25;
+  private static final int LONG_PARTITION_ODDS = 50;
 
   private final Random random;
   private final Rehearsal rehearsal;
@@ -290,7 +290,7 @@ final class Planner {
 
   /// Waits for a moment, or until temporary members are written off, or for over five minutes.
   private void pause() {
-    sleep(oneOf(0, 0, 3, 3, 10, 10, 10, 45, 45, 45, 100, 360));
+    sleep(random.nextInt(30) == 0 ? 360 : oneOf(0, 0, 3, 3, 3, 10, 10, 10, 45, 45, 100));
   }
 
   private void sleep(int seconds) {

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("soak")
 class RandomOperatorIT {
-  private static final int SEEDS = Soak.size("dcore.operator.seeds", 15, 500);
+  static final int SEEDS_IN_CHECK = 20;
+
+  private static final int SEEDS = Soak.size("dcore.operator.seeds", SEEDS_IN_CHECK, 500);
 
   @Test
   void plansPass() throws Exception {
@@ -26,7 +28,7 @@ class RandomOperatorIT {
       assertEquals(
           Optional.empty(),
           replayed == null
-              ? firstComplaint(stage)
+              ? shrunkComplaint(stage)
               : stage.rehearse(Plan.parse(replayed), schedule, true));
     }
   }
@@ -46,15 +48,9 @@ class RandomOperatorIT {
     }
   }
 
-  private static Optional<Complaint> firstComplaint(Stage stage) throws Exception {
-    for (long seed = Soak.FRESH_SEED; seed < Soak.FRESH_SEED + SEEDS; seed++) {
-      Optional<Complaint> complaint = stage.rehearse(seed);
-      if (complaint.isPresent()) {
-        IO.println("seed " + seed + " fails with " + complaint.get());
-        return Optional.of(Shrinker.shrink(stage, complaint.get()));
-      }
-    }
-    IO.println(SEEDS + " plans pass");
-    return Optional.empty();
+  private static Optional<Complaint> shrunkComplaint(Stage stage) throws Exception {
+    Optional<Complaint> complaint = stage.firstComplaint(Soak.FRESH_SEED, SEEDS);
+    IO.println(complaint.map(Complaint::toString).orElse(SEEDS + " plans pass"));
+    return complaint.isEmpty() ? complaint : Optional.of(Shrinker.shrink(stage, complaint.get()));
   }
 }

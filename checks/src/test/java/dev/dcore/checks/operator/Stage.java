@@ -43,9 +43,14 @@ final class Stage implements AutoCloseable {
     child = Child.start(name, command, Path.of("target", "operator-" + name + ".log"), IO::println);
   }
 
-  /// Lets the [Planner] operate a cluster.
-  Optional<Complaint> rehearse(long seed) throws TestbedFailed, InterruptedException {
-    return ask(String.valueOf(seed));
+  /// Lets the [Planner] operate a cluster for each of some consecutive seeds.
+  Optional<Complaint> firstComplaint(long firstSeed, int count)
+      throws TestbedFailed, InterruptedException {
+    Optional<Complaint> complaint = Optional.empty();
+    for (int i = 0; i < count && complaint.isEmpty(); i++) {
+      complaint = ask(String.valueOf(firstSeed + i));
+    }
+    return complaint;
   }
 
   /// @param verbose whether to print the steps and the members' events
