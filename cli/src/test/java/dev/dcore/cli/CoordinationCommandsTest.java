@@ -242,7 +242,7 @@ class CoordinationCommandsTest {
   /// The client's session is opened before the import.
   @Test
   void fencingTokensRiseThroughAnImportAndTheNextExport() throws Exception {
-    long old = 5_000_000_000L;
+    long old = 5_000_000_000_000_000L; // Above the tokens that start from the clock.
     Path file = directory.resolve("tokens.export");
     Files.writeString(file, "{\"format\": 1}\n{\"keys\": 0, \"fencingToken\": " + old + "}\n");
     long token;

@@ -72,6 +72,18 @@ record Calls(Path data) {
     return post("/v1/queue/take", "queue", queue, "max", max, "time", MONTH_MILLIS).list("jobs");
   }
 
+  /// Takes and acknowledges the jobs that are due. A restored store delivers them only after the
+  /// visibility timeout, so that is short.
+  List<JsonObject> complete(String queue) throws IOException {
+    List<JsonObject> jobs =
+        post("/v1/queue/take", "queue", queue, "max", 10, "time", 10_000, "wait", 20_000)
+            .list("jobs");
+    for (JsonObject job : jobs) {
+      post("/v1/queue/ack", "queue", queue, "receipt", job.text("receipt"));
+    }
+    return jobs;
+  }
+
   /// Reads a subscriber's next messages as a new reader.
   JsonObject read(String topic, String subscriber) throws IOException {
     return post("/v1/topic/read", "topic", topic, "subscriber", subscriber, "time", MONTH_MILLIS);

@@ -140,11 +140,10 @@ record RecordedContents(Calls calls, String name, JsonObject facts) {
     }
   }
 
-  /// Checks keys, leases, queues, topics and quotas, which a standalone store also supports.
+  /// Checks keys, leases, topics and quotas, which a standalone store also supports.
   void storeWorks(boolean fromBackup) throws Exception {
     for (String age : AGES) {
       keysWork(age + "/", fromBackup);
-      jobsWork(age, fromBackup);
       topicWorks(age, fromBackup);
       if (since("0.4")) {
         quotasWork(age);
@@ -186,12 +185,18 @@ record RecordedContents(Calls calls, String name, JsonObject facts) {
     assertTrue(lease > recorded ? granted != lease : granted > lease);
   }
 
+  void jobsWork(boolean fromBackup) throws IOException {
+    for (String age : AGES) {
+      jobsWork(age, fromBackup);
+    }
+  }
+
   private void jobsWork(String queue, boolean fromBackup) throws IOException {
     for (String id : List.of("done", "dead", "in-flight", "retried", "ready", "delayed")) {
       JsonObject put = calls.send("POST", "/v1/queue/put", id, "queue", queue, "id", id);
       assertFalse(put.flag("added"), "the id " + id + " is known");
     }
-    List<JsonObject> due = calls.take(queue, 10);
+    List<JsonObject> due = calls.complete(queue);
     assertEquals(List.of("retried", "ready"), values(due, "body"));
     assertEquals(List.of("2", "1"), values(due, "attempt"));
 
@@ -200,7 +205,7 @@ record RecordedContents(Calls calls, String name, JsonObject facts) {
     JsonObject acked = calls.post("/v1/queue/ack", "queue", queue, "receipt", receipt);
     assertEquals(!fromBackup, acked.flag("acked"));
     assertEquals(1, calls.post("/v1/queue/retry", "queue", queue).number("retried"));
-    assertEquals(List.of("dead"), values(calls.take(queue, 10), "body"));
+    assertEquals(List.of("dead"), values(calls.complete(queue), "body"));
     long newest = due.getLast().number("job");
     assertTrue(calls.send("POST", "/v1/queue/put", "new", "queue", queue).number("job") > newest);
   }

@@ -107,6 +107,7 @@ class ReleasedDataIT {
     contents.sameAnswers(/* fromBackup= */ false);
     contents.sameHistory();
     contents.storeWorks(/* fromBackup= */ false);
+    contents.jobsWork(/* fromBackup= */ false);
     contents.messagesArriveOnce();
     contents.tokensKeepTheirRoles("n3");
     if (contents.since("0.3")) {
@@ -153,7 +154,11 @@ class ReleasedDataIT {
       }
     }
     restored.forEach(
-        (name, each) -> assertAll(name, () -> each.coordinationWorks(/* fromBackup= */ true)));
+        (name, each) ->
+            assertAll(
+                name,
+                () -> each.jobsWork(/* fromBackup= */ true),
+                () -> each.coordinationWorks(/* fromBackup= */ true)));
   }
 
   private RecordedContents assertRestored(String name, String state) throws Exception {
@@ -223,10 +228,12 @@ class ReleasedDataIT {
       contents.sameAnswers(/* fromBackup= */ false);
       contents.sameHistory();
       contents.storeWorks(/* fromBackup= */ false);
+      contents.jobsWork(/* fromBackup= */ false);
 
       restore(recording, name + ".dcb");
       contents.sameAnswers(/* fromBackup= */ true);
       contents.storeWorks(/* fromBackup= */ true);
+      contents.jobsWork(/* fromBackup= */ true);
     }
   }
 

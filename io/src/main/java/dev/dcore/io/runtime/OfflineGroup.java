@@ -208,6 +208,7 @@ public final class OfflineGroup {
     long clock =
         jumpToWallClock ? wallMicros : EraClock.reading(wallMicros, position, highestPosition);
     long floor = Math.max(options.positionMin(), EraClock.position(clock, highestPosition));
+    floor = Math.max(floor, content.tokenOrigin() + highestPosition + 1);
     boolean hasAllVoters = !voters.isEmpty() && restoredNodes.containsAll(voters);
     return new StagedRestore(
         digest(backup), highestPosition, term, floor, options.members(), voters, hasAllVoters);

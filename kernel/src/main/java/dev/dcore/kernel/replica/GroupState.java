@@ -12,7 +12,6 @@ import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.restore.Era;
-import dev.dcore.kernel.restore.EraClock;
 import dev.dcore.kernel.restore.StagedRestore;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupConfig;
@@ -353,8 +352,7 @@ final class GroupState {
     }
     long origin = TokenOrigin.of(state.latest());
     // Even with a slow clock, the era must begin above the tokens that included the origin.
-    state.beginEra(
-        origin == 0 ? position : EraClock.position(position, origin + position()), records);
+    state.beginEra(Math.max(position, origin + position() + 1), records);
     if (origin != 0) {
       execute(KvMessages.MUTATIONS.encode(TokenOrigin.withdrawal(origin)));
     }

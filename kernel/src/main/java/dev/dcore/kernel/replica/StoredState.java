@@ -8,6 +8,7 @@ import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
 import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.store.KvMachine;
+import dev.dcore.kernel.store.TokenOrigin;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -41,6 +42,7 @@ public record StoredState(long position, boolean confirmed, boolean replicated, 
     private StoredState summary = new StoredState(0, true, false, 0);
     private Boundary boundary = GroupRestore.NOTHING;
     private long storeId;
+    private long tokenOrigin;
     private boolean firstPartRead;
     private boolean groupFormat;
 
@@ -55,6 +57,7 @@ public record StoredState(long position, boolean confirmed, boolean replicated, 
         summary = of(state, groupFormat);
         boundary = groupFormat ? GroupState.boundary(state, List.of()) : boundary;
         storeId = groupFormat ? Lineage.storeId(state) : Lineage.UNKNOWN;
+        tokenOrigin = groupFormat ? TokenOrigin.of(state) : 0;
       } else if (groupFormat) {
         // The count from the first part covers the whole state, and still includes the internal
         // keys of the later parts. For a later part, KvMachine.keys returns minus the number of its
@@ -72,6 +75,11 @@ public record StoredState(long position, boolean confirmed, boolean replicated, 
     /// Returns the number that all backups of this store share, also after a restore or a takeover.
     public long storeId() {
       return storeId;
+    }
+
+    /// Returns what the store adds to a position to form a fencing token; see [TokenOrigin].
+    public long tokenOrigin() {
+      return tokenOrigin;
     }
 
     /// Returns the term of the last entry. To find the newer of two states, compare terms first and
