@@ -8,9 +8,7 @@ import dev.dcore.kernel.voters.VoterList;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The sets of voters of which a quorum needs a majority each. There is one, except while the data
@@ -30,9 +28,6 @@ final class VoterSets {
   private @Nullable VoterSet complete;
   private VoterList ofStore = VoterList.NONE;
   private long changes;
-
-  /// The voters of all lists that this run has heard of before a set was complete.
-  private final Set<NodeId> listed = new TreeSet<>();
 
   VoterSets(Storage storage, Runnable onChanged) {
     this.storage = storage;
@@ -85,14 +80,12 @@ final class VoterSets {
 
   void useVoters(VoterList list) {
     ofStore = list.voters().isEmpty() ? ofStore : list;
-    if (complete == null) {
-      list.voters().forEach(voter -> listed.add(voter.id()));
-    }
   }
 
-  /// Returns whether the store has voters, and this member was never heard to be one of them.
+  /// Returns whether the store has voters, and this member is not one of them.
   boolean isLearner(NodeId id) {
-    return !listed.isEmpty() && !listed.contains(id);
+    return !ofStore.voters().isEmpty()
+        && ofStore.voters().stream().noneMatch(it -> it.id().equals(id));
   }
 
   boolean knowsVoters() {

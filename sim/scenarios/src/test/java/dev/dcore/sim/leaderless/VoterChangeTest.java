@@ -56,8 +56,9 @@ class VoterChangeTest {
   }
 
   @Test
-  void learnersThatCrashedBeforeTheFirstUpdateDoNotBlockIt() {
+  void learnersAndFormerVotersThatCrashedBeforeTheFirstUpdateDoNotBlockIt() {
     trio = new Trio(THREE_VOTERS, 7);
+    trio.vote(1, node(4), node(5), node(6));
     trio.vote(1, node(1), node(2), node(3));
     kill(4, 5, 6, 7);
     trio.cluster.runFor(Duration.ofSeconds(60));
