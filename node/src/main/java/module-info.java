@@ -22,7 +22,6 @@ module dev.dcore.node {
   exports dev.dcore.node.client;
   exports dev.dcore.node.junit;
   exports dev.dcore.node.monitoring;
-  exports dev.dcore.node.storage;
   exports dev.dcore.node.base to
       dev.dcore.cli,
       dev.dcore.etcd,

@@ -146,23 +146,9 @@ public abstract class Cluster {
   /// member may miss the older events, and never receives one after a newer one.
   public abstract CompletableFuture<Void> sendCoalesced(String name, byte[] payload);
 
-  /// @deprecated Use [#sendCoalesced].
-  @Deprecated(since = "0.3")
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency for users.
-  public CompletableFuture<Void> sendLatest(String name, byte[] payload) {
-    return sendCoalesced(name, payload);
-  }
-
   /// Opens a watch that the caller polls for the user events that any member sends from now on.
   /// Close it when done.
   public abstract ClusterEvents userEvents();
-
-  /// @deprecated Use [#userEvents].
-  @Deprecated(since = "0.3")
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency for users.
-  public ClusterEvents events() {
-    return userEvents();
-  }
 
   /// Waits until this node sees at least `count` members alive, including itself.
   ///

@@ -140,13 +140,6 @@ public abstract class KeptTopic<T> {
     throw new UnsupportedOperationException("skip");
   }
 
-  /// @deprecated Use [#seek(String, Instant)].
-  @Deprecated(since = "0.3")
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency for users.
-  public CompletableFuture<Void> move(String subscriber, Instant to) {
-    return seek(subscriber, to);
-  }
-
   /// Sets the retention limits, which default to one week and 16 MiB. The oldest messages beyond
   /// either limit are removed, even if a subscriber has not read them. [KeptMessage#lost] reports
   /// the gap to that subscriber.
@@ -155,13 +148,6 @@ public abstract class KeptTopic<T> {
   /// @param bytes the maximum space for all messages in the store, at least 1 MiB; 0 keeps the
   ///   current limit
   public abstract CompletableFuture<Void> retention(Duration time, long bytes);
-
-  /// @deprecated Use [#retention].
-  @Deprecated(since = "0.3")
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency for users.
-  public CompletableFuture<Void> keep(Duration time, long bytes) {
-    return retention(time, bytes);
-  }
 
   /// Deletes the topic with its messages and subscribers.
   ///

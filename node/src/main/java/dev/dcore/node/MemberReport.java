@@ -52,13 +52,6 @@ public record MemberReport(
     public long revision() {
       return position;
     }
-
-    /// @deprecated Use [#revision].
-    @Deprecated(since = "0.4")
-    @Override
-    public long position() {
-      return position;
-    }
   }
 
   public MemberReport {

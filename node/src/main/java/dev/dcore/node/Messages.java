@@ -49,13 +49,6 @@ public abstract class Messages {
   /// same name. Replaces any existing handler for the name.
   public abstract void onUnordered(String name, MessageHandler<byte[]> handler);
 
-  /// @deprecated Use [#onUnordered].
-  @Deprecated(since = "0.3")
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency for users.
-  public void onBeside(String name, MessageHandler<byte[]> handler) {
-    onUnordered(name, handler);
-  }
-
   /// Sends a one-way message to a member.
   ///
   /// If the receiver is overloaded, the returned future does not complete until the receiver has

@@ -65,13 +65,6 @@ public abstract class NodeBuilder {
   /// start, or `memory` for a new node.
   public abstract NodeBuilder storageEngine(String kind);
 
-  /// @deprecated Use [#storageEngine].
-  @Deprecated(since = "0.3")
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency for users.
-  public NodeBuilder state(String kind) {
-    return storageEngine(kind);
-  }
-
   /// Sets how long the replicated store retains changes of keys, for watches that resume and for
   /// reads at a revision. The default is five minutes. The leader's setting applies to all
   /// replicas, so use the same one on all voters.

@@ -17,13 +17,6 @@ public abstract class UpdateWatch implements Watch<KvUpdate> {
   /// was 0, the watch delivers the changes after the returned revision.
   public abstract long revision();
 
-  /// @deprecated Use [#revision].
-  @Deprecated(since = "0.4")
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency for users.
-  public long position() {
-    return revision();
-  }
-
   /// Waits for the next update: the changes of one revision, a progress report, or a gap.
   ///
   /// @return null if the timeout expires or the watch has ended

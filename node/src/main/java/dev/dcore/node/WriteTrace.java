@@ -32,13 +32,6 @@ public record WriteTrace(
     return position;
   }
 
-  /// @deprecated Use [#revision].
-  @Deprecated(since = "0.4")
-  @Override
-  public long position() {
-    return position;
-  }
-
   /// One step of a write on one replica. Clocks of different nodes are aligned using message
   /// latency, so times can be off by a fraction of a millisecond.
   ///

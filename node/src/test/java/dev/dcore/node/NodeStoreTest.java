@@ -57,7 +57,7 @@ class NodeStoreTest {
 
       assertTrue(node.group().orElseThrow().keyValues().get(KEY).get().isPresent());
       try (KeyWatch watch = node.sharedKeyValues().watch(KEY, 0).get()) {
-        assertTrue(watch.position() >= revision);
+        assertTrue(watch.revision() >= revision);
       }
       Throwable why =
           assertThrows(ExecutionException.class, node.store().put(KEY, KEY)::get).getCause();

@@ -68,16 +68,6 @@ public final class OfflineGroup {
     return BackupContents.read(backup).store();
   }
 
-  /// Restores a backup. Each node keeps its current storage backend.
-  ///
-  /// @deprecated Use [#restore(Path, List, List, String)] with an empty `kind`.
-  @Deprecated(since = "0.2")
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency.
-  public static void restore(Path backup, List<Path> dataDirectories, List<NodeId> voters)
-      throws IOException, InterruptedException {
-    restore(backup, dataDirectories, voters, "");
-  }
-
   /// Replaces the store of a group's nodes with a backup. Nothing is changed unless the backup is
   /// intact and none of the nodes is running.
   ///

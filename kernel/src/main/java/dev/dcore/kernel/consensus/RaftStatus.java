@@ -26,31 +26,6 @@ public record RaftStatus(
     followers = List.copyOf(followers);
   }
 
-  /// @deprecated Leave out `applied`, which follows from `commit` and `durable`.
-  @Deprecated(since = "0.2")
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency.
-  public RaftStatus(
-      Role role,
-      long term,
-      @Nullable NodeId leader,
-      long lastIndex,
-      long durable,
-      long commit,
-      long applied,
-      long boundary,
-      Configuration configuration,
-      List<Follower> followers) {
-    this(role, term, leader, lastIndex, durable, commit, boundary, configuration, followers);
-  }
-
-  /// The last entry that the state machine may apply: it is committed, and on this node's disk.
-  ///
-  /// @deprecated Use the lesser of [#commit] and [#durable].
-  @Deprecated(since = "0.2")
-  public long applied() {
-    return Math.min(commit, durable);
-  }
-
   /// The leader's view of a follower or learner.
   ///
   /// @param votes whether the peer is a voter
@@ -59,12 +34,5 @@ public record RaftStatus(
   /// @param match the peer's match index
   /// @param heardAgoNanos the time since the peer's last reply
   public record Follower(
-      NodeId id, boolean votes, boolean able, String mode, long match, long heardAgoNanos) {
-    /// @deprecated Use the constructor that takes `able`. This constructor sets it to true.
-    @Deprecated(since = "0.2")
-    @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency.
-    public Follower(NodeId id, boolean votes, String mode, long match, long heardAgoNanos) {
-      this(id, votes, true, mode, match, heardAgoNanos);
-    }
-  }
+      NodeId id, boolean votes, boolean able, String mode, long match, long heardAgoNanos) {}
 }

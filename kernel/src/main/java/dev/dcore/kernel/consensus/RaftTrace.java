@@ -103,13 +103,7 @@ public sealed interface RaftTrace extends TraceRecord {
   /// @param last the last index that the node still has
   /// @param acknowledgedTerm the latest term in which the node may have acknowledged an entry
   @TraceName("raft-tail-cut")
-  record TailCut(long last, long acknowledgedTerm) implements RaftTrace, Warning {
-    /// @deprecated Use [#last].
-    @Deprecated(since = "0.2")
-    public long lastIndex() {
-      return last;
-    }
-  }
+  record TailCut(long last, long acknowledgedTerm) implements RaftTrace, Warning {}
 
   /// [LogLossRecovery] has determined how far this node's damaged log must catch up. Recovery is
   /// complete once the log reaches this index and term.

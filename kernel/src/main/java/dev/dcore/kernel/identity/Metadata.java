@@ -74,14 +74,6 @@ public record Metadata(List<Tag> tags) {
   }
 
   /// An upper bound of the encoded size, in bytes.
-  ///
-  /// @deprecated The constructor already refuses tags above [#BYTES_MAX].
-  @Deprecated(since = "0.2")
-  public int bytes() {
-    return size(tags);
-  }
-
-  /// An upper bound of the encoded size, in bytes.
   private static int size(List<Tag> tags) {
     int bytes = 0;
     for (Tag tag : tags) {

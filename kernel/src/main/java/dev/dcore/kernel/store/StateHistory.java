@@ -252,11 +252,4 @@ public final class StateHistory implements StateReader {
     List<Entry> changes = view.lastExpiredChanges(space.in(range), at, puts, examine);
     return changes == null ? null : space.out(changes);
   }
-
-  /// @deprecated Use [#changes(KeyRange, long, int, long)], which also bounds the result's size.
-  @Deprecated(since = "0.2")
-  @SuppressWarnings("InlineMeSuggester") // Using @InlineMe would add a dependency.
-  public @Nullable List<Entry> changes(KeyRange range, long after, int scanMax) {
-    return changes(range, after, scanMax, Long.MAX_VALUE);
-  }
 }

@@ -14,10 +14,6 @@ public final class AddressCodec {
   /// address.
   public static final RecordCodec<Address> KEPT = schema().build(AddressCodec::address);
 
-  /// @deprecated Use [#KEPT], or [#ADVERTISED] for an address that a peer sends.
-  @Deprecated(since = "0.2")
-  public static final RecordCodec<Address> CODEC = KEPT;
-
   private AddressCodec() {}
 
   private static RecordCodec.Schema<Address> schema() {

@@ -21,7 +21,7 @@ import java.util.List;
 /// rights of the user who runs the process. Every time the node starts, it generates a new token
 /// with the prefix `start-`, unless the user has written a custom token into the file.
 @Internal
-public final class AdminServer implements AutoCloseable {
+public final class AdminServer {
   /// The maximum size of a value in the store.
   public static final int VALUE_BYTES_MAX = StoreLimits.DEFAULT.valueBytesMax();
 
@@ -30,39 +30,7 @@ public final class AdminServer implements AutoCloseable {
 
   static final String GENERATED_PREFIX = "start-";
 
-  private final HttpPort port;
-  private final Routes routes;
-
-  private AdminServer(HttpPort port, Routes routes) {
-    this.port = port;
-    this.routes = routes;
-  }
-
-  /// Serves a node's admin API until [#close] is called.
-  ///
-  /// @deprecated Use [dev.dcore.node.agent.Agent], or bind a port with [#listen] and serve
-  ///   [#routes] on it.
-  @Deprecated(since = "0.2")
-  public static AdminServer start(Node node, AdminToken token, AdminPort port) {
-    HttpPort http = port.http();
-    Routes routes =
-        routes(node, token.value(), AgentFacts.ofThisProcess(node, http.address()), List.of());
-    http.serve(routes, node.credentials().isEmpty() ? null : node.security()::server);
-    return new AdminServer(http, routes);
-  }
-
-  /// @deprecated Use [Routes#facts].
-  @Deprecated(since = "0.2")
-  public AgentFacts facts() {
-    return routes.facts();
-  }
-
-  /// Stops the server that [#start] started, and frees the port.
-  @Override
-  public void close() {
-    port.close();
-    routes.close();
-  }
+  private AdminServer() {}
 
   /// Creates the routes of a node's admin API.
   ///

@@ -106,13 +106,6 @@ public final class SeedList {
     return all.isEmpty() && !discoveryPending;
   }
 
-  /// @deprecated Use [#isEmpty].
-  @Deprecated(since = "0.2")
-  @SuppressWarnings("InlineMeSuggester") // Its annotation would be another dependency.
-  public boolean nobody() {
-    return isEmpty();
-  }
-
   /// Returns whether the only addresses are those remembered from before the restart. Those members
   /// may all be gone, so the node waits for them only for a limited time.
   public boolean onlyRemembered() {

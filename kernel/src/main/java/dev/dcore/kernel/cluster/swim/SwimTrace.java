@@ -61,23 +61,11 @@ public sealed interface SwimTrace extends TraceRecord {
   /// higher incarnation.
   ///
   /// @param accused the incarnation that was accused
-  record Refuted(long accused, long incarnation, String accuser) implements SwimTrace, Notable {
-    /// @deprecated Use [#accused].
-    @Deprecated(since = "0.2")
-    public long accusedIncarnation() {
-      return accused;
-    }
-  }
+  record Refuted(long accused, long incarnation, String accuser) implements SwimTrace, Notable {}
 
   /// An accusation against this node was ignored as forged, because it names an incarnation that
   /// this node cannot have reached.
-  record AccusationIgnored(long accused, String accuser) implements SwimTrace, Warning {
-    /// @deprecated Use [#accused].
-    @Deprecated(since = "0.2")
-    public long accusedIncarnation() {
-      return accused;
-    }
-  }
+  record AccusationIgnored(long accused, String accuser) implements SwimTrace, Warning {}
 
   /// A join, welcome or reconciliation message was sent, with this many entries.
   ///
