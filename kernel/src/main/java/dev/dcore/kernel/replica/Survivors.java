@@ -53,6 +53,7 @@ public final class Survivors {
   /// Connects the takeover to the rest of its node. It has no answer.
   ///
   /// @param changes submits a change of the voters
+  @SuppressWarnings("exports") // Only the node's runtime asks this.
   public record Attach(
       FormerMembers former, BiConsumer<GroupRequest, Consumer<GroupAnswer>> changes)
       implements Question<Void> {}
