@@ -528,7 +528,7 @@ public final class CommandLineTest {
   @Test
   void listsAsScriptsWriteThem() {
     String[] agent = {"agent", "--name", "n1", "--data-dir", directory.toString(), "--voters"};
-    run(with(agent, " a\r\n,b")).is(2, "\"a\" is not a node id");
+    run(with(agent, " a\r\n,a")).is(2, "each listed once, not a,a");
     run(with(agent, "a,,b")).is(2, "the list has an empty item");
     run(with(agent, "")).is(2, "it is empty");
   }

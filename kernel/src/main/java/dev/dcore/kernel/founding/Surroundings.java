@@ -12,6 +12,7 @@ import java.util.List;
 /// its node and reports progress. They supplement the `Host` interface that every service gets. The
 /// node implements this interface; applications do not. Confined to the node's event loop.
 @Internal
+@SuppressWarnings("exports") // Only the kernel uses the list of voters.
 public interface Surroundings {
   /// A message that gives the bootstrap service these callbacks, and starts the service. There is
   /// no reply.

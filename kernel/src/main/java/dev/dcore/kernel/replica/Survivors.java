@@ -56,7 +56,10 @@ public final class Survivors {
   @SuppressWarnings("exports") // Only the node's runtime asks this.
   public record Attach(
       FormerMembers former, BiConsumer<GroupRequest, Consumer<GroupAnswer>> changes)
-      implements Question<Void> {}
+      implements Question<Void> {
+    @SuppressWarnings("exports") // The record's annotation does not cover its constructor.
+    public Attach {}
+  }
 
   private static final String LOG_END = "dcore-log-end";
   private static final String BEGIN = "dcore-take-over";
