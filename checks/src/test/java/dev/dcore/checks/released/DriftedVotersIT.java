@@ -99,6 +99,10 @@ class DriftedVotersIT {
         UpgradeLoad load =
             new UpgradeLoad(
                 calls.data(), member.queue("jobs", Integer.class), Duration.ofMillis(100))) {
+      // The first update enrolls every replica, which can outlast its timeout on cold JVMs.
+      Calls.await(
+          "all replicas are enrolled",
+          () -> calls.post("/v1/crdt/add?amount=1&consistency=all&name=first") != null);
       load.start();
       load.awaitProgress();
       for (String name : arguments.keySet()) {
