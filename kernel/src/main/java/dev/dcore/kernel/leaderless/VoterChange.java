@@ -125,8 +125,13 @@ final class VoterChange {
     List<Source> sources = new ArrayList<>(copies.sources());
     sources.add(new Source(self.id(), self.name(), fence.isAway()));
     List<String> names = sources.stream().filter(it -> !it.away()).map(Source::name).toList();
+    Census census = quorums.census();
+    // A takeover can leave fewer replicas than the configured minimum. They have all that survived.
+    boolean hasAll =
+        newest.voters().size() < census.countingMin() && names.containsAll(census.names());
     if (sets.complete() == null
-        && quorums.census().shortage(Consistency.MAJORITY, names, false) != null) {
+        && !hasAll
+        && census.shortage(Consistency.MAJORITY, names, false) != null) {
       return false;
     }
     List<NodeId> ids = sources.stream().map(Source::id).toList();
