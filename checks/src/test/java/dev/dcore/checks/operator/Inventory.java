@@ -106,14 +106,15 @@ final class Inventory {
     return !isBootstrapping() && !isMajority(this::hasDisk);
   }
 
-  /// Returns the addresses of the seeds. The manual warns that new members which know only an empty
-  /// seed cannot know of the store, so they get all voters.
+  /// Returns the addresses of the seeds. New members cannot find the store through a seed that is
+  /// stopped or empty, so they then get all voters.
   List<Integer> seeds() {
     String first = voters.getFirst();
     boolean suffices =
         isBootstrapping()
-            || hasDisk(first)
-            || (configured.size() > 1 && fresh.stream().allMatch(first::equals));
+            || (hasDisk(first) && runs(first))
+            || ((hasDisk(first) || configured.size() > 1)
+                && fresh.stream().allMatch(first::equals));
     return (layout.oneSeed() && suffices ? List.of(first) : voters)
         .stream().map(lastAddresses::get).toList();
   }

@@ -103,10 +103,11 @@ final class Members {
             .seedFile(home.resolve("seeds"))
             .electionTimeout(Duration.ofMillis(layout.electionMillis()))
             .tracer((_, event) -> events.accept(name, event));
-    if (!machine.seedsOnly() && layout.named()) {
-      builder.voters(voters.toArray(String[]::new));
-    } else if (!machine.seedsOnly()) {
+    if (!machine.seedsOnly() && !layout.named()) {
       builder.expect(voters.size());
+    } else if (!machine.seedsOnly() && (machine.mayVote() || !voters.contains(name))) {
+      // A member that never votes refuses a list that names it.
+      builder.voters(voters.toArray(String[]::new));
     }
     switch (machine.kind()) {
       case UNMARKED -> {}

@@ -15,9 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("soak")
 class RandomOperatorIT {
-  static final int SEEDS_IN_CHECK = 20;
-
-  private static final int SEEDS = Soak.size("dcore.operator.seeds", SEEDS_IN_CHECK, 500);
+  private static final int SEEDS = Soak.size("dcore.operator.seeds", 20, 500);
 
   @Test
   void plansPass() throws Exception {

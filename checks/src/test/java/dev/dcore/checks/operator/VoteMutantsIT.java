@@ -1,0 +1,73 @@
+package dev.dcore.checks.operator;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.checks.operator.Complaint.Kind;
+import dev.dcore.checks.released.Javac;
+import dev.dcore.kernel.testing.ProjectRoot;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The random operator catches deliberate bugs in the inherited vote, by its general judgements.
+@Tag("slow")
+@Tag("soak")
+class VoteMutantsIT {
+  private static final String VOTERS = "voters/NamedVoters.java";
+  private static final int SEEDS_MAX = 50;
+
+  @TempDir Path directory;
+
+  @Test
+  void anHeirIsReadyBeforeItHasTheVote() throws Exception {
+    assertCaught(6, VOTERS, "if (latest.isEmpty() || !mayVote(local))", "if (true)");
+  }
+
+  @Test
+  void theVoteNeverMoves() throws Exception {
+    assertCaught(4, VOTERS, "!changing && hasCaughtUp(raft, heir.id())", "false");
+  }
+
+  @Test
+  void aTemporaryMemberTakesTheVote() throws Exception {
+    assertCaught(68, VOTERS, "it.alive() && mayVote(it)", "it.alive()");
+  }
+
+  @Test
+  void aMemberWithAnotherNameTakesTheVote() throws Exception {
+    assertCaught(1, VOTERS, "it.name().equals(voter.name())", "!latest.contains(it.id())");
+  }
+
+  @Test
+  void theOldIdKeepsItsVote() throws Exception {
+    assertCaught(
+        4,
+        "node/GroupPart.java",
+        "ChangeVoters(List.of(add), List.of(remove))",
+        "ChangeVoters(List.of(add), List.of())");
+  }
+
+  /// @param seed one that has caught the mutant. If it no longer does, the next ones may
+  private void assertCaught(long seed, String file, String text, String replacement)
+      throws Exception {
+    Path original =
+        ProjectRoot.find().resolve("kernel/src/main/java/dev/dcore/kernel").resolve(file);
+    String source = Files.readString(original);
+    assertTrue(
+        source.contains(text) && source.indexOf(text) == source.lastIndexOf(text),
+        file + " must have this text once: " + text);
+    Path changed = directory.resolve(original.getFileName());
+    Files.writeString(changed, source.replace(text, replacement));
+    Javac.compile(List.of(changed), directory, List.of());
+    try (Stage stage = new Stage(directory)) {
+      Optional<Complaint> complaint = stage.firstComplaint(seed, SEEDS_MAX);
+      complaint.ifPresent(IO::println);
+
+      assertTrue(complaint.filter(it -> it.kind() != Kind.FAILURE).isPresent());
+    }
+  }
+}
