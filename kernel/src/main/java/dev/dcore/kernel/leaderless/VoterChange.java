@@ -128,7 +128,8 @@ final class VoterChange {
     Census census = quorums.census();
     // A takeover can leave fewer replicas than the configured minimum. They have all that survived.
     boolean hasAll =
-        newest.voters().size() < census.countingMin() && names.containsAll(census.names());
+        newest.voters().size() < census.countingMin()
+            && census.names().stream().filter(census::counts).allMatch(names::contains);
     if (sets.complete() == null
         && !hasAll
         && census.shortage(Consistency.MAJORITY, names, false) != null) {
