@@ -326,7 +326,7 @@ public record StoreView(
             .map(Follower::name)
             .toList();
     if (learners.contains(name)) {
-      return "the new " + name + " takes its vote as soon as it has caught up";
+      return "the new " + name + " takes its vote once it has caught up, unless it is temporary";
     }
     // Two missing voters get different learners.
     List<String> free = learners.stream().filter(each -> !group.voters().contains(each)).toList();

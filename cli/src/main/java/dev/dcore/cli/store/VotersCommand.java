@@ -11,7 +11,6 @@ import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.endpoints.Caller;
-import dev.dcore.node.legacy.LegacyRequests;
 import dev.dcore.node.store.GroupApi;
 import dev.dcore.node.store.GroupApi.Follower;
 import dev.dcore.node.store.GroupApi.GroupStatus;
@@ -164,7 +163,7 @@ public final class VotersCommand extends AskingCommand {
                 + "them, or restore a backup with `dcore restore`");
       }
       try {
-        List<String> ids = awaitChange(agent, next).voterIds();
+        List<String> ids = requestChange(agent, next).voterIds();
         if (next.equals(requested)
             || remainingChange(requested, status(agent)).remove().isEmpty()) {
           return ids;
@@ -192,23 +191,6 @@ public final class VotersCommand extends AskingCommand {
         requested.remove().stream()
             .filter(each -> group.voters().contains(each) || group.voterIds().contains(each))
             .toList());
-  }
-
-  private GroupApi.Voters awaitChange(AdminClient agent, GroupApi.ChangeVoters change)
-      throws IOException, InterruptedException {
-    while (true) {
-      try {
-        return requestChange(agent, change);
-      } catch (AdminClient.Refused e) {
-        // A leader that runs release 0.2 abandons the change after 20 seconds. Retry if a new voter
-        // is still receiving its snapshot.
-        List<String> receivers = LegacyRequests.receivers(e, status(agent), add);
-        if (receivers.isEmpty()) {
-          throw e;
-        }
-        System.err.println("dcore: still transferring data to " + String.join(", ", receivers));
-      }
-    }
   }
 
   /// Requests the change and waits for the answer. While waiting, it polls the agent's status in

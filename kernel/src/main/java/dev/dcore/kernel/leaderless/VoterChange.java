@@ -71,11 +71,14 @@ final class VoterChange {
       return;
     }
     VoterSet newest = sets.all().isEmpty() ? null : sets.all().getLast();
+    if (newest != null && newest.number() == Formats.NUMBER_MAX) {
+      return; // Only a faulty peer can have sent that number.
+    }
     VoterSet next = VoterSet.of(newest == null ? 1 : newest.number() + 1, list);
     boolean isNews =
-        newest != null && newest.store() == list.store()
-            ? list.version() > newest.version() && !next.ids().equals(newest.ids())
-            : next.ids().contains(self.id()) && (newest != null || !peers.listsOlderRelease());
+        (newest != null && newest.store() == list.store())
+            ? (list.version() > newest.version() && !next.ids().equals(newest.ids()))
+            : (next.ids().contains(self.id()) && (newest != null || !peers.listsOlderRelease()));
     if (isNews && next.hasMajority(quorums.runningIds())) {
       sets.merge(List.of(next));
     }

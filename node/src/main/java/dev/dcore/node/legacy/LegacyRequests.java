@@ -11,23 +11,17 @@ import dev.dcore.node.endpoints.Events;
 import dev.dcore.node.messaging.MessagingApi;
 import dev.dcore.node.messaging.MessagingApi.Subscribe;
 import dev.dcore.node.remote.RemoteApi;
-import dev.dcore.node.store.GroupApi.Follower;
-import dev.dcore.node.store.GroupApi.GroupStatus;
 import dev.dcore.node.store.KvApi;
 import dev.dcore.node.store.StoreApi;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Fallbacks for individual requests that agents of earlier releases reject.
 public final class LegacyRequests {
   /// The status with which an agent refuses a parameter that it does not know.
   private static final int UNKNOWN_PARAMETER = 400;
-
-  /// If a follower has not responded for this long, its snapshot transfer is considered stalled.
-  private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
 
   private LegacyRequests() {}
 
@@ -92,23 +86,5 @@ public final class LegacyRequests {
             "the agent's release has no replicated data types: upgrade it",
             failure)
         : failure;
-  }
-
-  /// Finds the new voters that are still receiving a snapshot after a change of voters has timed
-  /// out. A leader of release 0.2 abandons the change after 20 seconds, even while a snapshot is in
-  /// flight.
-  ///
-  /// @param group the leader's status after it abandoned the change
-  /// @param added the names or ids of the new voters
-  /// @return the names of the agents for which the change should be retried
-  public static List<String> receivers(Refused refusal, GroupStatus group, List<String> added) {
-    if (refusal.code() != ErrorCode.TIMEOUT) {
-      return List.of();
-    }
-    return group.followers().stream()
-        .filter(each -> added.contains(each.name()) || added.contains(each.id()))
-        .filter(each -> each.receivesSnapshot() && each.heardMillis() < SILENCE_MAX.toMillis())
-        .map(Follower::name)
-        .toList();
   }
 }

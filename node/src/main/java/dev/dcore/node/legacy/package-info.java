@@ -11,7 +11,6 @@
 /// | 0.2 | confirming the messages of a subscription | [LegacyRequests#subscribe] |
 /// | 0.2 | the health check of etcd and ZooKeeper | [LegacyRequests#coordinatorProblem] |
 /// | 0.2 | replicated data types | [LegacyRequests#explainCrdts] |
-/// | 0.2 | waiting for a new voter's snapshot | [LegacyRequests#receivers] |
 /// | 0.3 | complete backups | [LegacyRequests#backup] |
 ///
 /// Three more differences of release 0.2 are handled in the connection layer, outside this package.

@@ -34,7 +34,7 @@ record MemberDirectory(Path path, String name) {
             path + " belongs to the member " + saved + ", but dcore.name is " + name,
             "remove dcore.name, or set dcore.data-directory to another directory");
       }
-      return new MemberDirectory(path, saved != null ? saved : newName(port));
+      return kept(path, saved != null ? saved : newName(port));
     }
 
     /// Finds the default directory of the member that listens on `port`, whatever the host name was
@@ -50,7 +50,7 @@ record MemberDirectory(Path path, String name) {
       if (earlier.size() == 1) {
         Path only = earlier.getFirst();
         String saved = savedName(only);
-        return new MemberDirectory(only, saved != null ? saved : nameOf(only));
+        return kept(only, saved != null ? saved : nameOf(only));
       }
       List<Path> abandoned =
           earlier.isEmpty() ? existing.stream().filter(this::isUnclaimed).toList() : earlier;
@@ -63,6 +63,18 @@ record MemberDirectory(Path path, String name) {
                 + ", or set dcore.data-directory");
       }
       return given(usual, port);
+    }
+
+    /// Refuses a name that this machine would not get again with an empty directory, because the
+    /// vote would then stay with the lost member.
+    private MemberDirectory kept(Path path, String member) {
+      String host = ThisMachine.hostName();
+      if (name == null && voters.contains(host) && member.startsWith(host + "-")) {
+        throw new Misconfigured(
+            path + " belongs to the member " + member + ", but dcore.voters names " + host,
+            "list the members' own names in dcore.voters, such as " + member);
+      }
+      return new MemberDirectory(path, member);
     }
 
     private String newName(int port) {

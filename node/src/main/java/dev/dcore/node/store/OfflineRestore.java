@@ -20,16 +20,17 @@ public final class OfflineRestore {
       throws IOException, InterruptedException {
     OfflineGroup.restore(backup, dataDirectories, voters, options);
     boolean standalone = voters.isEmpty() && options.members().isEmpty();
-    // Otherwise the next start would prefer the restored standalone store, although it is empty.
-    boolean sharedKeys = standalone && BackupContents.read(backup).hasOnlySharedKeys();
+    BackupContents contents = standalone ? BackupContents.read(backup) : null;
     for (Path directory : dataDirectories) {
       KeyTimes.forget(directory);
       if (standalone) {
         // A backup does not record deletions, so any key that it lacks may have been deleted.
         DeletedRanges.restored(directory, backup);
       }
-      if (sharedKeys) {
-        StoreChoice.record(directory, true);
+      // Otherwise the next start could prefer the kind of keys that the backup does not have.
+      if (contents != null
+          && (contents.hasOnlySharedKeys() || contents.store().whole().keys() > 0)) {
+        StoreChoice.record(directory, contents.hasOnlySharedKeys());
       }
     }
   }

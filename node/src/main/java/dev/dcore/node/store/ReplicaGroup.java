@@ -146,7 +146,14 @@ public final class ReplicaGroup extends Group {
 
   /// Also waits for the replicated data, because the caller may delete the former voters next.
   private CompletableFuture<Void> changeVoters(GroupRequest request, Predicate<Set<NodeId>> isNew) {
-    return change(request).thenCompose(_ -> awaitKeepers(isNew, COPY_POLLS_MAX));
+    // A retried change may remove nobody, while voters from its first attempt still hold the data.
+    return change(request)
+        .thenCompose(_ -> status().handle((it, _) -> it == null ? isNew : isNew.and(allVote(it))))
+        .thenCompose(isDone -> awaitKeepers(isDone, COPY_POLLS_MAX));
+  }
+
+  private static Predicate<Set<NodeId>> allVote(GroupAnswer.Status status) {
+    return ids -> ids.stream().allMatch(status.raft().configuration()::votes);
   }
 
   private CompletableFuture<Void> awaitKeepers(Predicate<Set<NodeId>> isNew, int pollsLeft) {

@@ -474,6 +474,13 @@ public final class StoreFeature implements Feature, Served {
           "queues and durable topics need consensus, which gossip lacks: use the coordinator raft,"
               + " or --shared-keys=false for a standalone store on each member");
     }
+    if (StoreChoice.hasMetReplicatedStore(context.dataDirectory())) {
+      return new Refusal(
+          ErrorCode.FAILED_PRECONDITION,
+          context.name()
+              + " is not part of the replicated store that has the cluster's queues and topics:"
+              + " start it with an empty directory, and with the others' --voters or --expect");
+    }
     return new Refusal(
         ErrorCode.FAILED_PRECONDITION,
         ("%s does not store queues or topics, so only %s would see this job or message: let"

@@ -103,6 +103,14 @@ class MemberDirectoryTest {
   }
 
   @Test
+  void aVoterWhoseNameWouldChangeWithItsDiskIsRefused() throws Exception {
+    var _ = used(HOST + "-7000");
+    var choice = new MemberDirectory.Choice(parent, null, List.of(HOST), List.of(7000));
+
+    assertRefused(() -> choice.byDefault(7000), "such as " + HOST + "-7000");
+  }
+
+  @Test
   void aGivenDirectoryKeepsItsName() throws Exception {
     MemberDirectory volume = new MemberDirectory(used("volume").path(), "old-7000");
     volume.saveName();
