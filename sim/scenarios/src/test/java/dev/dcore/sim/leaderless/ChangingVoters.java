@@ -83,7 +83,7 @@ public final class ChangingVoters {
     for (SimProcess each : nodes) {
       write(each);
       for (int age = 0; age < 3 && !acknowledged.isEmpty(); age++) {
-        int back = random.below(Math.min(acknowledged.size(), 1 << 3 * age));
+        int back = random.below(Math.min(acknowledged.size(), 1 << (3 * age)));
         read(each, acknowledged.get(acknowledged.size() - 1 - back));
       }
     }
