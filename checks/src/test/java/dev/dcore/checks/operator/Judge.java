@@ -17,7 +17,7 @@ import java.util.function.BiConsumer;
 /// that its voters are those that the operator named. [Users] notice two stores and two holders.
 final class Judge {
   /// How long users wait for a store whose voters run.
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration WAIT_MAX = Duration.ofMinutes(2);
 
   /// Short, so that the next step follows at once if a member is ready too early.
   private static final Duration POLL = Duration.ofMillis(100);
@@ -105,7 +105,7 @@ final class Judge {
 
   /// Repeats an attempt until it throws no exception. If that takes too long, it ends the run.
   void eventually(Kind kind, Node node, Callable<?> attempt) throws InterruptedException {
-    long deadlineNanos = Simulated.nanos() + PATIENCE.toNanos();
+    long deadlineNanos = Simulated.nanos() + WAIT_MAX.toNanos();
     while (true) {
       try {
         attempt.call();
@@ -120,7 +120,7 @@ final class Judge {
   }
 
   static <T> T await(CompletableFuture<T> future) throws Exception {
-    return future.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    return future.get(WAIT_MAX.toSeconds(), TimeUnit.SECONDS);
   }
 
   private void fail(Kind kind, String text) {
