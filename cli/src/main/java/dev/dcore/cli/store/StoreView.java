@@ -319,6 +319,10 @@ public record StoreView(
 
   /// Says what to do about a voter that is not running.
   public static String missingVoterRemedy(GroupStatus group, String id) {
+    if (2 * group.missingVoterIds().size() >= group.voterIds().size()) {
+      return "start it with its data, because no vote can move without a majority; if that"
+          + " majority is lost for good, run `dcore voters --take-over`";
+    }
     String name = group.voters().get(group.voterIds().indexOf(id));
     List<String> learners =
         group.followers().stream()

@@ -160,7 +160,7 @@ public final class VotersCommand extends AskingCommand {
           && status(StoreLeader.find(agent, List.of(), true)).leader() == null) {
         throw new CommandFailed(
             "the store has no leader, so its voters cannot be changed: start a majority of "
-                + "them, or restore a backup with `dcore restore`");
+                + "them, or if they are lost for good, use --take-over or `dcore restore`");
       }
       try {
         List<String> ids = requestChange(agent, next).voterIds();

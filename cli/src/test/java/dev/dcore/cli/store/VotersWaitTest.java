@@ -1,6 +1,7 @@
 package dev.dcore.cli.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.admin.AdminClient;
@@ -26,6 +27,20 @@ class VotersWaitTest {
     assertEquals(
         new GroupApi.ChangeVoters(List.of("d"), List.of("a", "0b")),
         VotersCommand.remainingChange(wanted, group));
+  }
+
+  @Test
+  void anEmptyDirectoryIsSuggestedOnlyWhileAMajorityRuns() throws Exception {
+    String group =
+        """
+        {"voters": ["a", "b", "c"], "voterIds": ["0a", "0b", "0c"], "missingVoterIds": [%s]}
+        """;
+    String one = StoreView.missingVoterRemedy(GroupStatuses.of(group.formatted("\"0b\"")), "0b");
+    String two =
+        StoreView.missingVoterRemedy(GroupStatuses.of(group.formatted("\"0b\", \"0c\"")), "0b");
+
+    assertTrue(one.contains("empty directory") && one.contains("--remove b --add"), one);
+    assertTrue(two.contains("--take-over") && !two.contains("empty directory"), two);
   }
 
   @Test
