@@ -25,7 +25,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class ElectionTimeoutTest {
   private static final Duration LONG = Duration.ofSeconds(5);
   private static final Duration STALL = Duration.ofSeconds(2);
-  private static final String DISTANT = "net *->* --delay 350ms";
+
+  /// A round trip spans two default timeouts, so the leader misses a quorum whenever it checks.
+  private static final String DISTANT = "net *->* --delay 550ms";
 
   @Test
   void stallsOfTwoSecondsCauseNoElection() throws Exception {
