@@ -108,7 +108,7 @@ final class MembershipMutants {
               STABLE,
               "return members.size() / 2 + 1;",
               "return members.size() / 3 + 1;",
-              1));
+              9));
 
   /// Detected by [MembershipRun.Few]. In a large cluster, another node too often masks the bug.
   static final List<Mutant> AMONG_FEW =

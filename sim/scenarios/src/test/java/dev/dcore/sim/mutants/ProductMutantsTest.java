@@ -33,7 +33,7 @@ class ProductMutantsTest extends ScenarioMutantsTest {
               KERNEL + "configuration/KeyState.java",
               "return new KeyState(Math.max(decided, era), current, proposed, judges);",
               "return this;",
-              814),
+              109),
           new Mutant(
               "closes-without-waiting-for-a-resources-state",
               NODE + "resources/ResourceHost.java",
@@ -92,7 +92,7 @@ class ProductMutantsTest extends ScenarioMutantsTest {
               KERNEL + "store/Client.java",
               "sent.add(operation);",
               "",
-              271),
+              3),
           new Mutant(
               "runs-a-swap-in-two-steps-in-a-new-store",
               KERNEL + "replica/GroupCallers.java",
