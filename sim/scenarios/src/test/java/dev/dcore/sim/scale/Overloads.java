@@ -3,6 +3,7 @@ package dev.dcore.sim.scale;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.Coordinators;
 import dev.dcore.node.Node;
 import dev.dcore.sim.overload.RecoveryChecker;
 import dev.dcore.sim.overload.RetryingCallers;
@@ -117,14 +118,14 @@ public final class Overloads {
         checker.violations(normal, checker.sample(Thread::sleep)), checker.totals(), locksLost());
   }
 
-  /// Cold members start together on two cores. They must become as quiet as members that had a core
-  /// each.
+  /// Cold members start together on two cores, and copy the data that gossip shares. They must
+  /// become as quiet as members that had a core each.
   public static Recovery start(long seed, int members) {
     RecoveryChecker.Counts normal =
         LargeCluster.simulate(
             seed,
             cluster -> {
-              cluster.start(members, _ -> {});
+              cluster.start(members, node -> node.coordinator(Coordinators.gossip()));
               cluster.awaitMembers();
               Thread.sleep(Duration.ofSeconds(30));
               return RecoveryChecker.observe(cluster.simulation, () -> 0).sample(Thread::sleep);
@@ -134,7 +135,7 @@ public final class Overloads {
         cluster -> {
           cluster.simulation.network().cpu().limit(IntStream.range(0, members).boxed().toList(), 2);
           RecoveryChecker checker = RecoveryChecker.observe(cluster.simulation, () -> 0);
-          cluster.start(members, _ -> {});
+          cluster.start(members, node -> node.coordinator(Coordinators.gossip()));
           Thread.sleep(Duration.ofMinutes(2));
           RecoveryChecker.Counts settled = checker.sample(Thread::sleep);
           RecoveryChecker.Counts totals = checker.totals();
