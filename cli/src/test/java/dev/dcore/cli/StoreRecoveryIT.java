@@ -81,7 +81,8 @@ class StoreRecoveryIT {
     Files.move(directory.resolve(".dcore").resolve(name), directory.resolve("gone"));
     dcore.look(it -> it.out().contains("`dcore voters --remove " + name + " --add "), "voters");
     dcore.run("up", "--detach").succeeded();
-    assertFalse(dcore.run("voters").succeeded().out().contains(lost));
+    String voters = dcore.run("voters").succeeded().out();
+    assertFalse(voters.contains(lost), voters);
 
     // A script that still moves the vote itself finds its work done.
     dcore.run("voters", "--remove", lost, "--add", name).succeeded();

@@ -35,7 +35,14 @@ public final class Readiness {
       try {
         GroupStatus group = caller(node).call(GroupApi.STATUS);
         if (group.leader() != null) {
-          return whyVoteIsPending(group, nodes);
+          // A new replica may not know the voters' names yet.
+          Optional<RecordedNode> leader =
+              nodes.stream().filter(each -> each.name().equals(group.leader())).findFirst();
+          return whyVoteIsPending(
+              leader.isEmpty() || group.leads()
+                  ? group
+                  : caller(leader.get()).call(GroupApi.STATUS),
+              nodes);
         }
       } catch (IOException _) {
         reason = node.name() + " does not answer yet";

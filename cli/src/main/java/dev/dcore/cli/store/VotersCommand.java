@@ -261,8 +261,10 @@ public final class VotersCommand extends AskingCommand {
       String name = learner.name();
       String id = learner.id();
       // Skip removed voters, which the leader remembers for a while. The status shows their id in
-      // place of a name.
-      if (!name.equals(id)) {
+      // place of a name, or a running voter has taken their name.
+      int namesake = names.indexOf(name);
+      boolean replaced = namesake >= 0 && !group.missingVoterIds().contains(ids.get(namesake));
+      if (!name.equals(id) && !replaced) {
         replicas.add(new Replica(name, id, false, learner.lag()));
       }
     }

@@ -44,6 +44,19 @@ class VotersWaitTest {
   }
 
   @Test
+  void aReplacedVoterIsNotListedAsALearner() throws Exception {
+    String leader =
+        """
+        {"name": "a", "role": "leader", "voters": ["a", "b"], "voterIds": ["0a", "1b"],
+         "followers": [{"name": "b", "id": "0b"}, {"name": "b", "id": "1b", "votes": true}]}
+        """;
+
+    assertEquals(
+        List.of("0a", "1b"),
+        VotersCommand.replicas(GroupStatuses.of(leader)).stream().map(it -> it.id()).toList());
+  }
+
+  @Test
   void aTransferOfTheStateShowsItsProgress() throws Exception {
     String leader =
         """
