@@ -434,6 +434,12 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
     return replica.leads() ? replication.abilitiesOfAll() : replica.abilities;
   }
 
+  /// Returns the newest command version that all voters support, apart from silent ones, or 0 if
+  /// unknown.
+  public int versionOfKnownVoters() {
+    return replica.leads() ? replication.versionOfKnownVoters() : 0;
+  }
+
   /// Returns the newest command version that all voters and learners support, or 0 if unknown.
   public int versionOfAllReplicas() {
     return replica.leads() ? replication.versionOfAllReplicas() : 0;

@@ -364,6 +364,19 @@ final class Replication {
         && abilitiesOfAll().version() == 0;
   }
 
+  /// The newest command version that the voters who have reported support; 0 while the others may
+  /// still report.
+  int versionOfKnownVoters() {
+    if (awaitsVersions() || confirmedRound() == 0) {
+      return abilitiesOfAll().version();
+    }
+    return replica.log.configuration().all().stream()
+        .mapToInt(this::versionOf)
+        .filter(version -> version > 0)
+        .min()
+        .orElse(0);
+  }
+
   /// The newest command version that all voters and learners support; 0 until learners have had
   /// time to find this leader.
   int versionOfAllReplicas() {

@@ -45,7 +45,7 @@ final class GroupProposer {
       return;
     }
     Abilities all = raft.abilitiesOfAll();
-    boolean versionRises = !phase.isStopped() && versionRises(raft, all);
+    boolean versionRises = !phase.isStopped() && versionRises(raft);
     driver.step(
         nowNanos,
         callers.takeProposals(
@@ -56,9 +56,15 @@ final class GroupProposer {
 
   /// Returns whether the command version is too low for the callers' commands but is about to be
   /// raised. This happens in a new group, for example.
-  private boolean versionRises(Raft raft, Abilities all) {
+  private boolean versionRises(Raft raft) {
     int allowed = state.version();
-    return allowed < versionRequired && (all.version() > allowed || raft.awaitsVersions());
+    return allowed < versionRequired && (versionOfVoters(raft) > allowed || raft.awaitsVersions());
+  }
+
+  /// A new store does not wait for a voter that has never run. It would lack its origin of fencing
+  /// tokens meanwhile. If that voter starts with an older release, its replica stops and says so.
+  private int versionOfVoters(Raft raft) {
+    return state.isNewStore() ? raft.versionOfKnownVoters() : raft.abilitiesOfAll().version();
   }
 
   /// On a leader, queues the maintenance commands that are due.
@@ -71,7 +77,7 @@ final class GroupProposer {
       callers.proposeDue(
           nowNanos,
           wallMillis,
-          required ? raft.abilitiesOfAll().version() : raft.versionOfAllReplicas(),
+          required ? versionOfVoters(raft) : raft.versionOfAllReplicas(),
           !raft.obstacle().isEmpty());
       limitHistory(nowNanos, raft);
     }

@@ -223,12 +223,16 @@ public final class ReplicatedState {
     return due == null ? null : Operation.Execute.once(due.encode());
   }
 
+  /// Returns whether this is a key-value store whose command version has never been raised.
+  public boolean isNewStore() {
+    return version == 1 && hasKeyValues() && era(latest()) == 0;
+  }
+
   /// Returns the operation with which a leader raises the command version.
   ///
   /// @param clock the position that the wall clock shows, which a new store's tokens start from
   public Operation allowing(int allowed, long clock) {
-    boolean isNew = version == 1 && era(latest()) == 0;
-    return isNew && hasKeyValues() && allowed >= TokenOrigin.VERSION && clock > 0
+    return isNewStore() && allowed >= TokenOrigin.VERSION && clock > 0
         ? new Operation.Begin(allowed, clock)
         : new Operation.AllowVersion(allowed);
   }

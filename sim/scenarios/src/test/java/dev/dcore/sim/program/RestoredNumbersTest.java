@@ -18,6 +18,8 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -116,6 +118,34 @@ class RestoredNumbersTest {
       }
       Files.move(data, directory.resolve("lost-" + highest));
     }
+  }
+
+  @Test
+  void aNewStoresTokensStartFromTheClockWhileAVoterHasNeverRun() throws Exception {
+    List<String> voters = new ArrayList<>();
+    for (String name : List.of("n1", "n2", "n3")) {
+      voters.add(Node.identity(directory.resolve(name)).toString());
+    }
+    long lost;
+    try (Node alone =
+        Node.builder().name("lost").dataDirectory(directory.resolve("lost")).expect(1).start()) {
+      lost = Collections.max(tokensOfEveryKind(alone));
+    }
+
+    try (Node first = startOneOf(voters, 1);
+        var _ = startOneOf(voters, 2)) {
+      tokensOfEveryKind(first).forEach(token -> above(lost, token));
+    }
+  }
+
+  private Node startOneOf(List<String> voters, int number) throws Exception {
+    return Node.builder()
+        .name("n" + number)
+        .dataDirectory(directory.resolve("n" + number))
+        .bind("127.0.0.1:" + (20_000 + number))
+        .seeds("127.0.0.1:20001")
+        .voters(voters.toArray(String[]::new))
+        .start();
   }
 
   private List<Long> tokensOfEveryKind(Node node) throws Exception {
