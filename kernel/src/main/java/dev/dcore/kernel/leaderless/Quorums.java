@@ -208,7 +208,8 @@ final class Quorums {
   /// member must have met the cluster that its seeds name.
   private @Nullable String unknown() {
     if (voters.knowsVoters()) {
-      return null;
+      // Until the first set is complete, a partition could leave the voters without a quorum.
+      return voters.complete() == null && !peers.listsOlderRelease() ? "the first voters" : null;
     }
     if (config.voters() > 0 && census().hasMemberThatMayVote()) {
       return peers.listsOlderRelease() ? null : "the store's voters";
