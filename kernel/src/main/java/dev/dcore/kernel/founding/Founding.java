@@ -306,6 +306,8 @@ public final class Founding implements Service {
       return;
     } else if (restoring == null) {
       node.awaits(state.expected());
+    } else if (node.wasOnlyVoter()) {
+      restoring.onOnlyVoter(self);
     }
     query();
   }

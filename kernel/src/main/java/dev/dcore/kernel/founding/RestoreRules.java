@@ -43,8 +43,8 @@ final class RestoreRules {
       "stop the agents, and run the same `dcore restore` on each";
 
   private final Host host;
-  private final StagedRestore staged;
   private final int expected;
+  private StagedRestore staged;
 
   /// Creates the rules for a node that has a staged backup.
   ///
@@ -67,6 +67,14 @@ final class RestoreRules {
             "the store is being restored from a backup on "
                 + Names.of(host, census.offers().keySet())
                 + ": run the same `dcore restore` on this node, or see `dcore status` there");
+  }
+
+  /// Keeps the vote with a node that was the store's only voter, unless the operator has asked for
+  /// others. The restore then need not wait for learners that are down.
+  void onOnlyVoter(NodeId self) {
+    if (!namesVoters() && expected <= 1) {
+      staged = staged.startedWith(List.of(self)).unconfirmed();
+    }
   }
 
   /// Returns the number of *founders*: the nodes that act as Paxos acceptors for the bootstrap.

@@ -69,6 +69,11 @@ public interface Surroundings {
     return VoterList.NONE;
   }
 
+  /// Returns whether this node was the only voter of the store that it last knew.
+  default boolean wasOnlyVoter() {
+    return false;
+  }
+
   /// Reports the list of voters that the leader has announced.
   default void onAnnounced(VoterList voters) {}
 

@@ -343,6 +343,15 @@ final class GroupPart
       }
 
       @Override
+      public boolean wasOnlyVoter() {
+        return namedVoters != null
+            && namedVoters.list().voters().stream()
+                .map(VoterList.Voter::id)
+                .toList()
+                .equals(List.of(self));
+      }
+
+      @Override
       public void onAnnounced(VoterList voters) {
         if (namedVoters != null) {
           namedVoters.onAnnounced(voters);
