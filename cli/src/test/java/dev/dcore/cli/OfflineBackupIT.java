@@ -3,9 +3,9 @@ package dev.dcore.cli;
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.dcore.io.backup.BackupContents;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
-import dev.dcore.node.NodeStore;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +34,6 @@ class OfflineBackupIT {
         .runProcess("backup", "large.dcb", "n1")
         .succeeded();
 
-    assertEquals(KEYS, NodeStore.verify(directory.resolve("large.dcb")));
+    assertEquals(KEYS, BackupContents.read(directory.resolve("large.dcb")).store().whole().keys());
   }
 }

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.testing.Soak;
+import dev.dcore.node.GroupFailed;
 import dev.dcore.node.Node;
-import dev.dcore.node.client.ClientFailed;
 import dev.dcore.node.client.DcoreClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +59,6 @@ class ProtectedClusterIT {
   }
 
   /// Runs `work` during continuous writes and requests, all of which must succeed.
-  @SuppressWarnings("deprecation") // These calls open connections while the protection changes.
   private void underLoad(Callable<?> work) throws Exception {
     DcoreClient client = DcoreClient.connect(directory.resolve(".dcore"));
     Queue<String> failures = new ConcurrentLinkedQueue<>();
@@ -70,10 +69,15 @@ class ProtectedClusterIT {
                   while (!Thread.currentThread().isInterrupted()) {
                     String number = String.valueOf(done.incrementAndGet());
                     try {
-                      client.put("load", number);
+                      client.keyValues().put("load", number);
                       String to = "n" + (done.get() % AGENTS + 1);
-                      client.request(to, "uptime", new byte[0], String.class, PATIENCE);
-                    } catch (ClientFailed | RuntimeException e) {
+                      client
+                          .requests()
+                          .toMember(to, "uptime", new byte[0], String.class, PATIENCE)
+                          .join();
+                    } catch (InterruptedException _) {
+                      return;
+                    } catch (GroupFailed | RuntimeException e) {
                       if (!Thread.currentThread().isInterrupted()) {
                         failures.add(number + ": " + e.getMessage());
                       }

@@ -9,9 +9,9 @@ import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.store.BackupPlace;
 import dev.dcore.cli.store.KvCommand;
+import dev.dcore.io.backup.BackupContents;
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.Node;
-import dev.dcore.node.NodeStore;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.agent.Agent;
 import java.io.IOException;
@@ -35,8 +35,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the key-value commands on an agent that is the only voter.
 @Tag("real-time")
@@ -153,7 +151,7 @@ class StoreCommandsTest {
     Files.createSymbolicLink(directory.resolve("target.partial"), others);
     succeeds("backup", link.toString());
     assertTrue(Files.isSymbolicLink(link), "the link was replaced");
-    assertTrue(NodeStore.verify(target) >= 4);
+    assertTrue(BackupContents.read(target).store().whole().keys() >= 4);
     assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(target)));
     assertEquals("theirs", Files.readString(others));
     Path dangling = Files.createSymbolicLink(directory.resolve("dangling"), Path.of("made-anew"));
@@ -173,7 +171,7 @@ class StoreCommandsTest {
     CompletableFuture<Long> reader = CompletableFuture.supplyAsync(() -> copied(pipe, copy));
     succeeds("backup", pipe.toString());
     assertTrue(reader.get(PATIENCE_SECONDS, TimeUnit.SECONDS) > 0);
-    assertTrue(NodeStore.verify(copy) >= 4);
+    assertTrue(BackupContents.read(copy).store().whole().keys() >= 4);
     assertFalse(Files.isRegularFile(pipe), "the pipe was replaced");
 
     CompletableFuture<Long> writer = CompletableFuture.supplyAsync(() -> copied(copy, pipe));
@@ -233,9 +231,9 @@ class StoreCommandsTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"--min-revision", "--min-position"})
-  void aRestoreTakesItsLowestRevisionUnderEitherName(String option) throws Exception {
+  @Test
+  void aRestoreRefusesANegativeRevision() throws Exception {
+    String option = "--min-revision";
     String file = directory.resolve("before" + option).toString();
     succeeds("backup", file);
 

@@ -1,6 +1,5 @@
 package dev.dcore.node;
 
-import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.runtime.ClosedReplica;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
@@ -68,44 +67,10 @@ public abstract class Group {
   /// Like [#query(byte\[\], ReadLevel)], with an explicit timeout.
   public abstract CompletableFuture<byte[]> query(byte[] query, ReadLevel level, Duration timeout);
 
-  /// @deprecated Use [#query(byte\[\], ReadLevel)].
-  @Deprecated(since = "0.3")
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency for users.
-  public CompletableFuture<byte[]> ask(byte[] query, ReadLevel level) {
-    return query(query, level);
-  }
-
-  /// @deprecated Use [#query(byte\[\], ReadLevel, Duration)].
-  @Deprecated(since = "0.3")
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency for users.
-  public CompletableFuture<byte[]> ask(byte[] query, ReadLevel level, Duration timeout) {
-    return query(query, level, timeout);
-  }
-
   /// Queries the state machine's [companion][dev.dcore.kernel.store.StateMachine#companion], the
   /// unreplicated state that exists only on the leader. The question may be delivered more than
   /// once.
   public abstract CompletableFuture<byte[]> askLeader(byte[] question);
-
-  /// Returns the key-value store. The group must run the built-in state machine.
-  ///
-  /// @deprecated Use `keyValues().bytes()` of the [Node]. It has the same keys, unless the node
-  ///   also has a [NodeBuilder#coordinator].
-  @Deprecated(since = "0.4")
-  public KeyValues keyValues() {
-    throw Fakes.notOverridden(this);
-  }
-
-  /// Opens another connection to the key-value store, with its own leases and watches. The caller
-  /// must close it.
-  ///
-  /// @deprecated Use [Node#keyValues], and close each lease and watch.
-  /// @hidden
-  @Internal
-  @Deprecated(since = "0.4")
-  public KvStore connect() {
-    throw Fakes.notOverridden(this);
-  }
 
   /// Returns this node's [election timeout][NodeBuilder#electionTimeout]. A failover can take up to
   /// two election timeouts, so a lease needs a longer time to live than that to survive a failover.
@@ -235,27 +200,6 @@ public abstract class Group {
     machines.forEach((name, machine) -> named.put(name, new UserMachine(machine)));
     StateMachine combined = GroupConfig.everyStore(new KvMachine(StoreLimits.DEFAULT), named);
     return ClosedReplica.backup(dataDirectory, file, combined);
-  }
-
-  /// @deprecated Use [#backupOffline(Path, Path)].
-  /// @hidden
-  @Internal
-  @Deprecated(since = "0.3")
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency for users.
-  public static List<String> backupAlone(Path dataDirectory, Path file)
-      throws IOException, InterruptedException {
-    return backupOffline(dataDirectory, file);
-  }
-
-  /// @deprecated Use [#backupOffline(Path, Path, Map)].
-  /// @hidden
-  @Internal
-  @Deprecated(since = "0.3")
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency for users.
-  public static List<String> backupAlone(
-      Path dataDirectory, Path file, Map<String, ? extends StateMachine> machines)
-      throws IOException, InterruptedException {
-    return backupOffline(dataDirectory, file, machines);
   }
 
   /// Restores a backup into the data directories of stopped nodes, replacing their state. New

@@ -70,17 +70,6 @@ public abstract class Node implements Dcore {
   /// Returns the handle for fault injection, which [NodeBuilder#chaos] enables.
   public abstract Chaos chaos();
 
-  /// Returns this node's standalone store, which is not replicated. It is opened on first use.
-  ///
-  /// @deprecated Use [#keyValues] to access the keys, and [#replica] for checkpoints and backups.
-  ///   On a node without a shared store, both use the standalone store.
-  /// @hidden
-  @Internal
-  @Deprecated(since = "0.4")
-  public NodeStore store() {
-    throw Fakes.notOverridden(this);
-  }
-
   /// Returns this node's Raft group, or empty if the node neither has nor waits for one.
   public abstract Optional<Group> group();
 
@@ -116,14 +105,6 @@ public abstract class Node implements Dcore {
   @Override
   public abstract ReplicatedMachine stateMachine(String name);
 
-  /// @deprecated Use [#stateMachine], which clients have too.
-  /// @hidden
-  @Internal
-  @Deprecated(since = "0.3")
-  public NamedMachine machine(String name) {
-    throw Fakes.notOverridden(this);
-  }
-
   /// Returns a durable queue (see [Dcore#queue]). It is in the replicated store, or in this node's
   /// standalone store if the node has no group. A node that has no group but shares keys through a
   /// coordinator rejects new jobs, because other members would not see them.
@@ -151,13 +132,6 @@ public abstract class Node implements Dcore {
   /// topic that retains nothing, use [Messages#topic].
   @Override
   public abstract <T> KeptTopic<T> durableTopic(String name, Class<T> type);
-
-  /// @deprecated Use [#durableTopic].
-  @Deprecated(since = "0.3")
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency for users.
-  public <T> KeptTopic<T> topic(String name, Class<T> type) {
-    return durableTopic(name, type);
-  }
 
   /// Returns a page of the durable topics with their subscribers, ordered by name.
   ///
@@ -208,28 +182,12 @@ public abstract class Node implements Dcore {
   /// key-value store.
   public abstract boolean hasKeyValues();
 
-  /// Returns the coordinator's key-value store, or this node's standalone store if the coordinator
-  /// has none.
-  ///
-  /// @deprecated Use `keyValues().bytes()`, which has the same keys.
-  @Deprecated(since = "0.4")
-  public KeyValues sharedKeyValues() {
-    throw Fakes.notOverridden(this);
-  }
-
   /// Returns the service registry. If the cluster's [#coordinator] is gossip, the registry is
   /// eventually consistent.
   ///
   /// @throws KvStoreFailed if the registry cannot be read
   @Override
   public abstract Catalogue services() throws KvStoreFailed, InterruptedException;
-
-  /// @deprecated Use [#services].
-  @Deprecated(since = "0.3")
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency for users.
-  public Catalogue catalogue() throws KvStoreFailed, InterruptedException {
-    return services();
-  }
 
   /// Returns the directory with this node's identity and data. The node locks the directory while
   /// it runs.
@@ -238,13 +196,6 @@ public abstract class Node implements Dcore {
   /// Returns the replica's storage engine: `memory`, or the one set with
   /// [NodeBuilder#storageEngine].
   public abstract String storageEngine();
-
-  /// @deprecated Use [#storageEngine].
-  @Deprecated(since = "0.3")
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency for users.
-  public String state() {
-    return storageEngine();
-  }
 
   /// Returns a handle for the status, checkpoints and backups of this node's replica. A node
   /// without a group returns its standalone store, or empty if that store has never been used. On a
@@ -364,13 +315,6 @@ public abstract class Node implements Dcore {
 
   /// Opens a watch that the caller polls for membership changes. Close it when done.
   public abstract Watch<MemberChange> memberChanges();
-
-  /// @deprecated Use [#memberChanges].
-  @Deprecated(since = "0.3")
-  @SuppressWarnings("InlineMeSuggester") // @InlineMe would add a dependency for users.
-  public Watch<MemberChange> events() {
-    return memberChanges();
-  }
 
   /// Calls the listener with every membership change, one at a time and in order, on its own
   /// virtual thread. A listener that falls far behind gets a [MemberChange.Resync] in place of the

@@ -22,7 +22,6 @@ import dev.dcore.node.admin.AdminServer;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.admin.Routes;
-import dev.dcore.node.client.ClientFailed;
 import dev.dcore.node.client.DcoreClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -184,14 +183,13 @@ class ErrorCodesTest {
     assertAnswers(ErrorCode.INDETERMINATE, TOKEN, "POST", request + "fails", "\"x\"");
   }
 
-  @SuppressWarnings("deprecation") // The older calls of a client have codes too.
   @Test
   void aClientGetsTheCodeThatAMemberGets() {
     try (DcoreClient client =
         DcoreClient.connect(new DcoreClient.Agent(routes.facts().admin(), TOKEN))) {
       assertEquals(
           ErrorCode.STORE_FULL,
-          assertThrows(ClientFailed.class, () -> client.put("k", LARGE)).code());
+          assertThrows(GroupFailed.class, () -> client.keyValues().put("k", LARGE)).code());
     }
   }
 

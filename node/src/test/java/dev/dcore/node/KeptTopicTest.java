@@ -78,7 +78,7 @@ class KeptTopicTest {
       long _ = node.replica().orElseThrow().backup(out);
       assertEquals(1, topic.publish("taken back").get());
     }
-    long _ = NodeStore.restore(backup, home, "dcore");
+    Group.restore(backup, List.of(home), List.of());
     try (Node node = Node.builder().name("alone").dataDirectory(home).start()) {
       KeptTopic<String> topic = node.durableTopic("t", String.class);
       long number = topic.publish("new").get();
@@ -99,7 +99,7 @@ class KeptTopicTest {
     Path backup = directory.resolve("backup");
     for (int restores = 0; restores <= 2; restores++) {
       if (restores > 0) {
-        long _ = NodeStore.restore(backup, home, "dcore");
+        Group.restore(backup, List.of(home), List.of());
       }
       try (Node node = Node.builder().name("alone").dataDirectory(home).start();
           OutputStream out = Files.newOutputStream(backup)) {

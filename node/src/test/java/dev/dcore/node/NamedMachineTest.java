@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.backup.BackupContents;
 import dev.dcore.kernel.persistence.state.Entry;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.OrderedView.Order;
@@ -84,10 +85,10 @@ class NamedMachineTest {
 
     String note = String.join(" ", Group.backupOffline(home, backup));
     assertTrue(note.contains("no state machine \"words\""), note);
-    assertEquals(1, NodeStore.inspect(backup).keys());
+    assertEquals(1, BackupContents.read(backup).store().whole().keys());
 
     assertEquals(List.of(), Group.backupOffline(home, backup, Map.of("words", new Words())));
-    assertEquals(2, NodeStore.inspect(backup).keys());
+    assertEquals(2, BackupContents.read(backup).store().whole().keys());
   }
 
   private static String add(Node node, String machine, String word) throws Exception {

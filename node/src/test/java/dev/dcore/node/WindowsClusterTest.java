@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.backup.BackupContents;
 import dev.dcore.io.identity.Authority;
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.kernel.consensus.RaftTrace;
@@ -63,7 +64,7 @@ final class WindowsClusterTest {
 
     Group.restore(backup, homes, voters);
     var _ = Group.backupOffline(homes.get(0), root.resolve("offline.dcb"));
-    assertEquals(2, NodeStore.verify(root.resolve("offline.dcb")));
+    assertEquals(2, BackupContents.read(root.resolve("offline.dcb")).store().whole().keys());
     start(homes.get(0));
     assertEquals(Optional.of("first"), start(homes.get(1)).keyValues().get("kept"));
     stop();

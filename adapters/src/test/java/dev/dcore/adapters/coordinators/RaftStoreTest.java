@@ -1,5 +1,7 @@
 package dev.dcore.adapters.coordinators;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.Registry;
 import dev.dcore.node.Coordinator;
@@ -45,9 +47,9 @@ class RaftStoreTest extends LinearizableStoreContract implements RegistryContrac
   }
 
   @Override
-  @SuppressWarnings("deprecation") // The contract needs connections that it can close.
   protected KvStore open() {
     int node = connections.incrementAndGet() % 4;
-    return (node == 0 ? withoutReplica : cluster.node(node)).group().orElseThrow().connect();
+    Node member = node == 0 ? withoutReplica : cluster.node(node);
+    return assertDoesNotThrow(() -> Coordinators.raft().opening().open(member).store());
   }
 }

@@ -31,7 +31,6 @@ import java.util.concurrent.CountDownLatch;
 /// commands.
 ///
 /// The recorded release compiles this file on its own, so it must not use other test classes.
-@SuppressWarnings("deprecation") // It is also compiled against the released classes.
 public final class Shop implements Application {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -83,7 +82,7 @@ public final class Shop implements Application {
   private Object answer(Node node, ReliableChannel sales, String[] words) throws Exception {
     return switch (words[0]) {
       case "journal" ->
-          new String(node.machine("journal").submit(words[1].getBytes(UTF_8)).join(), UTF_8);
+          new String(node.stateMachine("journal").submit(words[1].getBytes(UTF_8)).join(), UTF_8);
       case "say" ->
           node.resources().request(words[1], "say", words[2], String.class, TIMEOUT).join();
       case "sell" -> sales.send(words[1], "sale", words[2]).join();

@@ -12,6 +12,7 @@ import dev.dcore.node.CrdtMap;
 import dev.dcore.node.Job;
 import dev.dcore.node.JobQueue;
 import dev.dcore.node.Subscription;
+import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.client.DcoreClient;
@@ -34,7 +35,6 @@ import java.util.stream.IntStream;
 /// messages. They never retry a call, and each stops at its first failure. Keys, locks and messages
 /// go through the admin API, each with its own [DcoreClient]. Jobs go through a member without a
 /// replica.
-@SuppressWarnings("deprecation") // Unlike a topic's handle, these calls block.
 final class UpgradeLoad implements AutoCloseable {
   /// The number of calls that each client must complete between two upgrade steps.
   private static final int PROGRESS = 5;
@@ -72,7 +72,7 @@ final class UpgradeLoad implements AutoCloseable {
 
   void start() throws IOException {
     for (String agent : AGENTS) {
-      DcoreClient keys = connect(agent);
+      TextKeyValues keys = connect(agent).keyValues();
       client(
           "writer-" + agent,
           number -> {
@@ -86,8 +86,15 @@ final class UpgradeLoad implements AutoCloseable {
     client("producer", number -> queue.put(number).join());
     client("worker", _ -> work());
     DcoreClient publisher = connect("n1");
-    client("publisher", number -> assertEquals(number + 1, publisher.publishKept("news", number)));
-    subscription = connect("n2").subscribeKept("news", "reader", Integer.class, messagesRead::add);
+    client(
+        "publisher",
+        number ->
+            assertEquals(
+                number + 1, publisher.durableTopic("news", Integer.class).publish(number).join()));
+    subscription =
+        connect("n2")
+            .durableTopic("news", Integer.class)
+            .subscribe("reader", (body, _) -> messagesRead.add(body));
     startCrdts();
   }
 
@@ -192,7 +199,7 @@ final class UpgradeLoad implements AutoCloseable {
     for (String agent : AGENTS) {
       numbers("writer-" + agent).forEach(number -> keys.put(key(agent, number), "value " + number));
     }
-    assertEquals(keys, DcoreClient.connect(data).list("key/"));
+    assertEquals(keys, DcoreClient.connect(data).keyValues().list("key/"));
 
     Dcore.await(
         "all jobs are done",
@@ -210,7 +217,9 @@ final class UpgradeLoad implements AutoCloseable {
     assertEquals(numbers("publisher"), messagesRead.stream().distinct().toList());
     List<Integer> kept = new CopyOnWriteArrayList<>();
     try (Subscription _ =
-        DcoreClient.connect(data).subscribeKept("news", "auditor", Integer.class, kept::add)) {
+        DcoreClient.connect(data)
+            .durableTopic("news", Integer.class)
+            .subscribe("auditor", (body, _) -> kept.add(body))) {
       Dcore.await("all messages are kept", PATIENCE, () -> kept.contains(last));
     }
     assertEquals(numbers("publisher"), kept);

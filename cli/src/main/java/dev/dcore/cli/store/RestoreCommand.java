@@ -111,11 +111,6 @@ public final class RestoreCommand implements Callable<Integer> {
               + "data directories).")
   private long revisionMin;
 
-  @Option(names = "--min-position", hidden = true)
-  void minPosition(long value) {
-    revisionMin = value;
-  }
-
   @Option(
       names = "--short-revisions",
       description =

@@ -43,8 +43,8 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Inspects backups, and restores them into the data directories of stopped agents. The store may
-/// be replicated, or private to one node.
+/// Restores backups into the data directories of stopped agents. The store may be replicated, or
+/// private to one node.
 ///
 /// A restore starts a new *era*: a history whose log positions begin above those that the old store
 /// has used.
@@ -56,18 +56,6 @@ public final class OfflineGroup {
 
   private OfflineGroup() {}
 
-  /// Reads a whole backup and verifies every byte.
-  ///
-  /// @throws IOException if the file is not a complete, intact backup
-  public static StoredState inspect(Path backup) throws IOException {
-    return read(backup).whole();
-  }
-
-  /// Like [#inspect], but also provides the backup's term and quorum policy.
-  public static StoredState.Reader read(Path backup) throws IOException {
-    return BackupContents.read(backup).store();
-  }
-
   /// Replaces the store of a group's nodes with a backup. Nothing is changed unless the backup is
   /// intact and none of the nodes is running.
   ///
@@ -77,28 +65,10 @@ public final class OfflineGroup {
   ///
   /// @param dataDirectories the nodes' data directories, which are created if necessary. Each node
   ///   keeps its identity
-  /// @param voters the group's voters; empty for a node's private store
-  /// @param kind where the nodes will keep their state ([StateKind#of])
+  /// @param voters the group's voters; empty for a node's private store, or if the options name the
+  ///   members
   /// @throws IOException if the restore fails. If a directory was already changed, the message says
   ///   that the restore must be repeated
-  public static void restore(
-      Path backup, List<Path> dataDirectories, List<NodeId> voters, String kind)
-      throws IOException, InterruptedException {
-    restore(backup, dataDirectories, voters, kind, 0);
-  }
-
-  /// Like [#restore(Path, List, List, String)], but the store continues at `positionMin` or above.
-  ///
-  /// @throws IllegalArgumentException if that position is negative or too high
-  public static void restore(
-      Path backup, List<Path> dataDirectories, List<NodeId> voters, String kind, long positionMin)
-      throws IOException, InterruptedException {
-    restore(backup, dataDirectories, voters, RestoreOptions.of(kind, positionMin));
-  }
-
-  /// Like [#restore(Path, List, List, String)], with all options.
-  ///
-  /// @param voters empty if the options name the members
   @SuppressWarnings("exports") // Only this project's modules call this method.
   public static void restore(
       Path backup, List<Path> dataDirectories, List<NodeId> voters, RestoreOptions options)

@@ -1,24 +1,11 @@
 package dev.dcore.kernel.runtime;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.persistence.checkpoint.CheckpointEffect;
-import dev.dcore.kernel.persistence.state.Entry;
 import java.util.List;
 
 /// The answer to a request about the store on a node's own disk.
 @Internal
 public sealed interface StoreAnswer {
-  /// One page of the entries in a key range.
-  ///
-  /// @param entries the entries, sorted by key
-  /// @param more whether the range has more keys after these
-  record Listed(List<Entry> entries, boolean more, long position) implements StoreAnswer {
-    public Listed {
-      entries = List.copyOf(entries);
-    }
-  }
-
-  record Checkpointed(CheckpointEffect.Completed checkpoint) implements StoreAnswer {}
 
   /// The size and health of the store.
   ///

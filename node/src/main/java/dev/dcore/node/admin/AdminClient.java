@@ -244,32 +244,6 @@ public record AdminClient(
     return connect();
   }
 
-  /// Starts a `POST` whose request and response bodies are both chunked, and stay open for as long
-  /// as the caller wants.
-  ///
-  /// @return the socket, once the agent has accepted the request; the next bytes to read are the
-  ///   response's first chunk
-  /// @deprecated It fails behind a proxy that buffers requests. Use [#openSocket].
-  /// @hidden
-  @Internal
-  @Deprecated(since = "0.4")
-  public Socket openChunked(String path) throws IOException {
-    Socket socket = connect();
-    try {
-      socket.setTcpNoDelay(true);
-      String request =
-          "POST %s HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\nTransfer-Encoding: chunked\r\n\r\n"
-              .formatted(path, address, token);
-      socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-      requireOk(Response.read(socket.getInputStream()));
-      socket.setSoTimeout(0);
-      return socket;
-    } catch (IOException e) {
-      socket.close();
-      throw e;
-    }
-  }
-
   /// Opens a stream of events.
   public Events stream(String path, @Nullable Object... parameters) throws IOException {
     Socket socket = connect();

@@ -1,9 +1,6 @@
 package dev.dcore.node.admin;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.cluster.stable.StableView;
-import dev.dcore.node.Explanation;
 import dev.dcore.node.MemberChange;
 import dev.dcore.node.Node;
 import java.util.List;
@@ -15,15 +12,6 @@ public interface AdminProvider {
   /// See [AdminServer#routes].
   Routes routes(Node node, String token, AgentFacts facts, List<Routes.Subject> extraRoutes);
 
-  /// See [MemberJson#of(Member)].
-  JsonObject json(Member member);
-
   /// See [MemberJson#of(MemberChange)].
   JsonObject json(MemberChange change);
-
-  /// Converts the failure detector's explanation of a member's state to the JSON of the admin API.
-  JsonObject json(Explanation explanation);
-
-  /// Converts a stable view (the agreed member list) to the JSON of the admin API.
-  JsonObject json(StableView view, List<Member> members);
 }

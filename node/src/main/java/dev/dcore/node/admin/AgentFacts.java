@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @param startedAt the start time of the process, according to the operating system
 @Api
 public record AgentFacts(
-    String name, String cluster, String address, String admin, long pid, Instant startedAt)
-    implements JsonMap {
+    String name, String cluster, String address, String admin, long pid, Instant startedAt) {
   /// The name of the file in the agent's data directory.
   public static final String FILE = "agent.json";
 
@@ -98,7 +97,7 @@ public record AgentFacts(
     PrivateFiles.replace(directory.resolve(FILE), new String(line, StandardCharsets.UTF_8));
   }
 
-  @Override
+  /// Returns the facts as they are written to `agent.json`.
   public JsonObject json() {
     return new JsonObject()
         .with("name", name)

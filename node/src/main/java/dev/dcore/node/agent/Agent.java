@@ -43,14 +43,6 @@ public final class Agent implements AutoCloseable {
     this.routes = routes;
   }
 
-  /// Starts an agent without application routes. This overload exists for binaries compiled against
-  /// release 0.1. It is not deprecated, because the compiler picks it for every call with three
-  /// arguments, so all those calls would get a warning.
-  public static Agent start(NodeBuilder builder, Path directory, InetSocketAddress admin)
-      throws NodeFailed, InterruptedException {
-    return start(builder, directory, admin, new Routes.Subject[0]);
-  }
-
   /// Starts the node that the builder describes, and its admin API.
   ///
   /// @param admin the admin API's address; port 0 picks a free port

@@ -8,7 +8,6 @@ import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.Aggregates;
 import dev.dcore.node.Catalogue;
 import dev.dcore.node.Codec;
@@ -25,7 +24,6 @@ import dev.dcore.node.WorkerGroup;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.aggregates.AgentAggregates;
 import dev.dcore.node.base.Names;
-import dev.dcore.node.base.Texts;
 import dev.dcore.node.client.ClientFailed;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.node.configuration.GossipConfiguration;
@@ -48,20 +46,11 @@ import dev.dcore.node.remote.RemoteKvStore;
 import dev.dcore.node.remote.StoreAgents;
 import dev.dcore.node.resources.ResourcesApi;
 import dev.dcore.node.resources.RoutedRequests;
-import dev.dcore.node.store.KvApi;
 import dev.dcore.node.store.StoredMachine;
-import dev.dcore.node.topics.TopicApi;
-import dev.dcore.node.topics.TopicFollower;
-import dev.dcore.node.topics.Topics;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -75,8 +64,6 @@ public final class AgentClient extends DcoreClient {
 
   /// The extra time that an agent gets to respond after a request's timeout.
   private static final Duration RESPONSE_GRACE = Duration.ofSeconds(5);
-
-  private static final int PAGE_SIZE = 1_000;
 
   private final ClientSession session;
   private final Failover failover;
@@ -263,50 +250,6 @@ public final class AgentClient extends DcoreClient {
   }
 
   @Override
-  @Deprecated(since = "0.3")
-  public Optional<String> get(String key) throws ClientFailed {
-    try {
-      var get = new KvApi.Get(Texts.utf8(key), ReadLevel.LINEARIZABLE);
-      return Optional.of(text(call(KvApi.GET, get, storeTimeout).item().value()));
-    } catch (ClientFailed e) {
-      if (e.code() == ErrorCode.NOT_FOUND) {
-        return Optional.empty();
-      }
-      throw e;
-    }
-  }
-
-  @Override
-  @Deprecated(since = "0.3")
-  public SortedMap<String, String> list(String prefix) throws ClientFailed {
-    SortedMap<String, String> entries = new TreeMap<>();
-    byte @Nullable [] after = null;
-    KvApi.Page page;
-    do {
-      var list = new KvApi.ListKeys(Texts.utf8(prefix), after, PAGE_SIZE, ReadLevel.LINEARIZABLE);
-      page = call(KvApi.LIST, list, storeTimeout);
-      for (KvApi.Item item : page.keys()) {
-        entries.put(text(item.key()), text(item.value()));
-        after = item.key();
-      }
-    } while (page.more());
-    return entries;
-  }
-
-  @Override
-  @Deprecated(since = "0.3")
-  public void put(String key, String value) throws ClientFailed {
-    var put = new KvApi.Put(Texts.utf8(key), KvApi.Expiry.NONE, Texts.utf8(value));
-    var _ = call(KvApi.PUT, put, storeTimeout);
-  }
-
-  @Override
-  @Deprecated(since = "0.3")
-  public boolean delete(String key) throws ClientFailed {
-    return call(KvApi.DELETE, new KvApi.Delete(Texts.utf8(key)), storeTimeout).existed();
-  }
-
-  @Override
   public LinearizableStore coordination(String name) throws ClientFailed {
     return new LinearizableStore(connectKeys(), name);
   }
@@ -317,48 +260,6 @@ public final class AgentClient extends DcoreClient {
     return keys.guarantees().reads() == Guarantees.Reads.EVENTUAL
         ? new GossipConfiguration(new LinearizableStore(keys, name), name, session.scheduler)
         : StoredConfiguration.open(keys, name, session.scheduler);
-  }
-
-  @Override
-  @Deprecated(since = "0.3")
-  public <A> A request(
-      String member, String name, Object message, Class<A> responseType, Duration timeout)
-      throws ClientFailed {
-    var request =
-        new MessagingApi.Ask(member, new MessagingApi.Question(name, timeout, encode(message)));
-    byte[] response = call(MessagingApi.REQUEST, request, timeout.plus(RESPONSE_GRACE)).answer();
-    try {
-      return payloads.decode(response, responseType);
-    } catch (IOException e) {
-      String errorMessage =
-          "the answer is not a valid " + responseType.getSimpleName() + ": " + e.getMessage();
-      throw new ClientFailed(ErrorCode.INDETERMINATE, errorMessage, e);
-    }
-  }
-
-  @Override
-  @Deprecated(since = "0.3")
-  public long publishKept(String topic, Object message) throws ClientFailed {
-    return call(TopicApi.PUBLISH, new TopicApi.Publish(topic, encode(message)), storeTimeout)
-        .number();
-  }
-
-  @Override
-  @Deprecated(since = "0.3")
-  public <T> Subscription subscribeKept(
-      String topic, String subscriber, Class<T> type, Consumer<? super T> listener) {
-    var reading =
-        new TopicFollower.Reading(
-            topic, Topics.subscriber(subscriber), Instant.EPOCH, TopicFollower.LEASE);
-    return session
-        .apis(storeTimeout)
-        .topics()
-        .subscribe(
-            reading,
-            payloads,
-            type,
-            (body, _) -> listener.accept(body),
-            follower -> follower.stop(OrderlyStop.TIMEOUT));
   }
 
   @Override
@@ -449,9 +350,5 @@ public final class AgentClient extends DcoreClient {
     } catch (IOException e) {
       throw new ClientFailed(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()), e);
     }
-  }
-
-  private static String text(byte[] bytes) {
-    return new String(bytes, StandardCharsets.UTF_8);
   }
 }

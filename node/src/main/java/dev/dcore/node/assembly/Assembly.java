@@ -3,12 +3,9 @@ package dev.dcore.node.assembly;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.Registry;
 import dev.dcore.io.restore.RestoreOptions;
-import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.cluster.stable.StableView;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.Configuration;
-import dev.dcore.node.Explanation;
 import dev.dcore.node.Group;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.MemberChange;
@@ -101,23 +98,8 @@ public final class Assembly
   }
 
   @Override
-  public JsonObject json(Member member) {
-    return Json.object(MembersApi.MemberInfo.of(member));
-  }
-
-  @Override
   public JsonObject json(MemberChange change) {
     return Json.object(MembersApi.Change.of(change));
-  }
-
-  @Override
-  public JsonObject json(Explanation explanation) {
-    return Json.object(MembersApi.Verdict.of(explanation));
-  }
-
-  @Override
-  public JsonObject json(StableView view, List<Member> members) {
-    return Json.object(MembersApi.ViewInfo.of(view, members));
   }
 
   @Override

@@ -27,15 +27,12 @@ import dev.dcore.node.Explanation;
 import dev.dcore.node.Group;
 import dev.dcore.node.JobQueue;
 import dev.dcore.node.KeptTopic;
-import dev.dcore.node.KeyValues;
 import dev.dcore.node.MemberAggregates;
 import dev.dcore.node.MemberChange;
 import dev.dcore.node.Messages;
-import dev.dcore.node.NamedMachine;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.NodeHealth;
-import dev.dcore.node.NodeStore;
 import dev.dcore.node.ReplicatedMachine;
 import dev.dcore.node.RequestListener;
 import dev.dcore.node.Requests;
@@ -150,12 +147,6 @@ public final class MemberNode extends Node {
   }
 
   @Override
-  @Deprecated(since = "0.4")
-  public NodeStore store() {
-    return store.own();
-  }
-
-  @Override
   public Optional<Group> group() {
     return store.group();
   }
@@ -194,12 +185,6 @@ public final class MemberNode extends Node {
     // This call throws if the node has no replicated store.
     Group _ = store.replicated();
     return new StoredMachine(store.port(), name);
-  }
-
-  @Override
-  @Deprecated(since = "0.3")
-  public NamedMachine machine(String name) {
-    return new NamedMachine(store.replicated(), name);
   }
 
   @Override
@@ -271,12 +256,6 @@ public final class MemberNode extends Node {
   @Override
   public boolean hasKeyValues() {
     return store.hasKeyValues();
-  }
-
-  @Override
-  @Deprecated(since = "0.4")
-  public KeyValues sharedKeyValues() {
-    return store.sharedKeyValues();
   }
 
   @Override

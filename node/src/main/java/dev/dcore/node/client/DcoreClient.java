@@ -21,9 +21,7 @@ import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.Trust;
-import dev.dcore.node.base.Fakes;
 import dev.dcore.node.base.Implementation;
-import dev.dcore.node.base.Names;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -34,7 +32,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -158,31 +155,7 @@ public abstract class DcoreClient implements Dcore {
   @Override
   public abstract void close();
 
-  // ------------------------------------------------------ separate sessions and deprecated methods
-
-  /// @deprecated Use [#keyValues].
-  @Deprecated(since = "0.3")
-  public Optional<String> get(String key) throws ClientFailed {
-    throw Fakes.notOverridden(this);
-  }
-
-  /// @deprecated Use [#keyValues].
-  @Deprecated(since = "0.3")
-  public SortedMap<String, String> list(String prefix) throws ClientFailed {
-    throw Fakes.notOverridden(this);
-  }
-
-  /// @deprecated Use [#keyValues].
-  @Deprecated(since = "0.3")
-  public void put(String key, String value) throws ClientFailed {
-    throw Fakes.notOverridden(this);
-  }
-
-  /// @deprecated Use [#keyValues].
-  @Deprecated(since = "0.3")
-  public boolean delete(String key) throws ClientFailed {
-    throw Fakes.notOverridden(this);
-  }
+  // ----------------------------------------------------------------------------- separate sessions
 
   /// Like [#locks], but in a separate session, which the caller must close. The session survives
   /// the loss of an agent if the store's leases are shared among the agents; see
@@ -195,42 +168,6 @@ public abstract class DcoreClient implements Dcore {
   ///
   /// @param name as for [#coordination]
   public abstract Configuration configuration(String name) throws ClientFailed;
-
-  /// @deprecated Use [#requests].
-  @Deprecated(since = "0.3")
-  public <A> A request(String member, Object message, Class<A> answer, Duration timeout)
-      throws ClientFailed {
-    return request(member, Names.ofMessage(message), message, answer, timeout);
-  }
-
-  /// @deprecated Use [#requests].
-  @Deprecated(since = "0.3")
-  public <A> A request(
-      String member, String name, Object message, Class<A> answer, Duration timeout)
-      throws ClientFailed {
-    throw Fakes.notOverridden(this);
-  }
-
-  /// Like [KeptTopic#publish], but blocks, and also works with agents of release 0.2.
-  ///
-  /// @return the message's number
-  /// @deprecated Use [#durableTopic].
-  @Deprecated(since = "0.3")
-  public long publishKept(String topic, Object message) throws ClientFailed {
-    throw Fakes.notOverridden(this);
-  }
-
-  /// Like [KeptTopic#subscribe(String, dev.dcore.node.KeptHandler)] on a [#durableTopic]. Closing
-  /// the subscription waits until a running listener has returned and its progress is saved. The
-  /// listener is interrupted after 15 seconds.
-  ///
-  /// @throws IllegalArgumentException if a name is invalid
-  /// @deprecated Use [#durableTopic].
-  @Deprecated(since = "0.3")
-  public <T> Subscription subscribeKept(
-      String topic, String subscriber, Class<T> type, Consumer<? super T> listener) {
-    throw Fakes.notOverridden(this);
-  }
 
   // ---------------------------------------------------------------------------- non-durable topics
 

@@ -4,7 +4,6 @@ import static dev.dcore.node.base.CallFuture.handedOut;
 
 import dev.dcore.io.backup.BackupExtras;
 import dev.dcore.io.backup.BackupFormat;
-import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.consensus.Quorum;
 import dev.dcore.kernel.consensus.QuorumPolicy;
@@ -25,7 +24,6 @@ import dev.dcore.kernel.store.HistoryUsage;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.Group;
 import dev.dcore.node.GroupFailed;
-import dev.dcore.node.KeyValues;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -87,18 +85,6 @@ public final class ReplicaGroup extends Group {
   @Override
   public CompletableFuture<byte[]> askLeader(byte[] question) {
     return handedOut(replica.askLeader(question.clone()));
-  }
-
-  @Override
-  @Deprecated(since = "0.4")
-  public KeyValues keyValues() {
-    return keys;
-  }
-
-  @Override
-  @Deprecated(since = "0.4")
-  public KvStore connect() {
-    return new GroupStore(replica);
   }
 
   @Override

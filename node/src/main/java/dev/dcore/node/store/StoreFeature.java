@@ -19,7 +19,6 @@ import dev.dcore.kernel.store.UserMachine;
 import dev.dcore.node.Group;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.Messages;
-import dev.dcore.node.NodeStore;
 import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.UpdateWatch;
 import dev.dcore.node.context.Feature;
@@ -41,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 /// Creates a node's stores, and decides which store holds each kind of data. Thread-safe.
 ///
 /// Queues, topics and state machines are always in the built-in store, called the [#home] store.
-/// That is the node's Raft group or, if it has none, its [standalone store][#own], which is a group
-/// with a single member. Only the users' keys ([#sharedKeyValues]) can be stored elsewhere:
+/// That is the node's Raft group or, if it has none, its standalone store, which is a group with a
+/// single member. Only the users' keys ([#sharedKeyValues]) can be stored elsewhere:
 ///
 /// | configuration | the users' keys are in |
 /// |---|---|
@@ -53,10 +52,6 @@ import org.jspecify.annotations.Nullable;
 /// Service registrations and settings are stored with the users' keys. But if those keys are in the
 /// standalone store, services and settings go to the [GossipStore], so that they are still shared.
 public final class StoreFeature implements Feature, Served {
-  private static final Refusal NO_STANDALONE_STORE =
-      new Refusal(
-          ErrorCode.FAILED_PRECONDITION,
-          "this node has no standalone store: use its group's store");
 
   private final NodeContext context;
   private final Messages messages;
@@ -71,7 +66,6 @@ public final class StoreFeature implements Feature, Served {
   private final OwnWrites ownWrites;
   private final ReplicaClient replica;
   private final ReplicaGroup home;
-  private final NodeStore standalone;
   private final LocalStorePort port;
   private final RenewedLeases leases;
   private final PacedUpdates.Shared pacing =
@@ -136,12 +130,6 @@ public final class StoreFeature implements Feature, Served {
             : () -> Refusal.NONE;
     this.replica = new ReplicaClient(context, backups, guard, hasGroup ? null : ownWrites, timing);
     this.home = new ReplicaGroup(replica);
-    ReplicaGroup standaloneGroup =
-        hasGroup
-            ? new ReplicaGroup(
-                new ReplicaClient(context, backups, () -> NO_STANDALONE_STORE, null, timing))
-            : home;
-    this.standalone = new StandaloneStore(context, standaloneGroup);
     this.port = new LocalStorePort(replica, hasReplica);
     this.leases = new RenewedLeases(context.scheduler());
     this.gossipsKeys = choice.gossipsKeys();
@@ -298,11 +286,6 @@ public final class StoreFeature implements Feature, Served {
     return hasGroup || Files.exists(context.dataDirectory().resolve(LogConfig.DEFAULT.directory()))
         ? Optional.of(home)
         : Optional.empty();
-  }
-
-  /// Returns the standalone store. On a node with a group, it refuses all requests.
-  public NodeStore own() {
-    return standalone;
   }
 
   /// Returns the record of the standalone store's write times and deletions.

@@ -10,27 +10,28 @@ import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.checkpoint.CheckpointEffect;
 import dev.dcore.kernel.persistence.state.StateView;
+import dev.dcore.kernel.runtime.Command;
+import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.StoreAnswer;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.Group;
-import dev.dcore.node.NodeStore;
+import dev.dcore.node.GroupFailed;
 import dev.dcore.node.endpoints.Json;
 import dev.dcore.node.endpoints.Server;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 
 /// Serves [StoreApi] from the node's replica or standalone store. Unless a local read is requested,
 /// a backup includes every write that was acknowledged before the request.
 final class StoreRoutes {
   private final StoreFeature store;
-  private final NodeStore standalone;
   private final Semaphore backupPermits;
 
   StoreRoutes(StoreFeature store) {
     this.store = store;
-    this.standalone = store.own();
     this.backupPermits = store.homeReplica().backups().permits();
   }
 
@@ -45,7 +46,7 @@ final class StoreRoutes {
   }
 
   private StoreApi.StoreStatus status() throws RequestRefused {
-    StoreAnswer.Status status = await(standalone.status());
+    StoreAnswer.Status status = files();
     return new StoreApi.StoreStatus(
         store.origin(),
         status.position(),
@@ -59,19 +60,27 @@ final class StoreRoutes {
         status.notes());
   }
 
+  /// Returns the state of the store's files. Opens a standalone store that has not been used yet.
+  private StoreAnswer.Status files() throws RequestRefused {
+    Delivery delivery = await(store.homeReplica().context().command(Command.UseStore::new));
+    return switch (((Delivery.StoreAnswered) delivery).answer()) {
+      case StoreAnswer.Status status -> status;
+      case StoreAnswer.Rejected(String reason) ->
+          await(
+              CompletableFuture.failedFuture(
+                  new GroupFailed(ErrorCode.FAILED_PRECONDITION, reason)));
+    };
+  }
+
   /// Writes a checkpoint.
   ///
   /// @param compact whether to write enough checkpoints to truncate the whole current log
   private StoreApi.Checkpoint checkpoint(boolean compact) throws RequestRefused {
-    Optional<Group> replicated = store.group();
-    if (replicated.isEmpty()) {
-      StoreAnswer.Checkpointed done =
-          await(compact ? standalone.compact() : standalone.checkpoint());
-      return toResponse(done.checkpoint(), await(standalone.status()).logFirst());
-    }
-    Group group = replicated.get();
+    Group group = store.home();
     CheckpointEffect.Completed done = await(compact ? group.compact() : group.checkpoint());
-    return toResponse(done, await(group.status()).raft().boundary());
+    return toResponse(
+        done,
+        store.group().isEmpty() ? files().logFirst() : await(group.status()).raft().boundary());
   }
 
   private StoreApi.Checkpoint toResponse(CheckpointEffect.Completed done, long logFirst) {
@@ -172,7 +181,7 @@ final class StoreRoutes {
       throws RequestRefused, IOException, InterruptedException {
     Optional<Group> replicated = store.group();
     if (replicated.isEmpty()) {
-      await(standalone.status());
+      var _ = files();
       return store.homeReplica().snapshot();
     }
     Group group = replicated.get();

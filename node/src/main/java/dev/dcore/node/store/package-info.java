@@ -8,7 +8,7 @@
 /// | watches | [TextWatch] on [BatchedWatch] on [DirectUpdates] or [FeedUpdates] |
 /// | leases | [RenewedLeases] |
 /// | state machines, such as queues and topics | [StorePort], [MachineCalls], [StoreWaiter] |
-/// | the standalone store | [StandaloneStore], [OwnWrites] |
+/// | the standalone store | [OwnWrites] |
 /// | startup, backup and restore | [GroupSetup], [Backups], [OfflineRestore], [SupersededData] |
 /// | HTTP | [KvApi], [GroupApi], [StoreApi], and their routes |
 ///

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -29,7 +30,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("real-time")
-@SuppressWarnings("deprecation") // The released calls keep working; DcoreContract has the others.
 class DcoreClientTest {
   private static final InetSocketAddress ANY =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -67,7 +67,8 @@ class DcoreClientTest {
         assertEquals('7', client.configuration().get("limit").orElseThrow().value()[0]);
       }
       awaitRefusal(Address.parse(one.facts().admin()));
-      assertEquals("hi", client.request("n2", "echo", "hi", String.class, PATIENCE));
+      assertEquals(
+          "hi", client.requests().toMember("n2", "echo", "hi", String.class, PATIENCE).join());
     }
   }
 
@@ -87,19 +88,23 @@ class DcoreClientTest {
   }
 
   private static void useAll(DcoreClient client, Agent two) throws Exception {
-    client.put("a/tea & <cake>", "1 % ü");
-    client.put("b", "2");
-    assertEquals(Optional.of("1 % ü"), client.get("a/tea & <cake>"));
-    assertEquals(Optional.empty(), client.get("none"));
-    assertEquals(Map.of("a/tea & <cake>", "1 % ü"), client.list("a/"));
-    assertTrue(client.delete("b"));
-    assertFalse(client.delete("b"));
+    client.keyValues().put("a/tea & <cake>", "1 % ü");
+    client.keyValues().put("b", "2");
+    assertEquals(Optional.of("1 % ü"), client.keyValues().get("a/tea & <cake>"));
+    assertEquals(Optional.empty(), client.keyValues().get("none"));
+    assertEquals(Map.of("a/tea & <cake>", "1 % ü"), client.keyValues().list("a/"));
+    assertTrue(client.keyValues().delete("b"));
+    assertFalse(client.keyValues().delete("b"));
 
     two.node().messages().on(Price.class, (price, _) -> price.cents() * 2);
-    assertEquals(700, client.request("n2", new Price("tea", 350), Integer.class, PATIENCE));
-    ClientFailed none =
-        assertThrows(ClientFailed.class, () -> client.request("n7", "", String.class, PATIENCE));
-    assertFalse(none.indeterminate());
+    assertEquals(
+        700,
+        client.requests().toMember("n2", new Price("tea", 350), Integer.class, PATIENCE).join());
+    CompletionException none =
+        assertThrows(
+            CompletionException.class,
+            () -> client.requests().toMember("n7", "", String.class, PATIENCE).join());
+    assertFalse(ErrorCode.of(none).indeterminate());
 
     BlockingQueue<Price> prices = new LinkedBlockingQueue<>();
     Consumer<Price> failing =
@@ -129,10 +134,12 @@ class DcoreClientTest {
     BlockingQueue<Price> prices = new LinkedBlockingQueue<>();
     assertThrows(
         IllegalArgumentException.class,
-        () -> client.subscribeKept("kept", "", Price.class, prices::add));
+        () ->
+            client.durableTopic("kept", Price.class).subscribe("", (body, _) -> prices.add(body)));
     for (int i = 1; i <= 2; i++) {
-      assertEquals(i, client.publishKept("kept", new Price("tea", i)));
-      try (Subscription _ = client.subscribeKept("kept", "r", Price.class, prices::add)) {
+      assertEquals(i, client.durableTopic("kept", Price.class).publish(new Price("tea", i)).join());
+      try (Subscription _ =
+          client.durableTopic("kept", Price.class).subscribe("r", (body, _) -> prices.add(body))) {
         assertEquals(new Price("tea", i), prices.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
       }
     }

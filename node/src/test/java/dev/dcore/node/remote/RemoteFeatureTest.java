@@ -167,10 +167,13 @@ class RemoteFeatureTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // It is the shortest way to send a chunk.
   void aMalformedBodyEndsTheStreamWithoutAnEffect() throws Exception {
-    try (Socket socket = client(voter).openChunked(RemoteApi.CALLS.path())) {
-      socket.getOutputStream().write("4\r\nJSON\r\n0\r\n\r\n".getBytes(ISO_8859_1));
+    AdminClient agent = client(voter);
+    String request =
+        "POST %s HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\nTransfer-Encoding: chunked\r\n\r\n"
+            .formatted(RemoteApi.CALLS.path(), agent.address(), agent.token());
+    try (Socket socket = agent.openSocket()) {
+      socket.getOutputStream().write((request + "4\r\nJSON\r\n0\r\n\r\n").getBytes(ISO_8859_1));
 
       String answer = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
       String end = new String(CallFrames.encode(Reply.signal(CallFrames.END)), ISO_8859_1);

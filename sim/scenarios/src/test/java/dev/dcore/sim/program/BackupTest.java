@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.backup.BackupContents;
 import dev.dcore.io.persistence.BackupFile;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
@@ -27,7 +28,6 @@ import dev.dcore.node.Group;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.NodeFailed;
-import dev.dcore.node.NodeStore;
 import dev.dcore.node.TextKeyValues;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -85,7 +85,7 @@ class BackupTest {
         BackupFile.write(state, out);
       }
     }
-    assertFalse(NodeStore.inspect(backup).confirmed());
+    assertFalse(BackupContents.read(backup).store().whole().confirmed());
 
     Group.restore(backup, List.of(home), List.of(voter));
 
@@ -97,7 +97,9 @@ class BackupTest {
         group.backup(out);
       }
     }
-    assertTrue(NodeStore.inspect(backup).confirmed(), "a majority confirms what was restored");
+    assertTrue(
+        BackupContents.read(backup).store().whole().confirmed(),
+        "a majority confirms what was restored");
   }
 
   @Test
@@ -142,7 +144,7 @@ class BackupTest {
 
     assertEquals(List.of(), Group.backupOffline(home, backup));
 
-    assertEquals(2, NodeStore.inspect(backup).keys());
+    assertEquals(2, BackupContents.read(backup).store().whole().keys());
     assertEquals(before, contents(home));
     Path own = directory.resolve("own");
     NodeId _ = Node.identity(own);
@@ -161,7 +163,7 @@ class BackupTest {
 
     assertEquals(List.of(), Group.backupOffline(home, backup));
 
-    assertEquals(1, NodeStore.inspect(backup).keys());
+    assertEquals(1, BackupContents.read(backup).store().whole().keys());
   }
 
   @Test
@@ -180,7 +182,7 @@ class BackupTest {
     List<String> notes = Group.backupOffline(home, backup);
 
     assertTrue(notes.getFirst().contains("from there on may be missing"), notes::toString);
-    assertFalse(NodeStore.inspect(backup).confirmed());
+    assertFalse(BackupContents.read(backup).store().whole().confirmed());
     String saved = Files.readString(backup, StandardCharsets.ISO_8859_1);
     assertTrue(saved.contains("intact") && !saved.contains("later"));
   }
@@ -227,7 +229,10 @@ class BackupTest {
     assertEquals(voters.stream().sorted().toList(), Node.findVoters(homes.get(2)));
     Path again = directory.resolve("again");
     assertEquals(List.of(), Group.backupOffline(homes.get(2), again));
-    assertEquals(1, NodeStore.verify(again), "a backup that is only staged can be backed up");
+    assertEquals(
+        1,
+        BackupContents.read(again).store().whole().keys(),
+        "a backup that is only staged can be backed up");
 
     try (Node first = start(homes.get(0), voters);
         Node second = start(homes.get(1), voters, first.address().toString())) {
@@ -304,11 +309,14 @@ class BackupTest {
       }
     }
 
-    assertEquals(1, NodeStore.verify(shared), "what a group keeps for itself does not count");
-    assertEquals(1, NodeStore.verify(own));
+    assertEquals(
+        1,
+        BackupContents.read(shared).store().whole().keys(),
+        "what a group keeps for itself does not count");
+    assertEquals(1, BackupContents.read(own).store().whole().keys());
     Path untouched = directory.resolve("untouched");
     String refusal =
-        assertThrows(IOException.class, () -> NodeStore.restore(shared, untouched, "dcore"))
+        assertThrows(IOException.class, () -> Group.restore(shared, List.of(untouched), List.of()))
             .getMessage();
     assertTrue(refusal.contains("replicated"), refusal);
     String other =
@@ -317,7 +325,8 @@ class BackupTest {
             .getMessage();
     assertTrue(other.contains("own store") && !other.contains("again"), other);
     assertTrue(Files.notExists(untouched));
-    assertEquals(1, NodeStore.restore(own, directory.resolve("n2"), "dcore"));
+    assertEquals(1, BackupContents.read(own).store().whole().keys());
+    Group.restore(own, List.of(directory.resolve("n2")), List.of());
   }
 
   /// Neither the backup nor the new directory has any record of the first restore.
@@ -378,7 +387,8 @@ class BackupTest {
       BackupFile.write(store.latest(), out);
     }
 
-    assertEquals(2, NodeStore.restore(backup, directory.resolve("n1"), "dcore"));
+    assertEquals(2, BackupContents.read(backup).store().whole().keys());
+    Group.restore(backup, List.of(directory.resolve("n1")), List.of());
 
     try (Node node = Node.builder().name("n1").dataDirectory(directory.resolve("n1")).start()) {
       KvItem kept =

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.node.KeptMessage;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.KeptPage;
 import dev.dcore.node.KeptTopic;
 import dev.dcore.node.KeyChange;
@@ -16,7 +16,6 @@ import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.Watch;
 import dev.dcore.node.agent.Agent;
-import dev.dcore.node.client.ClientFailed;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.node.topics.TopicFollower;
 import java.net.InetAddress;
@@ -30,14 +29,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -45,11 +40,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests the client calls and subscriptions that earlier releases published.
-@SuppressWarnings("deprecation") // The released calls keep working.
+/// Tests a client's requests, watches and subscriptions.
 @ExtendWith(InSimulator.class)
 final class DcoreClientTest {
-  private static final Duration SOON = Duration.ofSeconds(10);
 
   /// Shorter than a subscriber's long poll, which would free a request slot when it ends.
   private static final Duration BEFORE_A_POLL_ENDS = Duration.ofSeconds(5);
@@ -77,7 +70,7 @@ final class DcoreClientTest {
         DcoreClient client = DcoreClient.connect(directory);
         Watch<KeyChange> watch = client.keyValues().watch("")) {
       try (DcoreClient other = DcoreClient.connect(directory.resolve("n2"))) {
-        other.put("where", two.node().name());
+        other.keyValues().put("where", two.node().name());
       }
       assertEquals(new KeyChange.Snapshot(new TreeMap<>()), watch.poll(PATIENCE));
       one.close();
@@ -93,7 +86,7 @@ final class DcoreClientTest {
     try (Agent one = start("n1");
         Agent _ = start("n2", one.node().address().toString())) {
       DcoreClient client = DcoreClient.connect(directory);
-      client.put("where", "n1");
+      client.keyValues().put("where", "n1");
       BlockingQueue<Thread> readers = new LinkedBlockingQueue<>();
       Thread reader = null;
       try (Subscription _ =
@@ -107,7 +100,7 @@ final class DcoreClientTest {
       }
       reader.join();
 
-      assertEquals(Optional.of("n1"), client.get("where"));
+      assertEquals(Optional.of("n1"), client.keyValues().get("where"));
     }
   }
 
@@ -122,15 +115,20 @@ final class DcoreClientTest {
       two.node().messages().on(Price.class, (_, _) -> "text" + handled.incrementAndGet());
       DcoreClient client = DcoreClient.connect(directory);
 
-      ClientFailed failed =
+      Throwable failed =
           assertThrows(
-              ClientFailed.class,
-              () -> client.request("n2", new Price("tea", 1), Integer.class, PATIENCE));
+                  CompletionException.class,
+                  () ->
+                      client
+                          .requests()
+                          .toMember("n2", new Price("tea", 1), Integer.class, PATIENCE)
+                          .join())
+              .getCause();
 
       assertEquals(
           "the answer is not a valid Integer: it is the text \"text1\", which is not a valid Integer",
           failed.getMessage());
-      assertTrue(failed.indeterminate());
+      assertTrue(ErrorCode.of(failed).indeterminate());
       assertEquals(1, handled.get());
     }
   }
@@ -148,50 +146,21 @@ final class DcoreClientTest {
             }
             seen.add(text);
           };
-      long _ = client.publishKept("kept", "a");
-      long _ = client.publishKept("kept", "b");
-      try (Subscription _ = client.subscribeKept("kept", "r", String.class, listener)) {
+      long _ = client.durableTopic("kept", String.class).publish("a").join();
+      long _ = client.durableTopic("kept", String.class).publish("b").join();
+      try (Subscription _ =
+          client
+              .durableTopic("kept", String.class)
+              .subscribe("r", (body, _) -> listener.accept(body))) {
         assertEquals("a", seen.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
         assertEquals("b", seen.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
         while (one.node().topics("").get().topics().stream()
             .allMatch(each -> each.subscribers().isEmpty())) {
           Thread.sleep(1); // Until the subscriber has begun anew.
         }
-        long _ = client.publishKept("kept", "c");
+        long _ = client.durableTopic("kept", String.class).publish("c").join();
         assertEquals("c", seen.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
       }
-    }
-  }
-
-  @Test
-  void closingASubscriptionLetsItsListenerEndAndSavesItsProgress() throws Exception {
-    try (Agent one = start("n1")) {
-      DcoreClient client = DcoreClient.connect(directory);
-      long _ = client.publishKept("kept", "a");
-      long _ = client.publishKept("kept", "b");
-      Thread closer = Thread.currentThread();
-      Semaphore called = new Semaphore(0);
-      AtomicBoolean closes = new AtomicBoolean();
-      List<Boolean> interrupted = new CopyOnWriteArrayList<>();
-      Consumer<String> listener =
-          _ -> {
-            called.release();
-            while (!closes.get() || closer.getState() != Thread.State.TIMED_WAITING) {
-              LockSupport.parkNanos(1_000_000);
-            }
-            interrupted.add(Thread.currentThread().isInterrupted());
-          };
-      try (Subscription _ = client.subscribeKept("kept", "r", String.class, listener)) {
-        called.acquire();
-        closes.set(true);
-      }
-      assertEquals(List.of(false), interrupted);
-      KeptPage rest =
-          one.node()
-              .durableTopic("kept", String.class)
-              .read("r", 0, 0, PATIENCE, Duration.ZERO)
-              .join();
-      assertEquals(List.of(2L), rest.messages().stream().map(KeptMessage::number).toList());
     }
   }
 
@@ -201,7 +170,7 @@ final class DcoreClientTest {
       DcoreClient client = DcoreClient.connect(directory);
       List<Subscription> idle = new ArrayList<>();
       for (int i = 0; i < 20; i++) {
-        idle.add(client.subscribeKept("idle", "r" + i, String.class, _ -> {}));
+        idle.add(client.durableTopic("idle", String.class).subscribe("r" + i, (_, _) -> {}));
       }
       while (one.node().topics("").get().topics().stream()
               .mapToInt(each -> each.subscribers().size())
@@ -210,7 +179,7 @@ final class DcoreClientTest {
         Thread.sleep(1);
       }
       for (int i = 0; i < 200; i++) {
-        assertTimeout(BEFORE_A_POLL_ENDS, () -> client.get("none"));
+        assertTimeout(BEFORE_A_POLL_ENDS, () -> client.keyValues().get("none"));
       }
       idle.forEach(Subscription::close);
     }
@@ -237,7 +206,7 @@ final class DcoreClientTest {
   void aSubscriberKeepsItsPlaceWhileItHandlesAMessageForLong() throws Exception {
     LocalCluster cluster = LocalCluster.start(1, NodeBuilder::admin);
     DcoreClient client = DcoreClient.connect(cluster.node(1).dataDirectory());
-    assertEquals(1, client.publishKept("kept", "a"));
+    assertEquals(1, client.durableTopic("kept", String.class).publish("a").join());
     KeptTopic<String> topic = cluster.node(1).durableTopic("kept", String.class);
     BlockingQueue<Long> others = new LinkedBlockingQueue<>();
     Duration time = TopicFollower.LEASE;
@@ -245,34 +214,9 @@ final class DcoreClientTest {
         _ ->
             others.add(
                 topic.read("r", 0, 0, time, time.multipliedBy(3).dividedBy(2)).join().reader());
-    try (Subscription _ = client.subscribeKept("kept", "r", String.class, slow)) {
+    try (Subscription _ =
+        client.durableTopic("kept", String.class).subscribe("r", (body, _) -> slow.accept(body))) {
       assertEquals(0, others.poll(time.plus(time).toSeconds(), TimeUnit.SECONDS));
-    }
-  }
-
-  @Test
-  void aSubscriptionEndsAlsoWhenItsListenerCatchesTheInterrupt() throws Exception {
-    try (LocalCluster cluster = LocalCluster.start(1, NodeBuilder::admin)) {
-      DcoreClient client = DcoreClient.connect(cluster.node(1).dataDirectory());
-      long _ = client.publishKept("kept", "a");
-      long _ = client.publishKept("kept", "b");
-      BlockingQueue<String> seen = new LinkedBlockingQueue<>();
-      Consumer<String> catching =
-          text -> {
-            seen.add(text);
-            try {
-              new CountDownLatch(1).await();
-            } catch (InterruptedException _) {
-              // Swallow the interrupt, as many listeners do.
-            }
-          };
-      try (Subscription _ = client.subscribeKept("kept", "r", String.class, catching)) {
-        assertEquals("a", seen.poll(SOON.toSeconds(), TimeUnit.SECONDS));
-      }
-      BlockingQueue<String> next = new LinkedBlockingQueue<>();
-      try (Subscription _ = client.subscribeKept("kept", "r", String.class, next::add)) {
-        assertEquals("b", next.poll(SOON.toSeconds(), TimeUnit.SECONDS));
-      }
     }
   }
 }

@@ -142,9 +142,11 @@ class OrderlyStopTest {
     }
   }
 
-  @SuppressWarnings("deprecation") // It fails with an IOException, as the test's other calls do.
   private String agentOfNewClient() throws IOException {
-    return DcoreClient.connect(directory).request("n2", "sender", "", String.class, PATIENCE);
+    return DcoreClient.connect(directory)
+        .requests()
+        .toMember("n2", "sender", "", String.class, PATIENCE)
+        .join();
   }
 
   private Agent start(String name, NodeBuilder builder, Routes.Subject... routes) throws Exception {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.backup.BackupContents;
 import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.node.Application;
 import dev.dcore.node.ApplicationContext;
@@ -15,7 +16,6 @@ import dev.dcore.node.ApplicationRun;
 import dev.dcore.node.Group;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
-import dev.dcore.node.NodeStore;
 import dev.dcore.sim.chaos.FaultKind;
 import java.io.File;
 import java.io.FileInputStream;
@@ -103,7 +103,7 @@ final class RealFilesTest {
           }
           Path backup = Files.createTempDirectory("backups").resolve("first");
           var _ = Group.backupOffline(data, backup);
-          assertTrue(NodeStore.verify(backup) > 0);
+          assertTrue(BackupContents.read(backup).store().whole().keys() > 0);
         });
   }
 
