@@ -486,7 +486,12 @@ final class GroupCallers {
       valid = null;
       refusal = new Refusal(ErrorCode.UNAVAILABLE, Client.WRITES_WAIT + blockedReason);
     }
-    Refusal delay = valid == null ? Refusal.NONE : state.delayRefusal(valid, clock(nowNanos));
+    Refusal delay =
+        valid == null
+            ? Refusal.NONE
+            : state
+                .delayRefusal(valid, clock(nowNanos))
+                .or(RestoredJobs.delayRefusal(valid, state, clock(nowNanos)));
     if (!delay.isEmpty()) {
       valid = null;
       refusal = delay;

@@ -1,12 +1,15 @@
 package dev.dcore.kernel.replica;
 
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.queue.QueueMachine;
 import dev.dcore.kernel.queue.QueueMessages;
 import dev.dcore.kernel.queue.QueueQuestion;
 import dev.dcore.kernel.queue.QueuedJob;
+import dev.dcore.kernel.store.GrantDelay;
 import dev.dcore.kernel.store.NamedMachines;
+import dev.dcore.kernel.store.Operation;
 import dev.dcore.kernel.store.ReplicatedState;
 import dev.dcore.kernel.store.StateMachine;
 import dev.dcore.kernel.store.UnknownQuery;
@@ -26,6 +29,25 @@ import java.util.List;
 /// workers or replicas run.
 final class RestoredJobs {
   private RestoredJobs() {}
+
+  /// Refuses a take that comes too early for a store whose replicas cannot hold jobs back yet.
+  ///
+  /// @param nowNanos the logical time on the leader's clock
+  static Refusal delayRefusal(Operation operation, ReplicatedState state, long nowNanos) {
+    if (state.version() >= GrantDelay.JOBS_VERSION
+        || !(operation instanceof Operation.Execute execute)) {
+      return Refusal.NONE;
+    }
+    var request = NamedMachines.addressee(execute.command());
+    try {
+      return request.getKey().equals(QueueMachine.NAME)
+              && QueueMessages.COMMANDS.decode(request.getValue()) instanceof QueueCommand.Take take
+          ? GrantDelay.refusal(take.nanos(), state.reader(), nowNanos)
+          : Refusal.NONE;
+    } catch (MalformedFrame _) {
+      return Refusal.NONE; // A cancellation has another codec.
+    }
+  }
 
   /// Returns one release command for each job that has a valid receipt.
   static List<byte[]> releases(StateMachine machine, ReplicatedState state) {

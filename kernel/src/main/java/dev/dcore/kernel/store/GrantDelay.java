@@ -11,6 +11,7 @@ import dev.dcore.kernel.store.mvcc.LeaseKind;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -31,8 +32,9 @@ public final class GrantDelay {
   /// Longer leases expire data. Waiting for them would keep that data from being written for days.
   private static final long NANOS_MAX = Duration.ofMinutes(5).toNanos();
 
-  /// The command version from which jobs wait too. Their delivery is decided on every replica.
-  static final int JOBS_VERSION = 8;
+  /// The command version from which every replica holds back the jobs of the backup. Below it, the
+  /// leader refuses every take instead.
+  public static final int JOBS_VERSION = 8;
 
   private static final KeyRange RESERVED = prefix("");
 
@@ -63,14 +65,19 @@ public final class GrantDelay {
       return Refusal.NONE;
     }
     LeaseKind kind = EtcdMessages.isRequest(command) ? LeaseKind.ETCD : LeaseKind.NATIVE;
-    long remainingNanos = 0;
-    for (long id : leases(command).toArray()) {
-      Lease lease = Lease.find(state, kind, id);
-      if (lease != null) {
-        remainingNanos = Math.max(remainingNanos, endNanos(state, lease.ttlNanos()) - nowNanos);
-      }
-    }
-    return remainingNanos == 0
+    return leases(command)
+        .mapToObj(id -> Lease.find(state, kind, id))
+        .filter(Objects::nonNull)
+        .map(Lease::ttlNanos)
+        .max(Long::compare)
+        .map(ttlNanos -> refusal(ttlNanos, state, nowNanos))
+        .orElse(Refusal.NONE);
+  }
+
+  /// Refuses a grant for this long if it comes too early.
+  public static Refusal refusal(long leaseNanos, StateReader state, long nowNanos) {
+    long remainingNanos = endNanos(state, leaseNanos) - nowNanos;
+    return remainingNanos <= 0
         ? Refusal.NONE
         : new Refusal(
             ErrorCode.UNAVAILABLE,

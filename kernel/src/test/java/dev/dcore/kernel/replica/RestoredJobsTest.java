@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.consensus.Entry;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.queue.QueueAnswer;
@@ -93,6 +95,27 @@ class RestoredJobsTest {
     var _ = putAndTake("of the new era", 5);
     nowNanos = GrantDelay.NANOS_MIN;
     assertEquals(1, take("q").size());
+  }
+
+  @Test
+  void theLeaderHoldsJobsBackWhileTheReplicasAreOf07() throws Exception {
+    byte[] entry = new ReplicatedEntry(0, new Operation.AllowVersion(7)).encode();
+    var _ = state.replicated().apply(state.position() + 1, entry);
+    QueueCommand take = new QueueCommand.Take("q", 1, 3 * GrantDelay.NANOS_MIN);
+    assertEquals(Refusal.NONE, delay(take, 0));
+
+    restore();
+
+    assertEquals(Refusal.NONE, delay(new QueueCommand.Put("q", "", new byte[1], 0, 5), 0));
+    assertEquals(ErrorCode.UNAVAILABLE, delay(take, 3 * GrantDelay.NANOS_MIN - 1).code());
+    assertEquals(Refusal.NONE, delay(take, 3 * GrantDelay.NANOS_MIN));
+  }
+
+  private Refusal delay(QueueCommand command, long leaderNanos) {
+    byte[] request =
+        NamedMachines.request(QueueMachine.NAME, QueueMessages.COMMANDS.encode(command));
+    return RestoredJobs.delayRefusal(
+        Operation.Execute.once(request), state.replicated(), leaderNanos);
   }
 
   @Test
