@@ -10,6 +10,7 @@ import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.store.TokenOrigin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -337,15 +338,18 @@ final class StoreLock extends Lock {
         new ArrayList<>(StoreCalls.list(loop.store(), Bytes.utf8(queue.rootPrefix)));
     items.sort(Comparator.comparingLong(KvItem::createRevision));
     List<KvItem> base = StoreCalls.get(loop.store(), TokenBase.key()).stream().toList();
-    return items.stream().map(item -> contender(item, base)).toList();
+    byte[] originKey = Bytes.utf8(TokenOrigin.FIRST_KEY);
+    long origin = TokenBase.of(StoreCalls.get(loop.store(), originKey).stream().toList());
+    return items.stream().map(item -> contender(item, base, origin)).toList();
   }
 
-  /// A fencing token is the key's create revision plus the [TokenBase], an offset that a data
-  /// import sets. A contender that enqueued before the first import has no offset.
-  private static Contender contender(KvItem item, List<KvItem> base) {
+  /// A fencing token is the key's create revision plus the [TokenBase]. If that was stored later or
+  /// not at all, the offset was the [TokenOrigin]. A restore ends it, and lifts revisions above it.
+  private static Contender contender(KvItem item, List<KvItem> base, long origin) {
     long revision = item.createRevision();
-    boolean hasOffset = !base.isEmpty() && base.getFirst().createRevision() < revision;
-    return new Contender(Names.text(item.value()), (hasOffset ? TokenBase.of(base) : 0) + revision);
+    boolean hasBase = !base.isEmpty() && base.getFirst().createRevision() < revision;
+    long offset = hasBase ? TokenBase.of(base) : revision < origin ? origin : 0;
+    return new Contender(Names.text(item.value()), offset + revision);
   }
 
   private SessionGrant enterQueue(

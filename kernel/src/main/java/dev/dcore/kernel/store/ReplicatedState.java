@@ -332,9 +332,6 @@ public final class ReplicatedState {
     List<Change> changes = systemChanges(records);
     changes.add(new Change.Overwrite(systemKey(ERA), Bytes.ofLong(position)));
     changes.add(new Change.Overwrite(systemKey(ERA_TIME), Bytes.ofLong(store.nowNanos())));
-    if (TokenOrigin.of(latest()) != 0) {
-      changes.add(TokenOrigin.set(0));
-    }
     write(position, store.nowNanos(), position, changes);
   }
 

@@ -97,6 +97,10 @@ public final class StateHistory implements StateReader {
     return TokenOrigin.of(view);
   }
 
+  long firstTokenOrigin() {
+    return TokenOrigin.first(view);
+  }
+
   long idOffset() {
     return IdOffset.of(view);
   }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Makes a new store's fencing tokens exceed those of every store that was lost before it. Tokens
 /// derive from log positions, which begin at 1. So the first leader logs a reading of its clock
 /// ([Operation.Begin]), the *origin*, which is added to them. That clock ticks faster than a log
-/// grows. A restore moves the position itself above all tokens, and drops the origin.
+/// grows. A restore moves the position itself above all tokens, so later eras add no origin.
 ///
 /// Clients add the offset in [#BASE_KEY] to a revision. The origin is that key's value until
 /// something is stored there, so a store that has only granted locks lists no key.
@@ -25,6 +25,11 @@ public final class TokenOrigin {
 
   private static final String RECORD = "token-origin";
   private static final byte[] KEY = Bytes.utf8(BASE_KEY);
+
+  /// This key has the origin in every era, for contenders from the first. It is never stored.
+  public static final String FIRST_KEY = "dcore/era/origin";
+
+  private static final byte[] FIRST = Bytes.utf8(FIRST_KEY);
   private static final KeyRange HOSTS = KeyRange.ofPrefix(Bytes.utf8("dcore/resource/host/"));
 
   /// Standalone stores that begin at the same time need different receipts. This much of their
@@ -33,8 +38,12 @@ public final class TokenOrigin {
 
   private TokenOrigin() {}
 
-  /// Returns the origin, or 0 if the store has none.
+  /// Returns the origin, or 0 if the store has none or was restored.
   public static long of(StateView state) {
+    return ReplicatedState.era(state) == 0 ? first(state) : 0;
+  }
+
+  static long first(StateView state) {
     byte[] record = ReplicatedState.system(state, RECORD);
     return record == null ? 0 : Bytes.getLong(record, 0);
   }
@@ -50,15 +59,13 @@ public final class TokenOrigin {
     return origin == 0 ? state.uniqueId() : origin + state.position() + store.idOffset() % SPREAD;
   }
 
-  /// Returns what a read of `key` finds. The offset counts as created before every contender.
+  /// Returns what a read of `key` finds.
   static @Nullable KvItem read(StateHistory store, byte[] key, @Nullable KvItem stored) {
-    long origin = Arrays.equals(key, KEY) ? store.tokenOrigin() : 0;
-    if (origin == 0) {
-      return stored;
-    }
-    return stored == null
-        ? new KvItem(key, digits(origin), 1, 1, 1, 0)
-        : new KvItem(key, stored.value(), 1, stored.revision(), stored.version(), stored.lease());
+    long origin =
+        Arrays.equals(key, KEY)
+            ? store.tokenOrigin()
+            : Arrays.equals(key, FIRST) ? store.firstTokenOrigin() : 0;
+    return stored != null || origin == 0 ? stored : new KvItem(key, digits(origin), 1, 1, 1, 0);
   }
 
   /// Stores the offset along with the first host of resources, because hosts learn it from a watch.

@@ -98,6 +98,26 @@ class RestoredNumbersTest {
     }
   }
 
+  @Test
+  void aHolderFromTheBackupIsListedWithItsToken() throws Exception {
+    Path backup = directory.resolve("backup");
+    NodeId voter = Node.identity(directory.resolve("n1"));
+    long token;
+    try (Node node = start(voter);
+        Grant grant = node.locks().lock("l").acquire(Duration.ofMinutes(1))) {
+      token = grant.fencingToken();
+      backUp(node, backup);
+    }
+    Group.restore(backup, List.of(directory.resolve("n1")), List.of(voter));
+
+    try (Node node = start(voter)) {
+      Lock lock = node.locks().lock("l");
+      assertEquals(token, lock.contenders().getFirst().fencingToken());
+      long next = lock.acquire(Duration.ofMinutes(1)).fencingToken();
+      assertEquals(next, lock.contenders().getFirst().fencingToken());
+    }
+  }
+
   /// Each loss of the disk follows either a new store or a restored one.
   @Test
   void aNewStoresTokensExceedThoseOfALostOne() throws Exception {
