@@ -80,7 +80,8 @@ public final class VotersCommand extends AskingCommand {
       names = "--take-over",
       description =
           "Lets the running agents continue the store after a majority of its voters has stopped "
-              + "for good. No write is lost if those stopped gracefully while these ran.")
+              + "for good, and writes those voters off: make sure that none has restarted. No write "
+              + "is lost if they stopped gracefully while these agents ran.")
   private boolean takeOver;
 
   /// One replica that the leader knows.
@@ -134,7 +135,14 @@ public final class VotersCommand extends AskingCommand {
                         + " whether each has disk space for another copy"),
             CompletableFuture.delayedExecutor(NOTE_SECONDS, TimeUnit.SECONDS));
     try {
-      return requestChange(agent, new GroupApi.ChangeVoters(add, remove, true)).voterIds();
+      GroupApi.Voters after =
+          Output.shown(requestChange(agent, new GroupApi.ChangeVoters(add, remove, true)));
+      System.err.printf(
+          "wrote off %s: delete their directories, because they could serve a second store%n",
+          after.writtenOff().isEmpty()
+              ? "the former voters"
+              : String.join(", ", after.writtenOff()));
+      return after.voterIds();
     } finally {
       note.cancel(false);
     }

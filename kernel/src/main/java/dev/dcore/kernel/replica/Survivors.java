@@ -46,8 +46,9 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Invariant: no era begins while a member with a replica is neither surveyed nor written off,
-/// because it may have later writes, or run a store behind a partition. The exception is a voter
-/// that stopped gracefully. It has passed its log on, and the takeover itself writes it off.
+/// because it may have later writes, or run a store behind a partition. The request itself writes
+/// off the voters that stopped gracefully, which have passed their logs on. Only its caller can
+/// know that they have not restarted behind a partition.
 @Internal
 public final class Survivors {
   /// Connects the takeover to the rest of its node. It has no answer.

@@ -134,14 +134,19 @@ public final class GroupApi {
   public record ChangeVoters(
       @Param("Names or IDs of members.") List<String> add,
       @Param("Names or IDs of voters, which need not still be members.") List<String> remove,
-      @Param("Lets the running replicas continue the store without the voters that have left.")
+      @Param(
+              "Lets the running replicas continue the store, and writes off the voters that have left.")
           boolean takeOver) {
     public ChangeVoters(List<String> add, List<String> remove) {
       this(add, remove, false);
     }
   }
 
-  public record Voters(@Field(flat = true) Origin origin, List<String> voterIds) {}
+  public record Voters(
+      @Field(flat = true) Origin origin,
+      List<String> voterIds,
+      @Field(value = "The voters that a takeover has written off.", since = "0.8")
+          List<String> writtenOff) {}
 
   public record WhatIf(
       @Param("Voters to treat as lost: names, IDs or `TAG=VALUE`.") List<String> lose) {

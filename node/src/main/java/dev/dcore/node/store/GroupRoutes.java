@@ -161,15 +161,19 @@ public record GroupRoutes(NodeContext context, StoreFeature store) {
 
   private GroupApi.Voters change(GroupApi.ChangeVoters request) throws RequestRefused {
     Group group = group();
+    List<Voter> missing = List.of();
     if (!request.takeOver()) {
       addAndRemove(group, request);
     } else if (request.add().isEmpty() && request.remove().isEmpty()) {
+      missing = await(context.ask(new VotersReport.Ask())).missing();
       await(group.takeOver());
     } else {
       throw new RequestRefused(400, "a takeover chooses the voters itself: change them afterwards");
     }
     return new GroupApi.Voters(
-        store.origin(), voters(group).stream().map(NodeId::toString).toList());
+        store.origin(),
+        voters(group).stream().map(NodeId::toString).toList(),
+        missing.stream().map(Voter::label).toList());
   }
 
   private void addAndRemove(Group group, GroupApi.ChangeVoters request) throws RequestRefused {

@@ -205,6 +205,29 @@ final class HandOverTest {
     assertEquals(Refusal.NONE, takeOver(z));
   }
 
+  /// The voters' side forgets the learner, but the learner's side has no leader and forgets nobody.
+  @Test
+  void aLearnerThatTheOthersHaveForgottenDoesNotTakeOver() {
+    List<SimProcess> old = begin(1);
+    group.listGoneMembersFor(Duration.ofMinutes(2));
+    List<SimProcess> learners = join(2, 5);
+    SimProcess x = learners.getFirst();
+    SimProcess z = learners.getLast();
+    for (SimProcess other : List.of(old.getFirst(), x)) {
+      group.simulation.network().cut(other.index(), z.index());
+      group.simulation.network().cut(z.index(), other.index());
+    }
+    group.runFor(600);
+    leave(old);
+    z.kill();
+    start(List.of(z));
+    group.runFor(60);
+    writeOff(z, "n1");
+
+    assertEquals(Refusal.NONE, takeOver(x));
+    assertTrue(takeOver(z).sentence().startsWith("n2 cannot be reached"));
+  }
+
   @Test
   void aLearnerThatHasLeftIsWaitedForAndAMemberWithoutAReplicaIsNot() {
     List<SimProcess> old = begin(1);
