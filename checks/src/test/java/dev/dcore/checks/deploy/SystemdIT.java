@@ -115,6 +115,27 @@ class SystemdIT {
     }
   }
 
+  @Test
+  void aReplacedVoterHasNotStartedBeforeItHasItsVote() throws Exception {
+    int port = configure();
+    try (Node peer = peer(port);
+        Notices notices = Notices.at(directory.resolve("notify").toString())) {
+      try (Node lost = member("a", "lost").bind("127.0.0.1:" + port).start()) {
+        lost.keyValues().put("key", "value");
+        peer.keyValues().put("key", "value");
+      }
+      Process agent = startAgent(notices);
+      try {
+        for (int i = 0; i < 13; i++) { // These take longer than a first start waits.
+          notices.await("STATUS=not ready");
+        }
+        assertFalse(notices.received("READY=1"), "no majority can move the vote");
+      } finally {
+        agent.destroyForcibly().waitFor();
+      }
+    }
+  }
+
   /// @return the port of the agent
   private int configure() throws Exception {
     int port = ThisHost.freePorts(1).getFirst();

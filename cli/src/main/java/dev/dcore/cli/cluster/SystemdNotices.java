@@ -3,6 +3,7 @@ package dev.dcore.cli.cluster;
 import dev.dcore.io.transport.NotifySocket;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.voters.VotersReport;
 import dev.dcore.node.Node;
 import dev.dcore.node.monitoring.Health;
 import java.io.IOException;
@@ -17,10 +18,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An agent is reported as started once it is [ready][Health#ready], so a rolling restart moves to
 /// the next machine only after this agent has caught up. An agent that is creating its first
-/// replica is reported as started without waiting: its peers may not be installed yet, and no
-/// majority depends on it.
+/// replica waits only briefly, because its peers may not be installed yet. If it finds meanwhile
+/// that it replaces a voter, a majority depends on it, and it waits like any other.
 final class SystemdNotices {
   private static final Duration READINESS_PERIOD = Duration.ofMillis(500);
+
+  /// How long an agent with an empty directory looks for a vote that belongs to its name.
+  private static final long FIRST_START_NANOS = Duration.ofSeconds(5).toNanos();
 
   /// Number of liveness checks per watchdog timeout, so that a few can fail under load without
   /// systemd killing the agent.
@@ -80,7 +84,8 @@ final class SystemdNotices {
   }
 
   private void awaitReadiness(Node node, NotifySocket socket) throws InterruptedException {
-    String earlyReadyNotice = !hadReplica && node.group().isPresent() ? "READY=1\n" : "";
+    long startNanos = System.nanoTime();
+    boolean isNew = !hadReplica && node.group().isPresent();
     while (node.phase() != Phase.DOWN) {
       Health health = Health.ready(node);
       if (health.ok() && send(socket, "READY=1\nSTATUS=running")) {
@@ -89,10 +94,23 @@ final class SystemdNotices {
       if (!health.ok() && Health.live(node).ok()) {
         String why = ShownText.of(String.join("; ", health.reasons())).replace('\n', ' ');
         String status = why.substring(0, Math.min(why.length(), STATUS_CHARS_MAX));
-        var _ = send(socket, earlyReadyNotice + "WATCHDOG=1\nSTATUS=not ready: " + status);
+        isNew = isNew && !replacesVoter(node);
+        String started =
+            isNew && System.nanoTime() - startNanos > FIRST_START_NANOS ? "READY=1\n" : "";
+        var _ = send(socket, started + "WATCHDOG=1\nSTATUS=not ready: " + status);
       }
       Thread.sleep(READINESS_PERIOD);
     }
+  }
+
+  private static boolean replacesVoter(Node node) {
+    return node.ask(new VotersReport.Ask())
+        .thenApply(
+            it ->
+                !it.pendingVote().isEmpty()
+                    || it.missing().stream().anyMatch(voter -> voter.name().equals(node.name())))
+        .exceptionally(_ -> false) // The node has stopped.
+        .join();
   }
 
   /// Sends a notice to systemd, and returns whether that succeeded.
