@@ -324,21 +324,11 @@ public record StoreView(
           + " majority is lost for good, run `dcore voters --take-over`";
     }
     String name = group.voters().get(group.voterIds().indexOf(id));
-    List<String> learners =
-        group.followers().stream()
-            .filter(each -> !each.votes() && each.lag() != null && !each.name().equals(each.id()))
-            .map(Follower::name)
-            .toList();
-    if (learners.contains(name)) {
+    if (group.followers().stream()
+        .anyMatch(each -> !each.votes() && each.lag() != null && each.name().equals(name))) {
       return "the new " + name + " takes its vote once it has caught up, unless it is temporary";
     }
-    // Two missing voters get different learners.
-    List<String> free = learners.stream().filter(each -> !group.voters().contains(each)).toList();
-    int index = Math.max(0, group.missingVoterIds().indexOf(id));
-    return "start it%s, or move its vote with `dcore voters --remove %s --add %s`"
-        .formatted(
-            name.equals(id) ? "" : " (on an empty directory if its disk is lost)",
-            name,
-            index < free.size() ? free.get(index) : "OTHER");
+    return "start it%s, or move its vote with `dcore voters --remove %s --add OTHER`"
+        .formatted(name.equals(id) ? "" : " (on an empty directory if its disk is lost)", name);
   }
 }

@@ -29,7 +29,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /// Keeps a [Departure] for each member that has died or left, and decides when it is written off.
 /// The records are saved with the member list and passed on by the [Relay], so an age outlives the
@@ -153,14 +152,22 @@ public final class FormerMembers {
   }
 
   /// Returns the names of the members that may have a replica, and are neither running nor written
-  /// off. A member whose name another one has taken is left out: its directory was replaced.
+  /// off. A member whose name a later one has taken is left out: its directory was replaced.
   public SortedMap<NodeId, String> absentReplicas() {
-    SortedMap<NodeId, String> absent = new TreeMap<>();
+    Set<String> taken = new TreeSet<>();
     swim.members().forEach(this::observe);
-    for (Departure each : Stream.concat(departures.all().stream(), unseen().stream()).toList()) {
-      Member named = swim.member(each.name());
-      boolean isReplaced = named != null && !named.id().equals(each.id());
-      if (isGone(each) && !each.isWrittenOff() && !each.withoutReplica() && !isReplaced) {
+    swim.members().stream()
+        .filter(it -> it.state().participates())
+        .forEach(it -> taken.add(it.name()));
+    List<Departure> gone = new ArrayList<>(departures.all());
+    gone.addAll(unseen());
+    gone.sort(Comparator.comparingLong(Departure::ageNanos));
+    SortedMap<NodeId, String> absent = new TreeMap<>();
+    for (Departure each : gone) {
+      if (isGone(each)
+          && !each.isWrittenOff()
+          && taken.add(each.name())
+          && !each.withoutReplica()) {
         absent.put(each.id(), each.name());
       }
     }

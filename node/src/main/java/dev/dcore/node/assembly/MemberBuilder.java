@@ -255,6 +255,11 @@ public final class MemberBuilder extends NodeBuilder {
     if (named && !ids.isEmpty()) {
       throw new IllegalArgumentException("give the voters either all by name or all by ID");
     }
+    if (String.join(",", given).matches("[1-9]")) {
+      throw new IllegalArgumentException(
+          "voters are names, not a count: use --expect %s (NodeBuilder.expect)"
+              .formatted(given.getFirst()));
+    }
     if (given.stream().distinct().count() < given.size()
         || given.size() > Configuration.VOTERS_MAX) {
       throw new IllegalArgumentException(

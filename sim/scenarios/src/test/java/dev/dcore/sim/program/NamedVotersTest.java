@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.voters.VoterList.Voter;
 import dev.dcore.kernel.voters.VotersReport;
+import dev.dcore.node.Dcore;
 import dev.dcore.node.Group;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
@@ -23,12 +25,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that people say who votes, and that a vote belongs to its name.
 @Tag("slow")
@@ -103,6 +108,54 @@ class NamedVotersTest {
 
     assertEquals(ABC, voters("c"));
     assertEquals(Optional.of("kept"), running.get("c").keyValues().get("first"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTakeOverIgnoresTheEarlierDiskOfAVoter(boolean crash) throws Exception {
+    start("a", "b", "c");
+    for (String name : List.of("b", "c")) {
+      awaitReady(name);
+      lose(name);
+      start(name);
+      awaitReady(name);
+    }
+    Thread.sleep(Duration.ofMinutes(1));
+    assertEquals(3, running.get("a").members().size());
+    Stream.of("b", "c").map(running::remove).forEach(crash ? Node::halt : Node::close);
+    Thread.sleep(Duration.ofMinutes(1));
+    if (crash) {
+      Exception refusal =
+          assertThrows(DcoreException.class, () -> Dcore.await(group("a").takeOver()));
+      assertTrue(refusal.getMessage().startsWith("b, c cannot be reached"), refusal::getMessage);
+      running.get("a").writeOff("b").get();
+      running.get("a").writeOff("c").get();
+    }
+    group("a").takeOver().get();
+
+    assertEquals(List.of("a"), voters("a"));
+  }
+
+  /// The former voters stop before the new ones can copy the replicated data from them.
+  @Test
+  void aRetriedChangeOfVotersWaitsForTheReplicatedData() throws Exception {
+    start("a", "b", "c", "d", "e");
+    awaitReady("d");
+    awaitReady("e");
+    running.get("a").crdts().counter("visits").add(1, Consistency.MAJORITY);
+    List<NodeId> former = ids("b", "c");
+    var _ = group("a").changeVoters(ids("d", "e"), former);
+    while (group("a").status().get().raft().configuration().all().containsAll(former)) {
+      Thread.sleep(Duration.ofNanos(100_000));
+    }
+    Stream.of("b", "c").map(running::remove).forEach(Node::halt);
+    Thread.sleep(Duration.ofSeconds(10));
+
+    CompletableFuture<Void> retried = group("a").changeVoters(ids("d", "e"), List.of());
+    Thread.sleep(Duration.ofSeconds(10));
+    assertFalse(retried.isDone());
+    start("b");
+    retried.get();
   }
 
   /// After the restart, no member lists the lost one.
@@ -241,6 +294,8 @@ class NamedVotersTest {
     refused.forEach(each -> assertThrows(IllegalArgumentException.class, each::start));
     assertThrows(IllegalArgumentException.class, () -> member("a").voters("a", id));
     assertThrows(IllegalArgumentException.class, () -> member("a").voters("a", "a"));
+    Exception count = assertThrows(IllegalArgumentException.class, () -> member("a").voters("3"));
+    assertTrue(count.getMessage().contains("--expect 3"), count::getMessage);
   }
 
   private NodeBuilder member(String name) {
