@@ -13,6 +13,7 @@ import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.node.Coordinators;
 import dev.dcore.node.Dcore;
+import dev.dcore.node.Group;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.monitoring.Health;
@@ -122,6 +123,8 @@ class StoreChoiceTest {
           up(member("voter", first).expect(1)).keyValues().put("seat", "bob");
           Thread.sleep(ofSeconds(10));
           assertRefused(() -> seat(first), "--shared-keys=false");
+          assertRefused(() -> first.services().healthy("web"), "--shared-keys=false");
+          assertRefused(() -> first.configuration().set("k", new byte[1]), "--shared-keys=false");
           first.close();
           assertEquals(Optional.of("ann"), seat(up(member("first").sharedKeys(false))));
         });
@@ -143,6 +146,42 @@ class StoreChoiceTest {
                   () -> Dcore.await(second.durableTopic("news", String.class).publish("hello")))) {
             assertRefused(call, "coordinator raft", "--shared-keys=false");
           }
+        });
+  }
+
+  @Test
+  void aWorkerFinishesItsMembersJobsAndIsThenToldThatNoneCanArrive() {
+    simulate(
+        () -> {
+          Node first = up(member("first").coordinator(Coordinators.memory()));
+          var mails = first.queue("mails", String.class);
+          Dcore.await(mails.put("hello"));
+          Node second = up(member("second", first).coordinator(Coordinators.memory()));
+
+          Dcore.await(Dcore.await(mails.take(1, SOON, SOON)).getFirst().ack());
+          for (Node each : List.of(first, second)) {
+            var queue = each.queue("mails", String.class);
+            assertRefused(() -> Dcore.await(queue.take(1, SOON, SOON)), "--expect");
+          }
+        });
+  }
+
+  @Test
+  void sharedKeysDoNotHideARestoredStandaloneStore() {
+    simulate(
+        () -> {
+          Path home = Files.createTempDirectory("restored");
+          Path backup = home.resolve("backup");
+          try (Node node =
+              up(gossiping("old").dataDirectory(home.resolve("old")).sharedKeys(false))) {
+            node.keyValues().put("seat", "ann");
+          }
+          var _ = Group.backupOffline(home.resolve("old"), backup);
+          Path shared = home.resolve("new");
+          up(gossiping("new").dataDirectory(shared)).close();
+          Group.restore(backup, List.of(shared), List.of());
+
+          assertEquals(Optional.of("ann"), seat(up(gossiping("new").dataDirectory(shared))));
         });
   }
 
