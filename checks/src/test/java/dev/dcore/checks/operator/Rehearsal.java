@@ -3,6 +3,7 @@ package dev.dcore.checks.operator;
 import static dev.dcore.checks.operator.Judge.await;
 
 import dev.dcore.checks.operator.Complaint.Kind;
+import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.node.Group;
@@ -230,6 +231,10 @@ final class Rehearsal {
   /// a takeover could do harm. Otherwise it writes off whatever does not run, and the takeover must
   /// succeed unless members are cut off.
   private void takeOver(Node node) throws Exception {
+    if (inventory.voters().stream().anyMatch(name -> inventory.runs(name) && hasLeft(node, name))) {
+      note("not asked, because it would write off a voter that has restarted");
+      return;
+    }
     if (inventory.hasLostMajority() && !inventory.isPartitioned()) {
       judge.eventually(Kind.NO_STORE, node, () -> requestTakeOver(node));
     } else {
@@ -243,6 +248,11 @@ final class Rehearsal {
     deleteStoppedVoters(); // The manual forbids starting them again.
     inventory.onTakenOver(judge.votersSeenBy(node));
     note("the voters are " + inventory.voters());
+  }
+
+  private static boolean hasLeft(Node node, String name) {
+    return node.members().stream()
+        .anyMatch(it -> it.name().equals(name) && it.state() == MemberState.LEFT);
   }
 
   private Void requestTakeOver(Node node) throws Exception {
