@@ -44,6 +44,12 @@ public record VotersReport(
     return member == null ? Zone.NONE : Zone.of(member.metadata());
   }
 
+  /// Returns the voters that have yet to copy the replicated data from these keepers.
+  public List<Voter> copying(List<Voter> keepers) {
+    List<NodeId> done = keepers.stream().map(Voter::id).toList();
+    return voters.stream().filter(it -> !done.contains(it.id())).toList();
+  }
+
   /// Describes the ordinary events that would end the majority, with their remedies.
   public List<String> risks() {
     return crowdedZones.stream()

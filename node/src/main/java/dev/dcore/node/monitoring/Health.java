@@ -125,18 +125,14 @@ public record Health(List<String> reasons) {
         return unhealthy(report.pendingVote());
       }
       // The replicated data follows a vote a moment later. Until then, no other disk may be lost.
-      List<Voter> keepers =
-          named(node, await(() -> node.ask(new Questions.AskKeepers())).orElse(List.of()));
-      return keepers.isEmpty() || keepers.containsAll(named(node, report.voters()))
+      List<Voter> keepers = await(() -> node.ask(new Questions.AskKeepers())).orElse(List.of());
+      return keepers.isEmpty()
+              || report.copying(keepers).stream().noneMatch(it -> it.name().equals(node.name()))
           ? new Health(List.of())
           : unhealthy(node.name() + " has its vote, but is still copying the replicated data");
     } catch (CompletionException e) {
       return unhealthy(reason(e));
     }
-  }
-
-  private static List<Voter> named(Node node, List<Voter> voters) {
-    return voters.stream().filter(each -> each.name().equals(node.name())).toList();
   }
 
   /// Checks that the node's external coordinator, if it has one, accepts a write within this time.

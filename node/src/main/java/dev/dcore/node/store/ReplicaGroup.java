@@ -22,6 +22,8 @@ import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.HistoryUsage;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.voters.VoterList.Voter;
+import dev.dcore.kernel.voters.VotersReport;
 import dev.dcore.node.Group;
 import dev.dcore.node.GroupFailed;
 import java.io.IOException;
@@ -132,14 +134,7 @@ public final class ReplicaGroup extends Group {
 
   /// Also waits for the replicated data, because the caller may delete the former voters next.
   private CompletableFuture<Void> changeVoters(GroupRequest request, Predicate<Set<NodeId>> isNew) {
-    // A retried change may remove nobody, while voters from its first attempt still hold the data.
-    return change(request)
-        .thenCompose(_ -> status().handle((it, _) -> it == null ? isNew : isNew.and(allVote(it))))
-        .thenCompose(isDone -> awaitKeepers(isDone, COPY_POLLS_MAX));
-  }
-
-  private static Predicate<Set<NodeId>> allVote(GroupAnswer.Status status) {
-    return ids -> ids.stream().allMatch(status.raft().configuration()::votes);
+    return change(request).thenCompose(_ -> awaitKeepers(isNew, COPY_POLLS_MAX));
   }
 
   private CompletableFuture<Void> awaitKeepers(Predicate<Set<NodeId>> isNew, int pollsLeft) {
@@ -150,15 +145,24 @@ public final class ReplicaGroup extends Group {
     return replica
         .context()
         .ask(new Questions.AskKeepers())
+        .thenCombine(
+            replica.context().ask(new VotersReport.Ask()),
+            (keepers, report) -> keepers.map(it -> hasMoved(it, report, isNew)).orElse(true))
         .thenCompose(
-            keepers -> {
-              Set<NodeId> ids = new TreeSet<>();
-              keepers.orElse(List.of()).forEach(each -> ids.add(each.id()));
-              return keepers.isEmpty() || (!ids.isEmpty() && isNew.test(ids))
-                  ? CompletableFuture.completedFuture(null)
-                  : CompletableFuture.completedFuture(pollsLeft - 1)
-                      .thenComposeAsync(left -> awaitKeepers(isNew, left), later);
-            });
+            done ->
+                done
+                    ? CompletableFuture.completedFuture(null)
+                    : CompletableFuture.completedFuture(pollsLeft - 1)
+                        .thenComposeAsync(left -> awaitKeepers(isNew, left), later));
+  }
+
+  /// A retried change may remove nobody, while voters from its first attempt still hold the data.
+  private static boolean hasMoved(
+      List<Voter> keepers, VotersReport report, Predicate<Set<NodeId>> isNew) {
+    return !keepers.isEmpty()
+        && keepers.size() == report.voters().size()
+        && report.copying(keepers).isEmpty()
+        && isNew.test(new TreeSet<>(keepers.stream().map(Voter::id).toList()));
   }
 
   @Override
