@@ -7,6 +7,7 @@ import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.leaderless.Change;
 import dev.dcore.kernel.leaderless.Entry;
 import dev.dcore.kernel.leaderless.Limits;
@@ -109,6 +110,7 @@ public final class GossipStore implements KvStore {
   private final NodeContext context;
   private final Scheduler scheduler;
   private final Supplier<Optional<KvStore>> standalone;
+  private final Supplier<Refusal> guard;
   private final KeyView view;
   private final OwnLeases leases;
   private final Mirror mirror;
@@ -136,8 +138,13 @@ public final class GossipStore implements KvStore {
   /// Creates the store. Call `start` before using it.
   ///
   /// @param standalone supplies this node's local, unreplicated store, if it has used one
+  /// @param guard supplies the reason to refuse all calls, or [Refusal#NONE]
   public GossipStore(
-      NodeContext context, Messages messages, Supplier<Optional<KvStore>> standalone) {
+      NodeContext context,
+      Messages messages,
+      Supplier<Optional<KvStore>> standalone,
+      Supplier<Refusal> guard) {
+    this.guard = guard;
     this.context = context;
     this.scheduler = context.scheduler();
     this.standalone = standalone;
@@ -314,7 +321,7 @@ public final class GossipStore implements KvStore {
   }
 
   private synchronized CompletableFuture<KvAnswer> enqueue(List<KeyRange> ranges, Planner planner) {
-    KvStoreFailed failure = view.failure();
+    KvStoreFailed failure = failure();
     if (stopped) {
       return CompletableFuture.failedFuture(new IllegalStateException("the node is stopped"));
     } else if (failure != null) {
@@ -402,11 +409,18 @@ public final class GossipStore implements KvStore {
         : enqueue(List.of(), () -> new Commands.Plan(List.of(), () -> new KvAnswer.Deleted(0, 0)));
   }
 
-  /// Like [#whenLoaded], but fails at once if the view is stale because the replica has stopped or
-  /// stalled.
+  /// Like [#whenLoaded], but fails at once if there is a [#failure].
   private CompletableFuture<Boolean> whenReadable() {
-    KvStoreFailed failure = view.failure();
+    KvStoreFailed failure = failure();
     return failure == null ? whenLoaded() : CompletableFuture.failedFuture(failure);
+  }
+
+  /// Returns the guard's refusal, or why the view is stale, or null.
+  private @Nullable KvStoreFailed failure() {
+    Refusal refusal = guard.get();
+    return refusal.isEmpty()
+        ? view.failure()
+        : new KvStoreFailed(refusal.code(), refusal.sentence());
   }
 
   /// Returns a future that completes once the view has loaded the map, like [#open]. It fails if

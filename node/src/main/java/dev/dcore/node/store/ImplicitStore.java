@@ -3,7 +3,6 @@ package dev.dcore.node.store;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.node.context.NodeContext;
-import java.nio.file.Path;
 
 /// Guards the standalone store of a member whose user has not asked for one. Thread-safe.
 ///
@@ -21,21 +20,25 @@ final class ImplicitStore {
     this.displaced = StoreChoice.hasMetReplicatedStore(context.dataDirectory());
   }
 
-  /// Returns why the store must not serve a request, or [Refusal#NONE].
-  Refusal refusal() {
-    Path directory = context.dataDirectory();
-    boolean alone = context.stableViews().latest().filter(view -> view.size() > 1).isEmpty();
-    if (displaced || (!alone && StoreChoice.hasMetReplicatedStore(directory))) {
+  /// Returns why neither this store nor gossip may serve a request, or [Refusal#NONE].
+  Refusal displacement() {
+    if (displaced || (!isAlone() && StoreChoice.hasMetReplicatedStore(context.dataDirectory()))) {
       displaced = true;
       return refusal(
           "is not part of its cluster's replicated store: start it with seeds and an empty"
               + " directory to use that store, or with --shared-keys=false"
               + " (NodeBuilder.sharedKeys) to use a standalone one");
     }
-    if (exists || (alone && !hasSeeds)) {
-      return Refusal.NONE;
+    return Refusal.NONE;
+  }
+
+  /// Returns why the store must not serve a request, or [Refusal#NONE].
+  Refusal refusal() {
+    Refusal displacement = displacement();
+    if (!displacement.isEmpty() || exists || (isAlone() && !hasSeeds)) {
+      return displacement;
     }
-    if (StoreChoice.holdsStore(directory)) {
+    if (StoreChoice.holdsStore(context.dataDirectory())) {
       exists = true;
       return Refusal.NONE;
     }
@@ -43,6 +46,10 @@ final class ImplicitStore {
         "shares no store with the other members: start all of them with --voters"
             + " (NodeBuilder.voters) or --coordinator gossip, or with --shared-keys=false for a"
             + " standalone store on each");
+  }
+
+  private boolean isAlone() {
+    return context.stableViews().latest().filter(view -> view.size() > 1).isEmpty();
   }
 
   private Refusal refusal(String problem) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Gives a cluster member access to the store's state machines. This [StorePort] tags each request
 /// with the name of its state machine, and passes it to this node's [ReplicaClient].
@@ -36,12 +37,16 @@ public final class LocalStorePort implements StorePort {
   private final Map<String, Undo> undos = new ConcurrentHashMap<>();
   private final Map<String, Function<byte[], Refusal>> guards = new ConcurrentHashMap<>();
 
+  /// Supplies [StoreFeature#unsharedRefusal].
+  final Supplier<Refusal> unshared;
+
   private volatile boolean frozen;
 
   /// Creates the port.
   ///
   /// @param hasSharedReplica whether this node has a replica of a shared store
-  LocalStorePort(ReplicaClient replica, boolean hasSharedReplica) {
+  LocalStorePort(ReplicaClient replica, boolean hasSharedReplica, Supplier<Refusal> unshared) {
+    this.unshared = unshared;
     this.hasSharedReplica = hasSharedReplica;
     this.replica = replica;
     this.undoable = new UndoableCommands(replica);

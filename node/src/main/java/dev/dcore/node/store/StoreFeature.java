@@ -124,19 +124,21 @@ public final class StoreFeature implements Feature, Served {
         group == null
             ? StoreTiming.DEFAULT
             : new StoreTiming(Duration.ofNanos(group.raft().electionNanos()));
-    Supplier<Refusal> guard =
-        !hasGroup && choice.fallback() == StoreChoice.Fallback.IMPLICIT
-            ? new ImplicitStore(context, hasSeeds)::refusal
-            : () -> Refusal.NONE;
+    ImplicitStore implicit = new ImplicitStore(context, hasSeeds);
+    boolean isImplicit = !hasGroup && choice.fallback() == StoreChoice.Fallback.IMPLICIT;
+    Supplier<Refusal> guard = isImplicit ? implicit::refusal : () -> Refusal.NONE;
     this.replica = new ReplicaClient(context, backups, guard, hasGroup ? null : ownWrites, timing);
     this.home = new ReplicaGroup(replica);
-    this.port = new LocalStorePort(replica, hasReplica);
+    this.port = new LocalStorePort(replica, hasReplica, this::unsharedRefusal);
     this.leases = new RenewedLeases(context.scheduler());
     this.gossipsKeys = choice.gossipsKeys();
     this.gossip =
         gossipsKeys || !hasGroup
             ? new GossipStore(
-                context, messages, () -> replica().filter(_ -> !hasGroup).map(_ -> connectHome()))
+                context,
+                messages,
+                () -> replica().filter(_ -> !hasGroup).map(_ -> connectHome()),
+                isImplicit ? implicit::displacement : guard)
             : null;
     this.splitKeys =
         gossip == null || gossipsKeys
@@ -446,7 +448,8 @@ public final class StoreFeature implements Feature, Served {
   ///
   /// Without a group, queues and topics are in the node's standalone store. If the members share
   /// keys through a coordinator, users would wrongly expect queues and topics to be shared too, so
-  /// the node rejects new jobs and messages. Existing ones can still be consumed.
+  /// the node rejects new jobs and messages. Existing ones can still be consumed, but nobody waits
+  /// for more.
   public Refusal unsharedRefusal() {
     if (hasGroup || externalKeys == null || isAlone()) {
       return Refusal.NONE;
@@ -466,7 +469,7 @@ public final class StoreFeature implements Feature, Served {
     }
     return new Refusal(
         ErrorCode.FAILED_PRECONDITION,
-        ("%s does not store queues or topics, so only %s would see this job or message: let"
+        ("%s does not store queues or topics, so %s cannot share jobs or messages: let"
                 + " workers and subscribers finish, then start all agents with empty directories"
                 + " and both --expect and --coordinator (NodeBuilder.expect); for `dcore up`, delete"
                 + " the folders n1, n2, … after `dcore down`")

@@ -2,6 +2,8 @@ package dev.dcore.node.store;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.node.GroupFailed;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Scheduler;
@@ -59,6 +61,12 @@ public record StoreWaiter(
             TimeUnit.NANOSECONDS.convert(wait) - (scheduler.nanoTime() - startNanos);
         if (wasStopping && !answer.found() && remainingNanos > 0) {
           throw stop.refusal();
+        }
+        // Nothing is added to a store that the members do not share, so nobody waits for it.
+        Refusal unshared =
+            answer.found() || answer.nextNanos() != 0 ? Refusal.NONE : store.unshared.get();
+        if (!unshared.isEmpty() && remainingNanos > 0) {
+          throw new GroupFailed(unshared.code(), unshared.sentence());
         }
         if (answer.found() || !waiting.untilDue(answer, remainingNanos)) {
           return answer.answer();
