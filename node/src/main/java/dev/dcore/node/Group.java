@@ -104,7 +104,7 @@ public abstract class Group {
   /// If the voters stopped gracefully while these replicas ran, no acknowledged write is lost. In
   /// all other respects this acts like a restore: for example, leases end. The call fails while any
   /// other member with a replica is unreachable and not [written off][Node#writeOff]. It writes off
-  /// the voters that it replaces.
+  /// the voters that have left, so make sure that none has restarted behind a partition.
   public CompletableFuture<Void> takeOver() {
     throw Fakes.notOverridden(this);
   }
