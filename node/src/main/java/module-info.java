@@ -46,8 +46,6 @@ module dev.dcore.node {
       dev.dcore.vertx;
   exports dev.dcore.node.remote to
       dev.dcore.cli;
-  exports dev.dcore.node.legacy to
-      dev.dcore.cli;
   exports dev.dcore.node.endpoints to
       dev.dcore.cli;
   exports dev.dcore.node.messaging to

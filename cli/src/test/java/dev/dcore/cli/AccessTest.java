@@ -206,7 +206,7 @@ class AccessTest {
     List<AdminClient> reader = List.of(granted("caller", "read"));
     try (Remote remote = new Remote(reader, () -> reader, Scheduler.SYSTEM)) {
       byte[] key = {'k'};
-      KvStore keys = remote.connect(Remote.TIMEOUT, calls -> calls);
+      KvStore keys = remote.connect(Remote.TIMEOUT);
       StorePort store = remote.store(Remote.TIMEOUT);
       for (Future<?> write :
           List.of(

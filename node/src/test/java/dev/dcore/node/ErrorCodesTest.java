@@ -194,12 +194,11 @@ class ErrorCodesTest {
   }
 
   @Test
-  void anErrorOfAReleasedAgentGetsItsCodeAtTheClient() {
+  void anErrorWithoutACodeGetsThatOfItsStatus() {
     assertEquals(ErrorCode.NOT_FOUND, new AdminClient.Refused(404, "there is no key").code());
     assertEquals(ErrorCode.INDETERMINATE, new AdminClient.Refused(500, "the store is full").code());
-    assertEquals(ErrorCode.STORE_FULL, new AdminClient.Refused(409, "the store is full").code());
     assertEquals(
-        ErrorCode.TIMEOUT, new AdminClient.Refused(409, "a new voter did not catch up").code());
+        ErrorCode.FAILED_PRECONDITION, new AdminClient.Refused(409, "the store is full").code());
   }
 
   /// Runs last, because it kills a majority of the cluster.

@@ -140,13 +140,6 @@ class FeaturesTest {
   }
 
   @Test
-  void onlyTheAssemblyUsesTheFallbacksForOlderAgents() {
-    Set<String> others = new TreeSet<>(CLASSES.stream().map(ClassFacts::packageName).toList());
-    assertTrue(others.remove(NODE + ".legacy") && others.remove(ASSEMBLY));
-    assertNone(usesOutside(others, others, "let the assembly wrap the port"));
-  }
-
-  @Test
   void commandsOpenNoConnectionsOfTheirOwn() {
     assertNone(
         broken(

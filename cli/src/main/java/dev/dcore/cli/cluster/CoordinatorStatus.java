@@ -4,7 +4,6 @@ import dev.dcore.cli.agents.ClusterFile;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.endpoints.Caller;
-import dev.dcore.node.legacy.LegacyRequests;
 import dev.dcore.node.remote.RemoteApi;
 import dev.dcore.node.remote.RemoteApi.Describe;
 import java.io.IOException;
@@ -35,8 +34,8 @@ public record CoordinatorStatus(String name, @Nullable String problem) {
       return Optional.empty();
     }
     AdminClient client = agent.within(timeout.plus(RESPONSE_TIMEOUT));
-    return Optional.of(
-        new CoordinatorStatus(name, LegacyRequests.coordinatorProblem(client, name, timeout)));
+    var check = Caller.of(client).call(RemoteApi.COORDINATOR, new Describe(timeout)).check();
+    return Optional.of(new CoordinatorStatus(name, check == null ? null : check.problem()));
   }
 
   JsonObject json() {

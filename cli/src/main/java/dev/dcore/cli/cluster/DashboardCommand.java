@@ -4,7 +4,6 @@ import dev.dcore.cli.agents.AgentCalls;
 import dev.dcore.cli.agents.AskingCommand;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
-import dev.dcore.io.identity.JoinToken;
 import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
@@ -16,7 +15,6 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -35,20 +33,12 @@ import picocli.CommandLine.Option;
           + "Share the URL only with people who may access the cluster."
     })
 public final class DashboardCommand extends AskingCommand {
-  /// The lifetime of the dashboard's token on agents before release 0.5. Those agents cannot issue
-  /// dashboard tokens, so this command requests an ordinary access token under a name that starts
-  /// with [#GRANT_NAME_PREFIX].
-  private static final Duration LEGACY_GRANT_TTL = Duration.ofHours(12);
-
-  private static final String GRANT_NAME_PREFIX = "dashboard-";
-  private static final int GRANT_NAME_RANDOM_BYTES = 4;
 
   /// The browser opens this file, which only the user can read and which redirects to the
   /// dashboard. Passing the URL as an argument instead would show its token to every user of the
   /// machine in the process list.
   private static final String REDIRECT_FILE = "dashboard.html";
 
-  private static final int NOT_FOUND = 404;
   private static final int FORBIDDEN = 403;
   private static final int CONFLICT = 409;
 
@@ -83,7 +73,9 @@ public final class DashboardCommand extends AskingCommand {
   /// @return null if the agent cannot create one, as in an insecure cluster
   private @Nullable String grant(Caller agent) throws IOException, CommandFailed {
     try {
-      return requestAccess(agent).token();
+      return agent
+          .call(SecurityApi.DASHBOARD_ACCESS, new SecurityApi.DashboardAccess(role))
+          .token();
     } catch (AdminClient.Refused e) {
       if (role != null || (e.status() != FORBIDDEN && e.status() != CONFLICT)) {
         throw e;
@@ -94,28 +86,6 @@ public final class DashboardCommand extends AskingCommand {
               + Output.shown(String.valueOf(e.getMessage())));
       return null;
     }
-  }
-
-  private SecurityApi.Granted requestAccess(Caller agent) throws IOException {
-    try {
-      return agent.call(SecurityApi.DASHBOARD_ACCESS, new SecurityApi.DashboardAccess(role));
-    } catch (AdminClient.Refused e) {
-      if (e.status() != NOT_FOUND) {
-        throw e;
-      }
-    }
-    String name = GRANT_NAME_PREFIX + JoinToken.random(GRANT_NAME_RANDOM_BYTES);
-    Role grantRole = role == null ? Role.ADMINISTER : role;
-    var granted =
-        agent.call(
-            SecurityApi.GRANT_ACCESS,
-            new SecurityApi.GrantAccess(name, grantRole, List.of(), List.of(), LEGACY_GRANT_TTL));
-    System.err.println(
-        "warning: this agent runs an older release, so the URL does not expire with your "
-            + "token. Run `dcore access revoke "
-            + name
-            + "` to invalidate it early");
-    return granted;
   }
 
   /// Builds the dashboard's URL. The token is in the fragment, which browsers do not send to the

@@ -351,7 +351,7 @@ final class AgentChecks {
       }
       optionsCompared = true;
     } catch (IOException _) {
-      // Skip the check. Agents up to release 0.4 do not have this endpoint.
+      // Ask the next agent instead.
     }
   }
 

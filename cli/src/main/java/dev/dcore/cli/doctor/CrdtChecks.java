@@ -27,8 +27,7 @@ final class CrdtChecks {
       replicas.add(Output.shown(agent.call(CrdtApi.STATUS)));
       marks.add(mark);
     } catch (IOException _) {
-      // Skip this agent. Either it runs release 0.2, which has no CRDTs, or its replica has
-      // stopped, which [AlertChecks] reports.
+      // Skip this agent. Its replica has stopped, which [AlertChecks] reports.
     }
   }
 

@@ -8,7 +8,6 @@ import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.endpoints.Caller;
-import dev.dcore.node.legacy.LegacyRequests;
 import dev.dcore.node.messaging.MessagingApi.Message;
 import dev.dcore.node.messaging.MessagingApi.Notice;
 import dev.dcore.node.messaging.RemoteSubscriber;
@@ -60,8 +59,7 @@ public final class SubscribeCommand extends AskingCommand {
     if (idle != null) {
       throw CommandFailed.usage("--idle is for durable topics: add --as NAME or --from start");
     }
-    RemoteSubscriber messages =
-        new RemoteSubscriber(Scheduler.SYSTEM, topic, LegacyRequests::subscribe);
+    RemoteSubscriber messages = new RemoteSubscriber(Scheduler.SYSTEM, topic);
     try (Interrupts _ = Interrupts.to(() -> stop(messages))) {
       return AgentCalls.ask(
           agents.any(),

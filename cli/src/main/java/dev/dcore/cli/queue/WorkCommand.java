@@ -5,8 +5,8 @@ import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Interrupts;
 import dev.dcore.cli.messages.MessageText;
 import dev.dcore.kernel.errors.DcoreException;
-import dev.dcore.node.legacy.LegacyJobs;
 import dev.dcore.node.process.GuardedProcess;
+import dev.dcore.node.queue.AgentJobs;
 import dev.dcore.node.queue.TakenJob;
 import dev.dcore.node.queue.Worker;
 import java.io.IOException;
@@ -46,8 +46,8 @@ final class WorkCommand extends QueueCommand.SingleQueueCommand
   /// job. The command gets less time if the visibility timeout is short.
   private static final Duration GRACE_AFTER_LOSS = Duration.ofMillis(1_500);
 
-  /// How long a stopping worker waits for its pending requests. Agents of release 0.2 cannot cancel
-  /// a long poll, so this must be long enough for the poll to time out.
+  /// How long a stopping worker waits for its pending requests. A proxy may not pass on the
+  /// cancellation of a long poll, so this must be long enough for the poll to time out.
   private static final Duration PENDING_REQUESTS_TIMEOUT = Duration.ofSeconds(12);
 
   /// After a signal kills the command, how long to wait and see whether this worker is signalled
@@ -95,7 +95,7 @@ final class WorkCommand extends QueueCommand.SingleQueueCommand
     try (StoreSession session = new StoreSession(agents)) {
       Worker<CommandFailed> worker =
           new Worker<>(
-              new LegacyJobs(session.agents()),
+              new AgentJobs(session.agents()),
               queue,
               visibilityTimeout,
               this,

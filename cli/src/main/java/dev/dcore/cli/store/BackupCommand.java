@@ -15,7 +15,6 @@ import dev.dcore.node.Group;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.endpoints.Caller;
-import dev.dcore.node.legacy.LegacyRequests;
 import dev.dcore.node.remote.RemoteApi;
 import dev.dcore.node.store.StoreApi;
 import java.io.IOException;
@@ -104,11 +103,8 @@ public final class BackupCommand extends AskingCommand {
     BackupContents contents = write(target);
     BackupReport report = new BackupReport(contents);
     report.warn();
-    // `lacks()` lists the parts that are missing from the backup. Agents of earlier releases can
-    // back up only the store, so their format counts as complete despite its missing parts.
-    boolean isComplete =
-        contents.lacks().isEmpty() || contents.version() == BackupFormat.STORE_ONLY;
-    if (source != null && contents.lacks().isEmpty()) {
+    boolean isComplete = contents.lacks().isEmpty();
+    if (source != null && isComplete) {
       record(source);
     }
     JsonObject json = json(target, report);
@@ -299,7 +295,8 @@ public final class BackupCommand extends AskingCommand {
           AgentCalls.askStore(
               client,
               agent -> {
-                LegacyRequests.backup(Caller.of(agent), level.read(), out);
+                var request = new StoreApi.Backup(level.read(), BackupFormat.COMPLETE, true);
+                Caller.of(agent).copy(StoreApi.BACKUP, request, out);
                 return BackupContents.read(stagingFile);
               });
       channel.force(true);

@@ -57,7 +57,7 @@ public class RequestRefused extends Exception implements Coded {
   }
 
   /// Derives an error code from an HTTP status. This is for errors that carry no code of their own,
-  /// such as those from a server that runs release 0.2.
+  /// such as those from a proxy.
   ///
   /// @hidden
   @Internal

@@ -304,9 +304,9 @@ public final class ClosedReplica implements GroupReplica.Outputs {
             incomplete = replica.mayLackWrites();
             return view;
           }
-          case GroupAnswer.Replied(ClientReply.Stopped(String reason, boolean _)) ->
+          case GroupAnswer.Replied(ClientReply.Stopped(var _, String reason, boolean _)) ->
               throw new IOException(reason);
-          case GroupAnswer.Replied(ClientReply.Rejected(String reason)) ->
+          case GroupAnswer.Replied(ClientReply.Rejected(var _, String reason)) ->
               throw new IOException(reason);
           case null, default -> {
             // The replica is still opening.

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public record ProtocolRange(int lowest, int highest) {
   /// The versions that this release supports.
-  public static final ProtocolRange OURS = new ProtocolRange(1, 3);
+  public static final ProtocolRange OURS = new ProtocolRange(2, 3);
 
   private static final int VERSION_MAX = 1 << 16;
 
@@ -47,12 +47,6 @@ public record ProtocolRange(int lowest, int highest) {
       }
     }
     return common.highest;
-  }
-
-  /// Returns whether the member supports version 2, as releases from 0.6 on do. That version adds
-  /// requests in datagrams, and larger version vectors.
-  public boolean hasVersion2() {
-    return lowest <= 2 && highest >= 2;
   }
 
   /// Returns whether the member supports version 3, as releases from 0.8 on do. In that version, a

@@ -6,10 +6,9 @@ import dev.dcore.kernel.annotations.Internal;
 /// The reason why a call is refused: an error code and a one-sentence error message. An empty
 /// message means that the call is not refused.
 ///
-/// Some public records of release 0.2 hold a refusal as a single `String`. Adding a component for
-/// the code would break callers' record patterns. These records therefore store the code and the
-/// message in that one string ([#packed]), and their accessors [#unpack] it. The packed form is
-/// never shown, stored or sent.
+/// Some records hold a refusal as a single `String`. They store the code and the message in that
+/// string ([#packed]), and their accessors [#unpack] it. The packed form is never shown, stored or
+/// sent.
 @Api
 public record Refusal(ErrorCode code, String sentence) {
   /// The result of a check that accepts the call.
@@ -19,25 +18,13 @@ public record Refusal(ErrorCode code, String sentence) {
   /// noncharacters that Unicode reserves for a program's internal use.
   private static final char MARK = 0xFDD0;
 
-  /// Creates a refusal from a message that came without a code, for example from a program or node
-  /// of release 0.2. The code is derived from the message.
-  ///
-  /// @hidden
-  @Internal
-  public static Refusal uncoded(String sentence) {
-    return sentence.isEmpty() ? NONE : new Refusal(ReleasedSentences.codeOf(sentence), sentence);
-  }
-
   /// Creates a refusal that was received from another node.
   ///
-  /// @param number the code's number, or 0 to derive the code from the message. Nodes of release
-  ///   0.2 always send 0
+  /// @param number the code's number, as [#number] returns it
   /// @hidden
   @Internal
   public static Refusal received(long number, String sentence) {
-    return number == 0
-        ? uncoded(sentence)
-        : new Refusal(ErrorCode.numbered(number).orElse(ErrorCode.FAILED_PRECONDITION), sentence);
+    return new Refusal(ErrorCode.numbered(number).orElse(ErrorCode.FAILED_PRECONDITION), sentence);
   }
 
   /// Restores a refusal from its packed form.
@@ -47,7 +34,7 @@ public record Refusal(ErrorCode code, String sentence) {
   @Internal
   public static Refusal unpack(String text) {
     int number = text.isEmpty() ? 0 : text.charAt(0) - MARK;
-    return number > 0 && number < 32 ? received(number, text.substring(1)) : uncoded(text);
+    return number > 0 && number < 32 ? received(number, text.substring(1)) : received(0, text);
   }
 
   /// Encodes the code and the message as one string.
@@ -69,10 +56,8 @@ public record Refusal(ErrorCode code, String sentence) {
   }
 
   /// Returns the number under which the code is sent to another node. To save space, the default
-  /// code, `FAILED_PRECONDITION`, is sent as 0 whenever the receiver can derive it from the
-  /// message; see [#received].
+  /// code, `FAILED_PRECONDITION`, is sent as 0.
   public int number() {
-    boolean implied = code == NONE.code && ReleasedSentences.codeOf(sentence) == code;
-    return isEmpty() || implied ? 0 : code.number();
+    return isEmpty() || code == NONE.code ? 0 : code.number();
   }
 }

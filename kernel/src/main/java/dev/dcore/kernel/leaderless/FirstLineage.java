@@ -37,10 +37,10 @@ final class FirstLineage {
     return exists;
   }
 
-  /// Returns the arbiter. Members of older releases cannot take that role.
+  /// Returns the arbiter.
   NodeId arbiter() {
     return peers.live().stream()
-        .filter(member -> member.alive() && member.protocol().hasVersion2())
+        .filter(Member::alive)
         .map(Member::id)
         .reduce(self, (a, b) -> a.compareTo(b) <= 0 ? a : b);
   }

@@ -36,10 +36,6 @@ public final class Limits {
   /// departure, and one for its return.
   public static final int WRITERS_MAX = 4_096;
 
-  /// Replaces [#WRITERS_MAX] while a member runs release 0.5 or earlier, which rejects vectors that
-  /// are much larger.
-  static final int OLD_RELEASE_WRITERS_MAX = 2_048;
-
   /// How many members may each add a writer concurrently, just below a limit.
   static final int CONCURRENT_WRITERS_MAX = 1_024;
 

@@ -3,7 +3,6 @@ package dev.dcore.kernel.leaderless;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.base.Mix;
-import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.crdt.Dot;
 import dev.dcore.kernel.crdt.HybridClock;
 import dev.dcore.kernel.crdt.VersionVector;
@@ -98,31 +97,14 @@ final class LocalWriter {
   /// Returns why no value can be written now, or `Refusal.NONE` if writing is possible. Deletions
   /// need no dot, so they are always possible.
   Refusal refusal() {
-    int writers = replica.seen().size();
-    if (isWriterUsable() || writers < Limits.OLD_RELEASE_WRITERS_MAX) {
+    if (isWriterUsable() || replica.seen().size() < Limits.WRITERS_MAX) {
       return Refusal.NONE;
     }
-    if (writers >= Limits.WRITERS_MAX) {
-      return tooManyWriters(Limits.WRITERS_MAX, "");
-    }
-    return host.members().stream()
-        .filter(member -> !member.protocol().hasVersion2() && member.state() != MemberState.LEFT)
-        .findFirst()
-        .map(
-            old ->
-                tooManyWriters(
-                    Limits.OLD_RELEASE_WRITERS_MAX, "upgrade or write off " + old.name() + ", or "))
-        .orElse(Refusal.NONE);
-  }
-
-  private static Refusal tooManyWriters(int limit, String otherRemedy) {
     return new Refusal(
         ErrorCode.LIMIT_EXCEEDED,
         "replicated data has reached its limit of "
-            + limit
-            + " writers; "
-            + otherRemedy
-            + "start the absent members or forget them, so that old writers can be retired");
+            + Limits.WRITERS_MAX
+            + " writers; start the absent members or forget them, so that old writers can be retired");
   }
 
   /// Returns whether an addition fits into a counter with these siblings. Retired writers keep

@@ -58,9 +58,7 @@ final class DatagramCalls {
     long id = router.nextRequest();
     pending.put(
         id, new Pending(to, new Query(id, DatagramMessage.SUBJECTS.indexOf(subject), body), done));
-    if (!to.protocol().hasVersion2()) {
-      complete(id, new Outcome.Rejected(ErrorCode.UNSUPPORTED, "the member runs an older release"));
-    } else if (pending.size() > Requests.PENDING_MAX) {
+    if (pending.size() > Requests.PENDING_MAX) {
       complete(id, new Outcome.Rejected(ErrorCode.OVERLOADED, "too many requests are pending"));
     } else {
       retries.set(id, timeoutNanos / 2);

@@ -185,7 +185,8 @@ final class GroupChanges {
         forward(change, raft.leader() == null ? NodeId.NONE : raft.leader());
         return;
       }
-    } else if (local instanceof GroupAnswer.Replied(ClientReply.NotLeader(var _, NodeId server))) {
+    } else if (local
+        instanceof GroupAnswer.Replied(ClientReply.NotLeader(var _, var _, NodeId server))) {
       if (server.equals(NodeId.NONE)) {
         change.answer().accept(local);
       } else {

@@ -688,7 +688,7 @@ final class GroupPart
   private ClientReply replyOf(GroupAnswer answer) {
     ClientReply reply = ((GroupAnswer.Replied) answer).reply();
     return upstream == null
-            && reply instanceof ClientReply.Stopped(String reason, boolean everywhere)
+            && reply instanceof ClientReply.Stopped(var _, String reason, boolean everywhere)
         ? new ClientReply.Stopped(
             reply.refusal().code(), config.settings().name() + ": " + reason, everywhere)
         : reply;

@@ -73,7 +73,7 @@ public sealed interface GroupAnswer {
   record Done() implements GroupAnswer {}
 
   static GroupAnswer rejected(String reason) {
-    return new Replied(new ClientReply.Rejected(reason));
+    return rejected(ErrorCode.FAILED_PRECONDITION, reason);
   }
 
   static GroupAnswer rejected(ErrorCode code, String reason) {

@@ -104,14 +104,14 @@ final class Dissemination implements Exchange.Listener {
   /// Until when a member that appears may have joined before this node's last change of rights.
   private long lateJoinsUntilNanos = Long.MIN_VALUE;
 
-  Dissemination(Host host, Supplier<Secrets> local, Consumer<Secrets> adopt, OlderMembers older) {
+  Dissemination(Host host, Supplier<Secrets> local, Consumer<Secrets> adopt) {
     this.host = host;
     this.local = local;
     this.timers = host.timers(this::onTimer);
     this.retryTimers = host.timers(this::retry);
     this.partner = host.choices().choice("partner");
     this.returns = host.choices().choice("newcomers");
-    this.exchange = new Exchange(host, local, adopt, older, this);
+    this.exchange = new Exchange(host, local, adopt, this);
   }
 
   void enable() {
@@ -298,7 +298,7 @@ final class Dissemination implements Exchange.Listener {
       compare(member, _ -> {});
       // Only a neighbour asks for a relay, so that relays do not recruit further relays.
       if (neighbours.contains(member) && failures.getOrDefault(member, 0) >= FAILURES_MAX) {
-        anyOf(others().stream().filter(id -> answers(id) && relays(id)).toList())
+        anyOf(others().stream().filter(this::answers).toList())
             .ifPresent(relay -> exchange.compare(relay, member, _ -> {}));
       }
     }
@@ -306,11 +306,6 @@ final class Dissemination implements Exchange.Listener {
 
   private boolean answers(NodeId id) {
     return !failures.containsKey(id);
-  }
-
-  private boolean relays(NodeId id) {
-    Member member = host.member(id);
-    return member != null && member.protocol().hasVersion2();
   }
 
   private boolean isLive(NodeId id) {

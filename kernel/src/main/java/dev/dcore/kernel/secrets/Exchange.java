@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```text
 /// comparison   -- the digests of all buckets ---->
-///              <-- the buckets that differ ------      all entries, from releases up to 0.5
+///              <-- the buckets that differ ------
 /// push         -- the entries that it lacks ----->
 /// ```
 final class Exchange {
@@ -39,21 +39,14 @@ final class Exchange {
   private final Host host;
   private final Supplier<Secrets> local;
   private final Consumer<Secrets> adopt;
-  private final OlderMembers older;
   private final Listener listener;
   private boolean enabled;
   private long hurriesUntilNanos = Long.MIN_VALUE;
 
-  Exchange(
-      Host host,
-      Supplier<Secrets> local,
-      Consumer<Secrets> adopt,
-      OlderMembers older,
-      Listener listener) {
+  Exchange(Host host, Supplier<Secrets> local, Consumer<Secrets> adopt, Listener listener) {
     this.host = host;
     this.local = local;
     this.adopt = adopt;
-    this.older = older;
     this.listener = listener;
     host.serve(SUBJECT, (from, body, answer) -> answer.accept(onRequest(from, body)));
   }
@@ -120,7 +113,6 @@ final class Exchange {
     try {
       if (outcome instanceof Outcome.Ok(byte[] body)) {
         SyncMessage reply = SyncMessage.CODEC.decode(body);
-        older.onReply(from, reply);
         observe(from, reply);
         listener.onAnswered(from);
         return reply;

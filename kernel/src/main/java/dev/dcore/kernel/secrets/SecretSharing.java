@@ -27,8 +27,7 @@ public final class SecretSharing implements Service {
   /// Above this many tombstones, a change starts a compaction, which queries every member.
   private static final int TOMBSTONES_MAX = 512;
 
-  /// The backoff after a failed compaction. Compaction fails while any member is unresponsive or
-  /// runs release 0.2.
+  /// The backoff after a failed compaction. Compaction fails while any member is unresponsive.
   private static final long COMPACTION_BACKOFF_NANOS = Duration.ofMinutes(1).toNanos();
 
   /// Minimum time between certificate announcements. Without it, two nodes with the same name would
@@ -49,16 +48,12 @@ public final class SecretSharing implements Service {
   public record Raise(String name, long expected, long version) implements Question<Secrets> {}
 
   /// Moves the marks of former holders into a filter of fixed size, unless a live member does not
-  /// answer, or a member is known to run a release that ignores the filter. The answer is this
-  /// node's secrets afterwards.
+  /// answer. The answer is this node's secrets afterwards.
   public record Fold() implements Question<Secrets> {}
 
   /// Registers a listener, which is called on the event loop with the current secrets and again
   /// after each change. The request is answered after the listener's first call.
   public record Follow(Consumer<Secrets> listener) implements Question<Secrets> {}
-
-  /// Queries all live members, and answers with the names of those that run release 0.2 or 0.3.
-  public record FindOlder() implements Question<List<String>> {}
 
   /// Publishes this node's certificate in the secrets. The entry is written again whenever a merge
   /// drops or replaces it. That can happen if an earlier node with the same name also wrote an
@@ -82,7 +77,6 @@ public final class SecretSharing implements Service {
   private Consumer<Secrets> changeListener;
 
   private final Timers<Boolean> announceTimer;
-  private final OlderMembers older;
   private final Dissemination dissemination;
   private Secrets secrets;
   private NodeId self = NodeId.NONE;
@@ -107,8 +101,7 @@ public final class SecretSharing implements Service {
     this.secrets = initial;
     this.changeListener = changeListener;
     this.announceTimer = host.timers(_ -> announce());
-    this.older = new OlderMembers(host);
-    this.dissemination = new Dissemination(host, () -> secrets, this::adopt, older);
+    this.dissemination = new Dissemination(host, () -> secrets, this::adopt);
     if (sharingEnabled) {
       dissemination.enable();
     }
@@ -117,7 +110,6 @@ public final class SecretSharing implements Service {
     host.answer(Raise.class, this::onRaise);
     host.answer(Fold.class, (_, answer) -> onFold(answer));
     host.answer(Follow.class, this::onFollow);
-    host.answer(FindOlder.class, (_, answer) -> compareWithAll(_ -> answer.accept(olderNames())));
     host.answer(Announce.class, this::onAnnounce);
     host.answer(Compare.class, (_, answer) -> compareWithAll(answer));
     host.answer(
@@ -138,7 +130,6 @@ public final class SecretSharing implements Service {
 
   @Override
   public void onMember(MemberEvent event) {
-    older.onMember(event);
     dissemination.onMember(event);
   }
 
@@ -169,10 +160,6 @@ public final class SecretSharing implements Service {
     changeListener = changeListener.andThen(follow.listener());
     follow.listener().accept(secrets);
     answer.accept(secrets);
-  }
-
-  private List<String> olderNames() {
-    return others().stream().filter(each -> !older.isAfter03(each.id())).map(Member::name).toList();
   }
 
   /// Applies the changes locally, and sends them to the other members.
@@ -253,8 +240,7 @@ public final class SecretSharing implements Service {
     }
     compareWithAll(
         holders -> {
-          boolean supported = holders.stream().allMatch(each -> older.compacts(each.member().id()));
-          Secrets compacted = secrets.compacted(supported ? lowestClock(holders) : 0);
+          Secrets compacted = secrets.compacted(lowestClock(holders));
           if (compacted.tombstones() < secrets.tombstones()) {
             adopt(compacted);
           } else {
@@ -274,7 +260,7 @@ public final class SecretSharing implements Service {
     compareWithAll(
         holders -> {
           long upTo = lowestClock(holders);
-          if (upTo == 0 || host.members().stream().anyMatch(older::needsMarks)) {
+          if (upTo == 0) {
             foldFromNanos = host.nowNanos() + COMPACTION_BACKOFF_NANOS;
           } else if (secrets.isFoldDue()) {
             adopt(secrets.folded(upTo));

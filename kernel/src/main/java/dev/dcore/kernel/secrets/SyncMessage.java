@@ -4,54 +4,37 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.transport.RecordCodec;
 
 /// The only message of an [Exchange]: a comparison, a push of changes, or the reply to either.
-/// Releases up to 0.5 skip all fields after `after03`.
+/// Fields 3 and 4 are always true, because release 0.7 takes a sender without them for 0.2.
 ///
 /// @param digest the digest of all the sender's secrets
 /// @param secrets encoded entries: the changes in a push, or the differing buckets in the reply to
 ///   a comparison. Otherwise empty
-/// @param compacts whether the sender supports tombstone compaction. Release 0.2 does not, and may
-///   write versions that others treat as already compacted
-/// @param after03 whether the sender runs a release after 0.3
 /// @param buckets in a comparison, the digest of each bucket
 /// @param omitted in a reply, the buckets that are equal, and so are not in `secrets`
 /// @param relayTo in a comparison, a member that the sender cannot reach, or [NodeId#NONE]. The
 ///   receiver passes its secrets on to that member
-record SyncMessage(
-    long digest,
-    byte[] secrets,
-    boolean compacts,
-    boolean after03,
-    byte[] buckets,
-    long omitted,
-    NodeId relayTo) {
+record SyncMessage(long digest, byte[] secrets, byte[] buckets, long omitted, NodeId relayTo) {
   private static final byte[] EMPTY = {};
 
   static final RecordCodec<SyncMessage> CODEC =
       RecordCodec.<SyncMessage>of("talk about secrets")
           .fixed(1, SyncMessage::digest)
           .bytes(2, SyncMessage::secrets)
-          .flag(3, SyncMessage::compacts)
-          .flag(4, SyncMessage::after03)
+          .flag(3, _ -> true)
+          .flag(4, _ -> true)
           .bytes(5, SyncMessage::buckets)
           .fixed(6, SyncMessage::omitted)
           .id(7, SyncMessage::relayTo)
           .build(
               in ->
-                  new SyncMessage(
-                      in.number(1),
-                      in.bytes(2),
-                      in.flag(3),
-                      in.flag(4),
-                      in.bytes(5),
-                      in.number(6),
-                      in.id(7)));
+                  new SyncMessage(in.number(1), in.bytes(2), in.bytes(5), in.number(6), in.id(7)));
 
   static SyncMessage comparison(Secrets own, NodeId relayTo) {
-    return new SyncMessage(own.digest(), EMPTY, true, true, own.bucketDigests(), 0, relayTo);
+    return new SyncMessage(own.digest(), EMPTY, own.bucketDigests(), 0, relayTo);
   }
 
   static SyncMessage push(Secrets own, Secrets delta) {
-    return new SyncMessage(own.digest(), delta.encode(), true, true, EMPTY, 0, NodeId.NONE);
+    return new SyncMessage(own.digest(), delta.encode(), EMPTY, 0, NodeId.NONE);
   }
 
   boolean isPush() {
@@ -61,6 +44,6 @@ record SyncMessage(
   SyncMessage reply(Secrets own) {
     long equal = own.equalBuckets(buckets);
     byte[] rest = isPush() || digest == own.digest() ? EMPTY : own.encodeWithout(equal);
-    return new SyncMessage(own.digest(), rest, true, true, EMPTY, equal, NodeId.NONE);
+    return new SyncMessage(own.digest(), rest, EMPTY, equal, NodeId.NONE);
   }
 }

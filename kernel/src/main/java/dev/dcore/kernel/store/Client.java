@@ -520,7 +520,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
         // An earlier attempt may have been executed, even though this one was refused.
         complete(operation, failed(operation, operation.maybeExecuted, reply.refusal()), effects);
       }
-      case ClientReply.NotLeader(String _, NodeId hint) -> {
+      case ClientReply.NotLeader(var _, String _, NodeId hint) -> {
         if (operation == openSessionRequest && reply.refusal().code() == ErrorCode.UNAVAILABLE) {
           // The commands that are waiting for this session would be refused for the same reason, so
           // fail them now.
@@ -531,7 +531,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
         boolean backsOff = hint.equals(NodeId.NONE) || ++redirects % REDIRECTS_MAX == 0;
         retry(operation, hint, reply.refusal(), backsOff ? backoffNanos(operation) : 0);
       }
-      case ClientReply.Stopped(String _, boolean everywhere) -> {
+      case ClientReply.Stopped(var _, String _, boolean everywhere) -> {
         if (operation.route == toLocalState) {
           complete(operation, Outcome.failed(reply.refusal()), effects);
         } else {

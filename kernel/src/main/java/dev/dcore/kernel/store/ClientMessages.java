@@ -97,7 +97,7 @@ public final class ClientMessages {
                   .text(1, ClientReply::reason)
                   .id(2, ClientReply.NotLeader::leader)
                   .number(3, reply -> reply.refusal().number())
-                  .build(ClientMessages::notLeader))
+                  .build(in -> new ClientReply.NotLeader(code(in), in.text(1), in.id(2))))
           .add(
               4,
               ClientReply.Stopped.class,
@@ -105,14 +105,14 @@ public final class ClientMessages {
                   .text(1, ClientReply::reason)
                   .flag(2, ClientReply.Stopped::everywhere)
                   .number(3, reply -> reply.refusal().number())
-                  .build(in -> new ClientReply.Stopped(reason(in), in.flag(2))))
+                  .build(in -> new ClientReply.Stopped(code(in), in.text(1), in.flag(2))))
           .add(
               5,
               ClientReply.Rejected.class,
               RecordCodec.<ClientReply.Rejected>of("rejected")
                   .text(1, ClientReply::reason)
                   .number(3, reply -> reply.refusal().number())
-                  .build(in -> new ClientReply.Rejected(reason(in))))
+                  .build(in -> new ClientReply.Rejected(code(in), in.text(1))))
           .plain(6, "indeterminate", ClientReply.Indeterminate.class)
           .build();
 
@@ -213,17 +213,7 @@ public final class ClientMessages {
         : call;
   }
 
-  /// Decodes a redirect. Release 0.2 sends no error code, so a fixed default is used. Unlike in
-  /// other refusals, the code is not inferred from the error text. That could yield
-  /// [ErrorCode#UNAVAILABLE], which would stop the client from trying other nodes.
-  private static ClientReply.NotLeader notLeader(RecordCodec.Values in) {
-    ErrorCode code = ErrorCode.numbered(in.number(3)).orElse(ErrorCode.FAILED_PRECONDITION);
-    return new ClientReply.NotLeader(code, in.text(1), in.id(2));
-  }
-
-  /// Decodes a refusal's error message (field 1) and error code (field 3), and packs both into one
-  /// string. Release 0.2 omits the code.
-  private static String reason(RecordCodec.Values in) {
-    return Refusal.received(in.number(3), in.text(1)).packed();
+  private static ErrorCode code(RecordCodec.Values in) {
+    return Refusal.received(in.number(3), in.text(1)).code();
   }
 }

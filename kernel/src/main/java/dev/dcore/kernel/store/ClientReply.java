@@ -4,14 +4,9 @@ import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
-import org.jspecify.annotations.Nullable;
 
 /// A replica's reply to a [ClientCall]. Each type says whether the call was executed, certainly was
 /// not, or may have been.
-///
-/// In [NotLeader], [Stopped] and [Rejected], the `reason` field stores both an error code and a
-/// message, encoded by [Refusal]. A separate component for the code would have broken the released
-/// API. `reason()`, `equals` and `toString` use only the message, and `refusal()` returns both.
 @Internal
 public sealed interface ClientReply {
   /// Returns why the call was not executed, in one sentence, or an empty string on success.
@@ -43,36 +38,14 @@ public sealed interface ClientReply {
   /// majority.)
   ///
   /// @param leader the node to try next, or [NodeId#NONE]
-  record NotLeader(String reason, NodeId leader) implements ClientReply {
-    public NotLeader(ErrorCode code, String reason, NodeId leader) {
-      this(new Refusal(code, reason).packed(), leader);
+  record NotLeader(ErrorCode code, String reason, NodeId leader) implements ClientReply {
+    public NotLeader(String reason, NodeId leader) {
+      this(ErrorCode.FAILED_PRECONDITION, reason, leader);
     }
 
     @Override
     public Refusal refusal() {
-      return Refusal.unpack(reason);
-    }
-
-    @Override
-    public String reason() {
-      return refusal().sentence();
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-      return other instanceof NotLeader that
-          && reason().equals(that.reason())
-          && leader.equals(that.leader);
-    }
-
-    @Override
-    public int hashCode() {
-      return reason().hashCode();
-    }
-
-    @Override
-    public String toString() {
-      return "NotLeader[reason=" + reason() + ", leader=" + leader + "]";
+      return new Refusal(code, reason);
     }
   }
 
@@ -81,68 +54,18 @@ public sealed interface ClientReply {
   ///
   /// @param everywhere whether every replica will stop when it reaches the same log entry. If so,
   ///   the client does not try another replica. A write may then still be applied after the repair.
-  record Stopped(String reason, boolean everywhere) implements ClientReply {
-    public Stopped(ErrorCode code, String reason, boolean everywhere) {
-      this(new Refusal(code, reason).packed(), everywhere);
-    }
-
+  record Stopped(ErrorCode code, String reason, boolean everywhere) implements ClientReply {
     @Override
     public Refusal refusal() {
-      return Refusal.unpack(reason);
-    }
-
-    @Override
-    public String reason() {
-      return refusal().sentence();
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-      return other instanceof Stopped that
-          && reason().equals(that.reason())
-          && everywhere == that.everywhere;
-    }
-
-    @Override
-    public int hashCode() {
-      return reason().hashCode();
-    }
-
-    @Override
-    public String toString() {
-      return "Stopped[reason=" + reason() + ", everywhere=" + everywhere + "]";
+      return new Refusal(code, reason);
     }
   }
 
   /// The call was not executed and never will be.
-  record Rejected(String reason) implements ClientReply {
-    public Rejected(ErrorCode code, String reason) {
-      this(new Refusal(code, reason).packed());
-    }
-
+  record Rejected(ErrorCode code, String reason) implements ClientReply {
     @Override
     public Refusal refusal() {
-      return Refusal.unpack(reason);
-    }
-
-    @Override
-    public String reason() {
-      return refusal().sentence();
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-      return other instanceof Rejected that && reason().equals(that.reason());
-    }
-
-    @Override
-    public int hashCode() {
-      return reason().hashCode();
-    }
-
-    @Override
-    public String toString() {
-      return "Rejected[reason=" + reason() + "]";
+      return new Refusal(code, reason);
     }
   }
 

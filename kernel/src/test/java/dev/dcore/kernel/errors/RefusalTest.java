@@ -3,7 +3,6 @@ package dev.dcore.kernel.errors;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.messaging.RequestMessage;
@@ -13,20 +12,13 @@ import dev.dcore.kernel.store.ClientMessages;
 import dev.dcore.kernel.store.ClientReply;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.MessageTable;
-import dev.dcore.kernel.transport.RecordCodec;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RefusalTest {
-  /// A message that means `STORE_FULL` in release 0.2. Most tests here pair it with another code.
   private static final String FULL = "the store is full: it holds 9 of at most 8 bytes";
-
-  /// [RequestMessage.Reply] as release 0.2 reads and writes it.
-  private record ReleasedReply(long id, boolean accepted, byte[] body, String reason) {
-    static final RecordCodec<ReleasedReply> CODEC = RecordCodec.plain("reply", ReleasedReply.class);
-  }
 
   @Test
   void aReleasedProgramSeesOnlyTheSentence() {
@@ -72,48 +64,12 @@ class RefusalTest {
   }
 
   @Test
-  void aReleasedNodeReadsTheSentence() throws MalformedFrame {
-    byte[] bytes = RequestMessages.TABLE.encode(reply(new Refusal(ErrorCode.TIMEOUT, "late")));
-
-    assertEquals("late", ReleasedReply.CODEC.decode(bytes).reason());
-  }
-
-  @Test
-  void theSentencesOfAReleasedNodeGetTheirCodes() throws MalformedFrame {
-    assertEquals(ErrorCode.STORE_FULL, fromReleased(FULL));
-    assertEquals(ErrorCode.UNSUPPORTED, fromReleased("no handler for \"census\""));
-    assertEquals(ErrorCode.UNSUPPORTED, fromReleased("a command cannot be read: type 77"));
-    assertEquals(ErrorCode.TIMEOUT, fromReleased("a new voter did not catch up: repeat this"));
-    assertEquals(ErrorCode.FAILED_PRECONDITION, fromReleased("anything else"));
-  }
-
-  /// With [ErrorCode#UNAVAILABLE] a client would give up, although another node may lead.
-  @Test
-  void aReleasedNodeWithoutAStoreSendsTheClientOn() throws MalformedFrame {
-    record NotLeader(String reason, NodeId leader) {}
-    record Reply(long call, byte[] reply) {}
-    NotLeader sent = new NotLeader("the replicated store has not begun: it waits", NodeId.NONE);
-    byte[] typed =
-        Bytes.joined(new byte[] {3}, RecordCodec.plain("", NotLeader.class).encode(sent));
-    byte[] bytes = RecordCodec.plain("", Reply.class).encode(new Reply(1, typed));
-
-    ClientReply reply = ((ClientMessage.Reply) ClientMessages.TABLE.decode(121, bytes)).reply();
-    assertEquals(new Refusal(ErrorCode.FAILED_PRECONDITION, sent.reason()), reply.refusal());
-  }
-
-  @Test
   void aCodeOfALaterReleaseIsStillARefusal() {
     assertEquals(new Refusal(ErrorCode.FAILED_PRECONDITION, FULL), Refusal.received(999, FULL));
   }
 
   private static RequestMessage.Reply reply(Refusal why) {
     return new RequestMessage.Reply(1, false, new byte[0], why.packed());
-  }
-
-  private static ErrorCode fromReleased(String sentence) throws MalformedFrame {
-    byte[] bytes = ReleasedReply.CODEC.encode(new ReleasedReply(1, false, new byte[0], sentence));
-    int type = RequestMessages.TABLE.typeOf(reply(Refusal.NONE));
-    return ((RequestMessage.Reply) RequestMessages.TABLE.decode(type, bytes)).refusal().code();
   }
 
   private static <M> M overTheWire(MessageTable<M> table, M message) throws MalformedFrame {

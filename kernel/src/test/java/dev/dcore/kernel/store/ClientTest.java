@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Choices;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import java.time.Duration;
@@ -34,9 +35,11 @@ class ClientTest {
   @Test
   void aRefusedFirstAttemptIsRejected() {
     reply(new ClientReply.NotLeader("an election", LEADER));
-    reply(new ClientReply.Rejected(FULL));
+    reply(new ClientReply.Rejected(ErrorCode.STORE_FULL, FULL));
 
-    assertEquals(new ClientEffect.Completed(7, new Outcome.Rejected(FULL)), completed());
+    assertEquals(
+        new ClientEffect.Completed(7, new Outcome.Rejected(ErrorCode.STORE_FULL, FULL)),
+        completed());
   }
 
   /// The first attempt may have been applied, and may be what filled the store.
@@ -44,7 +47,7 @@ class ClientTest {
   void aRefusedRetryIsIndeterminate() {
     reply(new ClientReply.Indeterminate("the stream broke"));
     pass(SECOND);
-    reply(new ClientReply.Rejected(FULL));
+    reply(new ClientReply.Rejected(ErrorCode.STORE_FULL, FULL));
 
     assertEquals(new ClientEffect.Completed(7, new Outcome.Indeterminate(FULL)), completed());
   }
@@ -52,7 +55,7 @@ class ClientTest {
   @Test
   void aRefusalAfterATimeoutIsIndeterminate() {
     pass(3 * SECOND);
-    reply(new ClientReply.Rejected(FULL));
+    reply(new ClientReply.Rejected(ErrorCode.STORE_FULL, FULL));
 
     assertEquals(new ClientEffect.Completed(7, new Outcome.Indeterminate(FULL)), completed());
   }
@@ -64,7 +67,7 @@ class ClientTest {
     own.step(0, new ClientInput.Ask(8, new byte[1], ReadLevel.LOCAL, SECOND), effects::add);
     ClientEffect.Call call = (ClientEffect.Call) effects.get(effects.size() - 2);
     String damaged = "the replica has stopped: its log is damaged";
-    ClientReply stopped = new ClientReply.Stopped(damaged, false);
+    ClientReply stopped = new ClientReply.Stopped(ErrorCode.FAILED_PRECONDITION, damaged, false);
     own.step(0, new ClientInput.Replied(call.call(), call.to(), stopped), effects::add);
 
     assertEquals(new ClientEffect.Completed(8, new Outcome.Rejected(damaged)), completed());
@@ -74,7 +77,7 @@ class ClientTest {
   @Test
   void aCommandThatNoNodeExecutesEndsWithTheReason() {
     String full = "n1: its disk is full";
-    reply(new ClientReply.Stopped(full, false));
+    reply(new ClientReply.Stopped(ErrorCode.FAILED_PRECONDITION, full, false));
 
     assertEquals(new ClientEffect.Completed(7, new Outcome.Rejected(full)), completed());
   }
@@ -172,7 +175,9 @@ class ClientTest {
     effects.clear();
     step(new ClientInput.Close(0, SECOND));
     ClientReply back = new ClientReply.NotLeader("out of order", LEADER);
-    step(new ClientInput.Replied(sent.get(0).call(), LEADER, new ClientReply.Rejected(FULL)));
+    step(
+        new ClientInput.Replied(
+            sent.get(0).call(), LEADER, new ClientReply.Rejected(ErrorCode.STORE_FULL, FULL)));
     step(new ClientInput.Replied(sent.get(1).call(), LEADER, back));
     assertEquals(List.of("2"), commands());
     assertEquals(1, calls().size());
@@ -215,7 +220,9 @@ class ClientTest {
     List<ClientEffect.Call> sent = calls().subList(1, 4);
     effects.clear();
     ClientReply back = new ClientReply.NotLeader("out of order", LEADER);
-    step(new ClientInput.Replied(sent.get(0).call(), LEADER, new ClientReply.Rejected(FULL)));
+    step(
+        new ClientInput.Replied(
+            sent.get(0).call(), LEADER, new ClientReply.Rejected(ErrorCode.STORE_FULL, FULL)));
     step(new ClientInput.Replied(sent.get(1).call(), LEADER, back));
     assertEquals(List.of(), commands());
     step(new ClientInput.Replied(sent.get(2).call(), LEADER, back));

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.wire;
 
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.ClientCall;
@@ -77,9 +78,12 @@ public final class StoreSamples {
     all.put("not-executed", new ClientReply.Written(new Applied.Rejected(302, full)));
     all.put("answered", new ClientReply.Answered(302, VALUE));
     all.put("not-leader", new ClientReply.NotLeader("it follows", Samples.N2));
-    all.put("rejected", new ClientReply.Rejected("the key is too long"));
+    all.put(
+        "rejected", new ClientReply.Rejected(ErrorCode.FAILED_PRECONDITION, "the key is too long"));
     all.put("indeterminate", new ClientReply.Indeterminate("the leadership was lost"));
-    all.put("stopped", new ClientReply.Stopped("n2: its disk is full", true));
+    all.put(
+        "stopped",
+        new ClientReply.Stopped(ErrorCode.FAILED_PRECONDITION, "n2: its disk is full", true));
     return all;
   }
 

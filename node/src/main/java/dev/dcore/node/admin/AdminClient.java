@@ -1,5 +1,6 @@
 package dev.dcore.node.admin;
 
+import dev.dcore.io.http.RequestRefused;
 import dev.dcore.io.platform.PerProgram;
 import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.annotations.Api;
@@ -139,10 +140,9 @@ public record AdminClient(
     private final int status;
     private final ErrorCode code;
 
-    /// Creates the exception for a response without an error code, and infers the code. Agents of
-    /// release 0.2 send such responses.
+    /// Creates the exception for a response without an error code, and infers it from the status.
     public Refused(int status, String message) {
-      this(status, Response.codeOf(status, message), message);
+      this(status, RequestRefused.codeOf(status), message);
     }
 
     /// Creates the exception from the parts of an error response.
@@ -439,7 +439,7 @@ public record AdminClient(
       }
       Path home = home();
       if (home != null) {
-        AgentProof.require(home, address, token, target -> getWithoutToken(socket, target));
+        AgentProof.require(home, address, target -> getWithoutToken(socket, target));
       }
       return socket;
     } catch (IOException e) {

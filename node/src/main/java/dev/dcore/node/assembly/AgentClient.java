@@ -34,7 +34,6 @@ import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.crdt.SessionCrdts;
 import dev.dcore.node.endpoints.Caller;
 import dev.dcore.node.endpoints.Endpoint;
-import dev.dcore.node.legacy.LegacyRequests;
 import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.messaging.MessagingApi;
 import dev.dcore.node.messaging.Payloads;
@@ -277,8 +276,7 @@ public final class AgentClient extends DcoreClient {
   }
 
   private <T> HandlerRun listen(String topic, Class<T> type, Consumer<? super T> listener) {
-    RemoteSubscriber messages =
-        new RemoteSubscriber(session.scheduler, topic, LegacyRequests::subscribe);
+    RemoteSubscriber messages = new RemoteSubscriber(session.scheduler, topic);
     RemoteSubscriber.Handler<IOException> handler =
         notice -> {
           MessagingApi.Message message = notice.message();

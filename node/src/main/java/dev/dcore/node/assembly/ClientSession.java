@@ -12,9 +12,6 @@ import dev.dcore.node.coordination.Sessions;
 import dev.dcore.node.crdt.AgentCrdts;
 import dev.dcore.node.crdt.CrdtSession;
 import dev.dcore.node.crdt.UpdateOrder;
-import dev.dcore.node.legacy.LegacyCalls;
-import dev.dcore.node.legacy.LegacyJobs;
-import dev.dcore.node.legacy.LegacyRequests;
 import dev.dcore.node.messaging.Payloads;
 import dev.dcore.node.queue.ClientJobs;
 import dev.dcore.node.queue.Queues;
@@ -84,16 +81,15 @@ final class ClientSession {
   private Apis newApis(Duration timeout) {
     StorePort store = remote.store(timeout);
     StoreAgents agents = remote.agents(timeout);
-    RemoteKvStore keys = LegacyCalls.connect(remote, timeout);
+    RemoteKvStore keys = remote.connect(timeout);
     return new Apis(
         store,
         new Utf8KeyValues(
             new StoredKeyValues(keys, scheduler), leases, store, keys::mayChangeStores),
-        new Queues(
-            new LegacyJobs(new ClientJobs(store, agents, stop), agents), store, stop, scheduler),
+        new Queues(new ClientJobs(store, agents, stop), store, stop, scheduler),
         new Topics(new AgentTopics(agents), store, stop, scheduler),
         CrdtSession.of(
-            new AgentCrdts(agents, stop, crdtUpdates, LegacyRequests::explainCrdts),
+            new AgentCrdts(agents, stop, crdtUpdates),
             new Payloads(Codec.JSON_RECORDS),
             scheduler));
   }
@@ -118,7 +114,7 @@ final class ClientSession {
 
   /// Connects to the key-value store, for a session that holds locks.
   RemoteKvStore sessionKeys() {
-    return LegacyCalls.connect(remote, SESSION_TIMEOUT);
+    return remote.connect(SESSION_TIMEOUT);
   }
 
   /// Returns the local IP address that this client uses to reach its agent.

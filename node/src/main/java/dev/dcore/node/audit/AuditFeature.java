@@ -222,10 +222,7 @@ public final class AuditFeature implements Feature, Served {
       try {
         trail.add(agent, Codec.JSON_RECORDS.decode(each.getValue().get(), Search.Found.class));
       } catch (ExecutionException e) {
-        boolean isOlderRelease = ErrorCode.of(e) == ErrorCode.NOT_FOUND;
-        String reason =
-            isOlderRelease ? "it runs an earlier release" : Failures.lineOf(Failures.causeOf(e));
-        unansweredMembers.add(new Silent(agent, reason));
+        unansweredMembers.add(new Silent(agent, Failures.lineOf(Failures.causeOf(e))));
       }
     }
     return trail.finish(unansweredMembers);

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.errors.Refusal;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -35,7 +34,6 @@ public final class Response {
   private static final int LINES_MAX = 1_000;
 
   private static final int OK = 200;
-  private static final int CONFLICT = 409;
   private static final int BAD_GATEWAY = 502;
   private static final int UNAVAILABLE = 503;
   private static final int GATEWAY_TIMEOUT = 504;
@@ -271,18 +269,13 @@ public final class Response {
       String message = ShownText.of(error);
       ErrorCode code =
           ErrorCode.named(json.get("code") instanceof String name ? name : null)
-              .orElseGet(() -> codeOf(status, message));
+              .orElseGet(() -> RequestRefused.codeOf(status));
       return exceptionFactory.of(status, code, message);
     }
     String message = (viaProxy ? "a proxy" : "the agent") + " answered with status " + status;
     return status == BAD_GATEWAY || status == GATEWAY_TIMEOUT || (viaProxy && status == UNAVAILABLE)
         ? new IOException(message)
-        : exceptionFactory.of(status, codeOf(status, message), message);
-  }
-
-  /// Infers the error code of a response that does not include one.
-  public static ErrorCode codeOf(int status, String message) {
-    return status == CONFLICT ? Refusal.uncoded(message).code() : RequestRefused.codeOf(status);
+        : exceptionFactory.of(status, RequestRefused.codeOf(status), message);
   }
 
   /// Parses the body as a JSON object, or returns an empty map if it is not one.

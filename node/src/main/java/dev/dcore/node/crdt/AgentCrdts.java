@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Gives a client access to CRDTs. Each operation is sent to the agent (server) that the client is
@@ -29,10 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param stop the client's shutdown procedure, which closes the subscriptions
 /// @param order the queue that keeps this client's updates in order
-/// @param explain a function that converts the exception of a failed call into the exception that
-///   the caller sees
-public record AgentCrdts(
-    StoreAgents agents, OrderlyStop stop, UpdateOrder order, UnaryOperator<DcoreException> explain)
+public record AgentCrdts(StoreAgents agents, OrderlyStop stop, UpdateOrder order)
     implements CrdtPort {
   @Override
   public CompletableFuture<Long> add(String counter, long amount, Quorum quorum) {
@@ -152,10 +148,6 @@ public record AgentCrdts(
   /// @param wait how long the agent may wait for other replicas
   private <Q, A> A callBlocking(Endpoint<Q, A> endpoint, Q request, Duration wait)
       throws DcoreException {
-    try {
-      return agents.waiting(wait).call(endpoint, request);
-    } catch (DcoreException e) {
-      throw explain.apply(e);
-    }
+    return agents.waiting(wait).call(endpoint, request);
   }
 }

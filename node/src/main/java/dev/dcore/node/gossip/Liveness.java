@@ -249,9 +249,7 @@ final class Liveness {
     if (!vouch.given()) {
       return;
     }
-    // `IMPLIED` stands for the reply of a member of release 0.4, which reports no digest.
     if (previous != null
-        || vouch.equals(Vouch.IMPLIED)
         || vouch.digest() == digests.getOrDefault(name, 0L)
         || (since != null && nowNanos - since >= CATCH_UP_NANOS)) {
       long untilNanos = nowNanos + VOUCH_PERIODS * periodNanos(digests.size());

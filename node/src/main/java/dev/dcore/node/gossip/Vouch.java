@@ -12,7 +12,7 @@ import java.util.List;
 /// ```
 ///
 /// @param given whether the member confirms its leases. It refuses if it is unable to write
-/// @param run a random id that changes each time the member starts, or 0 for release 0.4
+/// @param run a random id that changes each time the member starts
 /// @param digest a checksum of the member's own copy of its leased rows
 /// @param dormant the [leases][OwnLeases#dormant] that this confirmation does not cover, because
 ///   they expired while the member was down
@@ -22,8 +22,4 @@ record Vouch(boolean given, long run, long digest, List<Dormant> dormant) {
   static final RecordCodec<Vouch> CODEC = RecordCodec.plain("vouch", Vouch.class);
 
   static final Vouch REFUSED = new Vouch(false, 0, 0, List.of());
-
-  /// The confirmation that is assumed for a member running release 0.4. Such a member answers a
-  /// request for confirmation with `UNSUPPORTED`, which at least shows that it is running.
-  static final Vouch IMPLIED = new Vouch(true, 0, 0, List.of());
 }

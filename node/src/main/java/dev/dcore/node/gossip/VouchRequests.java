@@ -2,11 +2,9 @@ package dev.dcore.node.gossip;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.cluster.Member;
-import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.node.Messages;
-import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.NodeContext;
 import java.time.Duration;
 import java.util.Arrays;
@@ -147,11 +145,8 @@ final class VouchRequests {
         answers.put(each.getKey(), Vouch.CODEC.decode(each.getValue().get()));
       } catch (MalformedFrame _) {
         answers.put(each.getKey(), Vouch.REFUSED);
-      } catch (ExecutionException e) {
-        if (ErrorCode.of(Failures.causeOf(e)) == ErrorCode.UNSUPPORTED) {
-          // Release 0.4 does not know this request, but its reply shows that the member is running.
-          answers.put(each.getKey(), Vouch.IMPLIED);
-        }
+      } catch (ExecutionException _) {
+        // The member is down.
       }
     }
     return answers;

@@ -35,8 +35,7 @@ import org.slf4j.LoggerFactory;
 /// warning, so that a rolling restart can change an option. Thread-safe.
 ///
 /// If any two members differ, so do two neighbours in the [SpanningTree]. Only a member with
-/// non-default options starts a comparison, since every mismatch involves such a member. Members
-/// that run release 0.4 or earlier do not answer.
+/// non-default options starts a comparison, since every mismatch involves such a member.
 public final class OptionComparison implements Feature, Served {
   private static final Logger LOG = LoggerFactory.getLogger(OptionComparison.class);
   private static final String NAME = "dcore-options";
@@ -150,7 +149,7 @@ public final class OptionComparison implements Feature, Served {
       try {
         all.put(each.getKey().name(), compare(each.getKey(), each.getValue().get()));
       } catch (ExecutionException _) {
-        // The member is down, or runs an earlier release.
+        // The member is down.
       }
     }
     return new Mismatches(CommonOptions.mismatches(all));

@@ -105,7 +105,7 @@ public final class StoppingMembers implements Feature {
           stopping.add(answer.getKey());
         }
       } catch (ExecutionException _) {
-        // The member is down, or runs an older release that does not support this request.
+        // The member is down.
       }
     }
     return stopping;

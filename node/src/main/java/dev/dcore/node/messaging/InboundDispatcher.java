@@ -256,8 +256,7 @@ public final class InboundDispatcher implements Messenger.Application {
     }
   }
 
-  /// Returns the rejection for a message without a handler. In its text, "it" is the receiver. The
-  /// wording is part of the protocol with earlier releases, and must not change.
+  /// Returns the rejection for a message without a handler. In its text, "it" is the receiver.
   private static Outcome noHandler(String name) {
     return new Outcome.Rejected(ErrorCode.UNSUPPORTED, "it has no handler for \"" + name + "\"");
   }

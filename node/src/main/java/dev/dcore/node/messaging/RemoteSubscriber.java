@@ -18,11 +18,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One thread reads the messages, and any thread may stop the subscriber.
 public final class RemoteSubscriber {
-  /// Opens the stream of [MessagingApi#SUBSCRIBE].
-  @FunctionalInterface
-  public interface Opener {
-    Events<Notice> open(Caller agent, Subscribe request) throws IOException;
-  }
 
   /// Handles one event of the stream: the initial `begin`, or a message.
   @FunctionalInterface
@@ -32,24 +27,22 @@ public final class RemoteSubscriber {
 
   private final Scheduler scheduler;
   private final Subscribe request;
-  private final Opener opener;
 
   // The open stream. This field and the next two are guarded by `this`.
   private @Nullable Events<Notice> events;
   private @Nullable Thread handlerThread;
   private boolean stopped;
 
-  public RemoteSubscriber(Scheduler scheduler, String topic, Opener opener) {
+  public RemoteSubscriber(Scheduler scheduler, String topic) {
     this.scheduler = scheduler;
     this.request = new Subscribe(topic, topic.equals(Messages.INBOX));
-    this.opener = opener;
   }
 
   /// Reads until this subscriber is stopped.
   ///
   /// @throws IOException if the connection to the agent fails
   public <E extends Exception> void read(Caller agent, Handler<E> handler) throws IOException, E {
-    try (Events<Notice> lines = opener.open(agent, request)) {
+    try (Events<Notice> lines = agent.stream(MessagingApi.SUBSCRIBE, request)) {
       synchronized (this) {
         events = lines;
       }

@@ -151,7 +151,7 @@ final class SendCycles {
   }
 
   /// Asks a mailbox's node which members the mailbox's handler is waiting for. Returns an empty
-  /// list if the node does not reply or runs an older release.
+  /// list if the node does not reply.
   private List<String> awaitedBy(Mailbox mailbox) {
     try {
       byte[] ids =

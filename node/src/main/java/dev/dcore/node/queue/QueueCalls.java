@@ -66,8 +66,7 @@ public record QueueCalls(
         new QueueQuestion.Jobs(queue, dead, after, limit), QueueAnswer.Jobs.class);
   }
 
-  /// Returns the last failures of up to 1,000 jobs, by job number. The result is empty if the
-  /// leader runs release 0.3 or earlier, which rejects this query as invalid.
+  /// Returns the last failures of up to 1,000 jobs, by job number.
   CompletableFuture<Map<Long, String>> failures(String queue, List<Long> jobs) {
     if (jobs.isEmpty()) {
       return CompletableFuture.completedFuture(Map.of());
@@ -79,12 +78,7 @@ public record QueueCalls(
             QueueMessages.QUESTIONS,
             QueueMessages.FAILURES)
         .askLeader(new QueueQuestion.Failures(queue, jobs), JobFailures.class)
-        .thenApply(found -> found.failures().stream().collect(toMap(Failure::job, Failure::text)))
-        .exceptionallyCompose(
-            error ->
-                ErrorCode.of(error) == ErrorCode.INVALID_ARGUMENT
-                    ? CompletableFuture.completedFuture(Map.of())
-                    : CompletableFuture.failedFuture(error));
+        .thenApply(found -> found.failures().stream().collect(toMap(Failure::job, Failure::text)));
   }
 
   public static boolean isUnsupported(Throwable failure) {

@@ -4,7 +4,6 @@ import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
-import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.reconciliation.Copies;
 import dev.dcore.kernel.reconciliation.Decision;
 import dev.dcore.kernel.reconciliation.Edit;
@@ -185,24 +184,19 @@ public final class ReconciliationFeature implements Feature, Served {
         .toList();
   }
 
-  /// Asks a member when it deleted these keys. The result is empty if the member's release does not
-  /// support the request.
+  /// Asks a member when it deleted these keys.
   private CompletableFuture<Map<byte[], Deletion>> deletions(String id, List<byte[]> keys) {
     Map<byte[], Deletion> times = new TreeMap<>(Arrays::compareUnsigned);
     if (keys.isEmpty()) {
       return CompletableFuture.completedFuture(times);
     }
     return callMember(id, OwnCopies.DELETIONS, new OwnCopies.Keys(keys), OwnCopies.Deletions.class)
-        .handle(
-            (found, failure) -> {
-              if (failure == null) {
-                for (int i = 0; i < keys.size(); i++) {
-                  times.put(
-                      keys.get(i),
-                      new Deletion(found.millis().get(i), found.doubtfulMillis().get(i)));
-                }
-              } else if (ErrorCode.of(failure) != ErrorCode.UNSUPPORTED) {
-                throw new CompletionException(Failures.causeOf(failure));
+        .thenApply(
+            found -> {
+              for (int i = 0; i < keys.size(); i++) {
+                times.put(
+                    keys.get(i),
+                    new Deletion(found.millis().get(i), found.doubtfulMillis().get(i)));
               }
               return times;
             });

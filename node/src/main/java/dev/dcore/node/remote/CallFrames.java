@@ -72,10 +72,6 @@ public final class CallFrames {
     boolean writes() {
       return this == EXECUTE || this == ADD || this == SUBMIT;
     }
-
-    boolean isForKeys() {
-      return this == EXECUTE || this == ADD || this == QUERY || this == NOTICE;
-    }
   }
 
   /// One request from a client.

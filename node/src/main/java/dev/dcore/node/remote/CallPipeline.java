@@ -75,11 +75,10 @@ final class CallPipeline implements AutoCloseable {
   /// agent's timeout is twice as long, so the client closes first.
   private static final long IDLE_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /// How long to wait before rechecking whether an agent of release 0.2 has been upgraded.
-  private static final long LEGACY_RECHECK_NANOS = Duration.ofSeconds(10).toNanos();
-
   /// How long [#close] waits for pending calls.
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final String TOO_MANY = "this client has too many requests waiting for an agent";
 
   private static final int NOT_FOUND = 404;
   private static final int TOO_LARGE = 413;
@@ -130,19 +129,12 @@ final class CallPipeline implements AutoCloseable {
     }
   }
 
-  /// An agent that runs release 0.2, which lacks the [RemoteApi#CALLS] route.
-  ///
-  /// @param noNewerAgent true if the store's other agents lack that route too, so failing over
-  ///   would not help
-  private record LegacyAgent(AdminClient agent, long detectedNanos, boolean noNewerAgent) {}
-
   private final Failover failover;
   private final Scheduler scheduler;
   private final int waitingMax;
   private final QueuedBytes queuedBytes = new QueuedBytes();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition sendable = lock.newCondition();
-  private volatile @Nullable LegacyAgent legacy;
 
   /// The agents that are reached through a proxy that buffers requests instead of streaming them.
   /// They are remembered because detecting such a proxy takes a second. Confined to the sending
@@ -177,8 +169,6 @@ final class CallPipeline implements AutoCloseable {
   ///
   /// @param timeout the time limit for waiting in the queue. The same limit applies afresh each
   ///   time the call is sent to an agent
-  /// @return a future for the reply. It fails with [ErrorCode#UNSUPPORTED] if the agent runs
-  ///   release 0.2
   CompletableFuture<byte[]> send(Call call, Duration timeout) {
     if (call.body().length > CallFrames.BODY_BYTES_MAX) {
       String message =
@@ -187,9 +177,6 @@ final class CallPipeline implements AutoCloseable {
       return CompletableFuture.failedFuture(new GroupFailed(ErrorCode.LIMIT_EXCEEDED, message));
     }
     PendingCall pending = new PendingCall(call, timeout, scheduler.nanoTime());
-    if (isKnownUnsupported(call, pending.sinceNanos)) {
-      return CompletableFuture.failedFuture(unsupported());
-    }
     Runnable write = () -> {};
     lock.lock();
     try {
@@ -237,20 +224,6 @@ final class CallPipeline implements AutoCloseable {
     }
   }
 
-  private boolean isKnownUnsupported(Call call, long nowNanos) {
-    LegacyAgent known = legacy;
-    return known != null
-        && (known.noNewerAgent || call.kind().isForKeys())
-        && nowNanos - known.detectedNanos < LEGACY_RECHECK_NANOS
-        && failover.isAt(known.agent);
-  }
-
-  private static GroupFailed unsupported() {
-    return new GroupFailed(
-        ErrorCode.UNSUPPORTED,
-        "agents of release 0.2 do not support this client operation; upgrade the agents");
-  }
-
   /// The sending thread. It runs one connection after another, until no calls are queued.
   private void run() {
     for (List<PendingCall> first = queuedCallsOrStop();
@@ -282,29 +255,12 @@ final class CallPipeline implements AutoCloseable {
   }
 
   private Link open(List<PendingCall> calls) throws GroupFailed {
-    boolean onlyKeys = calls.stream().allMatch(each -> each.call.kind().isForKeys());
-    List<AdminClient> legacyAgents = new ArrayList<>();
     try {
-      return failover.open(
-          calls.getFirst().timeout,
-          agent -> {
-            try {
-              return new Link(agent, connect(agent));
-            } catch (Refused e) {
-              if (e.status() != NOT_FOUND) {
-                throw e;
-              }
-              legacyAgents.add(agent);
-              // Key-value calls can fall back to this agent's older routes. For other calls, report
-              // the agent as unavailable, so that the failover looks for a newer one.
-              throw onlyKeys || !failover.isReplaceable(agent) ? e : new Refused(UNAVAILABLE, "");
-            }
-          });
+      return failover.open(calls.getFirst().timeout, agent -> new Link(agent, connect(agent)));
     } catch (IOException e) {
-      if (!legacyAgents.isEmpty()) {
-        failover.prefer(legacyAgents.getFirst());
-        legacy = new LegacyAgent(legacyAgents.getFirst(), scheduler.nanoTime(), !onlyKeys);
-        throw unsupported();
+      if (e instanceof Refused refused && refused.status() == NOT_FOUND) {
+        throw new GroupFailed(
+            ErrorCode.UNSUPPORTED, "the agent is too old for this client: upgrade it");
       }
       // No call has been sent yet, so the failure is never indeterminate.
       ErrorCode code = ErrorCode.of(e).indeterminate() ? ErrorCode.UNAVAILABLE : ErrorCode.of(e);
@@ -722,7 +678,7 @@ final class CallPipeline implements AutoCloseable {
           && waiting.element().timeout.compareTo(Duration.ofNanos(now - openedNanos)) <= 0
           && !retired) {
         admission.onExpired(now, waiting.size(), waiting.element().timeoutNanos());
-        fail(waiting.remove(), new GroupFailed(ErrorCode.OVERLOADED, KeyCalls.TOO_MANY));
+        fail(waiting.remove(), new GroupFailed(ErrorCode.OVERLOADED, TOO_MANY));
       }
       retired |= now - lastReplyNanos > SILENCE_NANOS;
       retired |= inFlight.isEmpty() && now - lastSendNanos > IDLE_NANOS;

@@ -175,17 +175,6 @@ public final class Failover implements AutoCloseable {
     return failOver;
   }
 
-  /// Sends the next call to this agent, if it is known.
-  void prefer(AdminClient agent) {
-    Choice next = choice;
-    for (int i = 0; i < next.agents.size(); i++, next = next.next()) {
-      if (next.isAt(agent)) {
-        choose(next);
-        return;
-      }
-    }
-  }
-
   boolean isAt(AdminClient agent) {
     return choice.isAt(agent);
   }

@@ -9,7 +9,7 @@ import dev.dcore.node.store.StorePort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.function.UnaryOperator;
+import java.util.concurrent.CompletableFuture;
 
 /// The transport layer of a `DcoreClient` or a long-running command. It provides remote access to a
 /// cluster's keys, state machines and admin API, all of which share one current agent and its
@@ -64,11 +64,8 @@ public final class Remote implements AutoCloseable {
   /// ZooKeeper. Each connection has its own watches.
   ///
   /// @param timeout how long to wait for each agent's response
-  /// @param fallback wraps the pipelined calls, to add a fallback for agents that do not support
-  ///   pipelining
-  public RemoteKvStore connect(Duration timeout, UnaryOperator<KeyCalls> fallback) {
-    KeyCalls calls = fallback.apply(call -> pipeline.send(call, timeout));
-    RemoteKvStore store = new RemoteKvStore(this, calls, timeout, KEEP_ALIVE_TIMEOUT);
+  public RemoteKvStore connect(Duration timeout) {
+    RemoteKvStore store = new RemoteKvStore(this, timeout, KEEP_ALIVE_TIMEOUT);
     stores.add(store);
     return store;
   }
@@ -77,8 +74,9 @@ public final class Remote implements AutoCloseable {
     return scheduler;
   }
 
-  CallPipeline pipeline() {
-    return pipeline;
+  /// See [CallPipeline#send].
+  public CompletableFuture<byte[]> send(CallFrames.Call call, Duration timeout) {
+    return pipeline.send(call, timeout);
   }
 
   void forget(RemoteKvStore closed) {

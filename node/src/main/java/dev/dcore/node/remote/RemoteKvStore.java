@@ -4,6 +4,7 @@ import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.platform.InlineReplies;
 import dev.dcore.io.platform.OrderedSet;
+import dev.dcore.io.platform.Upkeep;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAddition;
@@ -59,7 +60,6 @@ public final class RemoteKvStore implements KvStore, InlineReplies {
   private final Scheduler scheduler;
   private final Duration timeout;
   private final Duration keepAliveTimeout;
-  private final KeyCalls calls;
   private final Set<StreamingWatch> streams = new OrderedSet<>();
   private final Semaphore pollPermits = new Semaphore(POLLS_MAX);
   private volatile RemoteApi.@Nullable Coordinator coordinator;
@@ -71,13 +71,12 @@ public final class RemoteKvStore implements KvStore, InlineReplies {
     T decode(byte[] answer) throws MalformedFrame;
   }
 
-  RemoteKvStore(Remote remote, KeyCalls calls, Duration timeout, Duration keepAliveTimeout) {
+  RemoteKvStore(Remote remote, Duration timeout, Duration keepAliveTimeout) {
     this.remote = remote;
     this.failover = remote.failover();
     this.scheduler = remote.scheduler();
     this.timeout = timeout;
     this.keepAliveTimeout = keepAliveTimeout;
-    this.calls = calls;
   }
 
   /// Returns the store's guarantees, which are fetched from an agent once and then cached.
@@ -134,8 +133,16 @@ public final class RemoteKvStore implements KvStore, InlineReplies {
 
   @Override
   public CompletableFuture<KvAnswer> ask(KvQuery query, ReadLevel level) {
-    Call call = new Call(Kind.QUERY, level, "", KvMessages.QUERIES.encode(query));
-    return send(call, KvMessages.ANSWERS::decode);
+    byte[] body = KvMessages.QUERIES.encode(query);
+    if (Upkeep.hasPriority()) {
+      // A health check must not wait in the pipeline's queue.
+      var request = new RemoteApi.Query(level, body);
+      return run(
+          () ->
+              KvMessages.ANSWERS.decode(
+                  failover.caller(timeout).call(RemoteApi.ASK, request).answer()));
+    }
+    return send(new Call(Kind.QUERY, level, "", body), KvMessages.ANSWERS::decode);
   }
 
   @Override
@@ -147,7 +154,7 @@ public final class RemoteKvStore implements KvStore, InlineReplies {
     if (closed) {
       return CompletableFuture.failedFuture(closed());
     }
-    CompletableFuture<byte[]> sent = calls.send(call);
+    CompletableFuture<byte[]> sent = remote.send(call, timeout);
     CompletableFuture<T> result = sent.newIncompleteFuture();
     var _ =
         sent.whenComplete(
@@ -179,7 +186,6 @@ public final class RemoteKvStore implements KvStore, InlineReplies {
             // Fail over and end the watches: the agent may be partitioned, and its watches would
             // then silently receive nothing.
             failover.leave();
-            calls.onAgentLeft();
             streams.forEach(StreamingWatch::end);
             throw e;
           }
@@ -208,7 +214,6 @@ public final class RemoteKvStore implements KvStore, InlineReplies {
       return CompletableFuture.failedFuture(new TooManyRequests());
     }
     return remote
-        .pipeline()
         .send(new Call(Kind.NOTICE, "", watch), timeout)
         .whenComplete((_, _) -> pollPermits.release());
   }
@@ -322,7 +327,7 @@ public final class RemoteKvStore implements KvStore, InlineReplies {
   }
 
   /// Returns a field of the agent's response, or throws if the field is missing.
-  public static <T> T present(@Nullable T field) throws IOException {
+  private static <T> T present(@Nullable T field) throws IOException {
     if (field == null) {
       throw new IOException("the agent's answer is incomplete");
     }

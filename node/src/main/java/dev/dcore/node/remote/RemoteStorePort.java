@@ -7,8 +7,7 @@ import dev.dcore.node.store.StorePort;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/// A client's [StorePort], which reaches the store's state machines through any agent. On agents of
-/// release 0.2, every call fails with [dev.dcore.kernel.errors.ErrorCode#UNSUPPORTED].
+/// A client's [StorePort], which reaches the store's state machines through any agent.
 record RemoteStorePort(CallPipeline pipeline, Duration timeout) implements StorePort {
   @Override
   public CompletableFuture<byte[]> submit(String machine, byte[] command) {

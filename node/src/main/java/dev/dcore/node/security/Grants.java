@@ -251,23 +251,15 @@ final class Grants {
     }
   }
 
-  /// Checks that all agents support grants for specific prefixes. An older agent would reject the
-  /// token, but give the holder's client certificates all rights.
-  ///
-  /// Running agents are checked directly. To cover replicas that are down, this method also sends a
-  /// harmless dummy write, which the store rejects if any of its replicas runs an older release.
+  /// Checks that the store can enforce grants for specific prefixes, with a harmless write. It
+  /// refuses that write until it has learned the release of every replica.
   private void requireUpgraded() throws RequestRefused {
-    String requirement = "rights by name need release 0.4 or later on all agents";
-    List<String> older = await(context.ask(new SecretSharing.FindOlder()));
-    if (!older.isEmpty()) {
-      throw new RequestRefused(
-          409, ErrorCode.UNSUPPORTED, requirement + ": upgrade " + String.join(", ", older));
-    }
     try {
       var _ = raiseStoreVersion(Passes.ENTRY_PREFIX, 1);
     } catch (RequestRefused e) {
       throw e.code() == ErrorCode.UNSUPPORTED
-          ? new RequestRefused(409, e.code(), requirement + ", but " + e.sentence())
+          ? new RequestRefused(
+              409, e.code(), "rights by name are not available yet: " + e.sentence())
           : e;
     }
   }
@@ -278,8 +270,8 @@ final class Grants {
       if (!await(folding.foldIfDue())) {
         throw new RequestRefused(
             409,
-            "former holders fill the space for tokens, which is freed once all members run release"
-                + " 0.6 or later and respond: upgrade or remove the others, and retry later");
+            "former holders fill the space for tokens, which is freed once all members respond:"
+                + " start or remove the others, and retry later");
       }
       refusal = await(context.ask(new SecretSharing.Change(changes)));
     }

@@ -29,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /// Implements [KvStore] on top of the built-in replicated store. It encodes each command and query,
 /// and sends it through this node's [ReplicaClient]. Once it is closed, its watches end and further
@@ -44,13 +43,9 @@ public final class GroupStore implements KvStore {
           Guarantees.Leases.SHARED,
           Guarantees.Durability.MAJORITY);
 
-  /// How long a lease's keys are read from a replica first, after the leader rejected the query.
-  private static final long OLD_LEADER_RECHECK_NANOS = 1_000_000_000;
-
   private final ReplicaClient replica;
   private final Set<OpenWatch> openWatches = new OrderedSet<>();
   private volatile boolean closed;
-  private volatile @Nullable Long oldLeaderSeenNanos;
 
   public GroupStore(ReplicaClient replica) {
     this.replica = replica;
@@ -124,8 +119,7 @@ public final class GroupStore implements KvStore {
             () -> replica.askLeader(body, GroupStore::decodeAnswer, GroupStore::toStoreFailure));
   }
 
-  /// Lists the keys that are attached to a lease. A leader of release 0.4 does not support this
-  /// query, so the method then falls back to this node's replica.
+  /// Lists the keys that are attached to a lease.
   @Override
   public CompletableFuture<List<byte[]>> leaseKeys(long lease) {
     return leaseKeys(lease, _ -> true);
@@ -133,41 +127,23 @@ public final class GroupStore implements KvStore {
 
   /// Like [#leaseKeys(long)], but reads another page only if `wantsMore` accepts the keys so far.
   public CompletableFuture<List<byte[]>> leaseKeys(long lease, Predicate<List<byte[]>> wantsMore) {
-    long now = replica.context().scheduler().nanoTime();
-    Long seen = oldLeaderSeenNanos;
-    boolean oldLeader = seen != null && now - seen < OLD_LEADER_RECHECK_NANOS;
-    ReadLevel first = oldLeader ? ReadLevel.FOLLOWER : ReadLevel.LINEARIZABLE;
-    ReadLevel second = oldLeader ? ReadLevel.LINEARIZABLE : ReadLevel.FOLLOWER;
-    CompletableFuture<List<byte[]>> keys =
-        leaseKeys(lease, first, new ArrayList<>(), wantsMore)
-            .exceptionallyCompose(
-                failure -> {
-                  if (!isUnknownQuery(failure)) {
-                    return CompletableFuture.failedFuture(failure);
-                  }
-                  oldLeaderSeenNanos = oldLeader ? null : now;
-                  return leaseKeys(lease, second, new ArrayList<>(), wantsMore);
-                });
-    return keys.exceptionallyCompose(
-        failure -> isUnknownQuery(failure) ? KvStore.super.leaseKeys(lease) : keys);
-  }
-
-  private static boolean isUnknownQuery(Throwable failure) {
-    return ErrorCode.of(failure) == ErrorCode.INVALID_ARGUMENT;
+    return leaseKeys(lease, new ArrayList<>(), wantsMore);
   }
 
   /// Reads the remaining pages of a lease's keys.
   ///
   /// @param keys the keys from earlier pages. This call appends to the list.
   private CompletableFuture<List<byte[]>> leaseKeys(
-      long lease, ReadLevel level, List<byte[]> keys, Predicate<List<byte[]>> wantsMore) {
-    return ask(AttachedKeys.query(lease, keys.isEmpty() ? new byte[0] : keys.getLast()), level)
+      long lease, List<byte[]> keys, Predicate<List<byte[]>> wantsMore) {
+    return ask(
+            AttachedKeys.query(lease, keys.isEmpty() ? new byte[0] : keys.getLast()),
+            ReadLevel.LINEARIZABLE)
         .thenCompose(
             answer -> {
               KvAnswer.Found page = (KvAnswer.Found) answer;
               page.items().forEach(item -> keys.add(item.key()));
               return page.more() && wantsMore.test(keys)
-                  ? leaseKeys(lease, level, keys, wantsMore)
+                  ? leaseKeys(lease, keys, wantsMore)
                   : CompletableFuture.completedFuture(keys);
             });
   }

@@ -94,19 +94,12 @@ public record QuotaRoutes(StoreFeature store) {
     return visible;
   }
 
-  /// Reads the space that each owner's leases use. The result is empty if the query reaches a
-  /// replica of release 0.4, which does not support it. That can happen if this agent has no
-  /// replica of its own.
+  /// Reads the space that each owner's leases use.
   CompletableFuture<LeaseUsage> leaseUsage(ReadLevel level) {
     return store
         .port()
         .ask(QuotaMachine.NAME, LeaseUsage.query(), level)
-        .thenApply(answer -> LeaseUsage.CODEC.decodeOwn(answer, "the usage of leases"))
-        .exceptionallyCompose(
-            failure ->
-                ErrorCode.of(failure) == ErrorCode.INVALID_ARGUMENT
-                    ? CompletableFuture.completedFuture(new LeaseUsage(0, List.of()))
-                    : CompletableFuture.failedFuture(failure));
+        .thenApply(answer -> LeaseUsage.CODEC.decodeOwn(answer, "the usage of leases"));
   }
 
   private Changed set(QuotaApi.SetQuota request) throws RequestRefused {

@@ -73,11 +73,7 @@ public final class StoredTopic<T> extends KeptTopic<T> {
 
   private Subscription subscribe(String subscriber, Instant from, KeptHandler<T> handler) {
     return topics.subscribe(
-        new Reading(name, subscriber, from, TopicFollower.LEASE),
-        payloads,
-        type,
-        handler,
-        TopicFollower::close);
+        new Reading(name, subscriber, from, TopicFollower.LEASE), payloads, type, handler);
   }
 
   @Override

@@ -33,7 +33,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -108,15 +107,10 @@ public final class Topics {
 
   /// Starts a reader. A graceful shutdown waits for the reader to finish.
   ///
-  /// @param close the action that closes the subscription, if it does not belong to a [WorkerGroup]
   /// @throws IllegalArgumentException if the topic's name is invalid
   /// @throws IllegalStateException if the shutdown has begun
   public <T> Subscription subscribe(
-      Reading reading,
-      Payloads payloads,
-      Class<T> type,
-      KeptHandler<T> handler,
-      Consumer<TopicFollower> close) {
+      Reading reading, Payloads payloads, Class<T> type, KeptHandler<T> handler) {
     var _ = Names.require("a topic's name", reading.topic());
     AtomicReference<@Nullable TopicFollower> currentFollower = new AtomicReference<>();
     TopicFollower.Handler tracked =
@@ -148,7 +142,7 @@ public final class Topics {
           if (previous != null) {
             follower.continueAfter(previous);
           }
-          return start(reading, follower, () -> close.accept(follower));
+          return start(reading, follower, follower::close);
         });
   }
 

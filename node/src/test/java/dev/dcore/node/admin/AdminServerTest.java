@@ -23,9 +23,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -108,26 +106,12 @@ class AdminServerTest {
   }
 
   @Test
-  @Needs("linux")
-  void anAgentOfTheEarlierReleaseGetsALastingTokenOnlyWhileItsProcessRuns(@TempDir Path home)
-      throws Exception {
-    Path file = Files.writeString(home.resolve(AdminServer.TOKEN_FILE), "mine");
+  void anAgentWithoutAProofKeyGetsNoToken(@TempDir Path home) throws Exception {
+    Files.writeString(home.resolve(AdminServer.TOKEN_FILE), "mine");
     try (Impostor listener = new Impostor(AdminClient.of(agent.facts(), directory))) {
       AgentFacts facts = listener.facts(ProcessHandle.current().pid());
       Files.write(home.resolve(AgentFacts.FILE), JsonLine.of(facts.json()));
-      AdminClient client = AdminClient.of(facts, home);
-      listener.assertGetsNoToken(client);
-      try (var _ = Files.newInputStream(file)) { // An agent has files of its directory open.
-        client.get("/v1/status");
-      }
-      assertEquals(List.of("Bearer mine"), listener.takeTokens());
-
-      Files.writeString(file, "start-1");
-      Files.setLastModifiedTime(file, FileTime.from(Instant.now().plusSeconds(60)));
       listener.assertGetsNoToken(AdminClient.of(facts, home));
-      Files.setLastModifiedTime(file, FileTime.from(Instant.EPOCH));
-      AdminClient.of(facts, home).get("/v1/status");
-      assertEquals(List.of("Bearer start-1"), listener.takeTokens());
     }
   }
 

@@ -86,12 +86,6 @@ class LivenessTest {
   }
 
   @Test
-  void anOwnerOfAnEarlierReleaseNeedsNoDigest() {
-    answer = Vouch.IMPLIED;
-    assertEquals("b", believedAfter(1, "ab", "b"));
-  }
-
-  @Test
   void anIdleMemberAsksOnlyOwnersOnceAPeriod() {
     assertEquals("b", believedAfter(60, "abxyz", "bxyz"));
     assertEquals(1 + 60 / 5, questions);

@@ -73,7 +73,7 @@ class RemoteFeatureTest {
   @Test
   void aBriefWatchMissesNoChange() throws Exception {
     byte[] key = {'b'};
-    KvStore keys = remote.connect(PATIENCE, calls -> calls);
+    KvStore keys = remote.connect(PATIENCE);
     long first = ((KvAnswer.Stored) keys.execute(new KvOp.Put(key, key)).get()).revision();
     long second = ((KvAnswer.Stored) keys.execute(new KvOp.Put(key, key)).get()).revision();
 
@@ -92,7 +92,7 @@ class RemoteFeatureTest {
     Agent leaver = start("n2", Node.builder().seeds(seed).clientOf(voterId));
     try (leaver;
         Remote both = connect(leaver, voter)) {
-      KvStore keys = both.connect(PATIENCE, calls -> calls);
+      KvStore keys = both.connect(PATIENCE);
       Thread closing = Thread.ofVirtual().unstarted(leaver::close);
       Deque<Future<KvAnswer>> inFlight = new ArrayDeque<>();
       long version = 0;
@@ -111,7 +111,7 @@ class RemoteFeatureTest {
 
   @Test
   void largeCallsAndAnswersArriveWhole() throws Exception {
-    KvStore keys = remote.connect(PATIENCE, calls -> calls);
+    KvStore keys = remote.connect(PATIENCE);
     byte[] key = {'l'};
     byte[] value = new byte[AdminServer.VALUE_BYTES_MAX];
     value[value.length - 1] = 1;
@@ -147,11 +147,7 @@ class RemoteFeatureTest {
       assertEquals(ErrorCode.INVALID_ARGUMENT, code(refused));
     }
     assertEquals(ErrorCode.UNSUPPORTED, code(store.submit(QueueMachine.NAME, new byte[] {-1})));
-    KvAnswer found =
-        remote
-            .connect(PATIENCE, calls -> calls)
-            .ask(new KvQuery.Get(key, 0), ReadLevel.LOCAL)
-            .get();
+    KvAnswer found = remote.connect(PATIENCE).ask(new KvQuery.Get(key, 0), ReadLevel.LOCAL).get();
     assertEquals(List.of(), assertInstanceOf(KvAnswer.Found.class, found).items());
   }
 
@@ -185,7 +181,7 @@ class RemoteFeatureTest {
   void aWriteIsAudited() throws Exception {
     Path log = directory.resolve("n1").resolve("audit.log");
     try (Remote own = connect(voter)) {
-      KvStore keys = own.connect(PATIENCE, calls -> calls);
+      KvStore keys = own.connect(PATIENCE);
       byte[] key = {'a'};
       var _ = keys.ask(new KvQuery.Get(key, 0), ReadLevel.LOCAL).get();
       var _ = client(voter).post("/v1/tags", "set", "audit=begins");

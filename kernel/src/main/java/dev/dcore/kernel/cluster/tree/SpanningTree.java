@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 /// The members with the lowest ids are *hubs*, and the lowest is the *root*, the parent of the
 /// other hubs. Every other member picks a hub by rendezvous hashing, so a join moves few members.
 ///
-/// Members of releases before 0.6 forward nothing, so they are never hubs. If a hub turns out not
-/// to forward, the root adopts its children. Only that hub's neighbours need to know.
+/// If a hub turns out not to forward, the root adopts its children. Only that hub's neighbours need
+/// to know.
 public final class SpanningTree {
   /// With 1,000 members, the root has about as many hubs as each hub has children.
   private static final int MEMBERS_PER_HUB = 32;
@@ -36,7 +36,7 @@ public final class SpanningTree {
     NodeId self = members.getFirst().id();
     List<Member> live = members.stream().skip(1).filter(it -> it.state().participates()).toList();
     SortedSet<NodeId> candidates = new TreeSet<>(List.of(self));
-    live.stream().filter(it -> it.protocol().hasVersion2()).forEach(it -> candidates.add(it.id()));
+    live.forEach(it -> candidates.add(it.id()));
     Predicate<NodeId> mayBeParent = id -> id.equals(self) || forwards.test(id);
     NodeId root = candidates.stream().filter(mayBeParent).findFirst().orElseThrow();
     List<NodeId> hubs = candidates.stream().limit(1 + live.size() / MEMBERS_PER_HUB).toList();

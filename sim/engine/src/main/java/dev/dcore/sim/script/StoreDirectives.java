@@ -142,8 +142,8 @@ final class StoreDirectives {
   private String request(String node, GroupRequest request) {
     return switch (ask(node, request)) {
       case GroupAnswer.Done _ -> "done";
-      case GroupAnswer.Replied(ClientReply.Rejected(String reason)) -> "rejected: " + reason;
-      case GroupAnswer.Replied(ClientReply.NotLeader(String reason, var _)) ->
+      case GroupAnswer.Replied(ClientReply.Rejected(var _, String reason)) -> "rejected: " + reason;
+      case GroupAnswer.Replied(ClientReply.NotLeader(var _, String reason, var _)) ->
           "not the leader: " + reason;
       case GroupAnswer.Replied(ClientReply.Indeterminate(String reason)) ->
           "indeterminate: " + reason;

@@ -238,7 +238,7 @@ final class RaftClient {
           done(currentCall, found);
         }
       }
-      case ClientReply.NotLeader(String _, NodeId leader) -> {
+      case ClientReply.NotLeader(var _, String _, NodeId leader) -> {
         int hinted = workload.indexOf(leader);
         if (hinted >= 0 && hinted != target) {
           target = hinted;

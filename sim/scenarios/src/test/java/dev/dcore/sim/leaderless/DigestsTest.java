@@ -3,7 +3,6 @@ package dev.dcore.sim.leaderless;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.kernel.leaderless.DatagramMessage;
 import dev.dcore.kernel.leaderless.LeaderlessConfig;
 import dev.dcore.kernel.messaging.RequestMessages;
 import dev.dcore.kernel.transport.Frame;
@@ -12,8 +11,6 @@ import dev.dcore.sim.transport.Firewall;
 import dev.dcore.sim.transport.NetworkTap;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -61,28 +58,6 @@ class DigestsTest {
     Trio trio = Trio.enrolled(Trio.HASTY);
     Firewall.blockDatagrams(trio.cluster.simulation().network());
     assertRepairsAndRetires(trio);
-  }
-
-  @Test
-  void anOlderReleaseGetsNoDatagramThatItWouldReject() {
-    Trio trio = Trio.enrolled(Trio.HASTY);
-    trio.restartWith(trio.n1, Trio.OF_RELEASE_05);
-    int query = DatagramMessage.TABLE.typeOf(new DatagramMessage.Query(0, 0, new byte[0]));
-    Set<Integer> queried = new TreeSet<>();
-    trio.cluster
-        .simulation()
-        .network()
-        .tap(
-            new NetworkTap() {
-              @Override
-              public void datagramPasses(int from, int to, byte[] frame, long arrivesNanos) {
-                if (frame[TYPE_OFFSET] == query) {
-                  queried.add(to);
-                }
-              }
-            });
-    assertRepairsAndRetires(trio);
-    assertEquals(Set.of(trio.n2.index(), trio.n3.index()), queried);
   }
 
   private static void assertRepairsAndRetires(Trio trio) {

@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Bytes;
-import dev.dcore.kernel.cluster.ProtocolRange;
 import dev.dcore.kernel.crdt.Writer;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
@@ -76,15 +75,9 @@ class ReplicaLimitsTest {
   }
 
   @Test
-  void theWritersOfAThousandRestartedMembersFitOnceAllAreUpgraded() {
+  void theWritersOfAThousandRestartedMembersFit() {
     Trio trio = new Trio(DEFAULT);
     plantWriters(trio, 3_000);
-    trio.restartWith(trio.n3, Trio.OF_RELEASE_05);
-    Refusal refusal = trio.update(trio.n1, MAP, ONE, put("k", "v"));
-    assertTrue(
-        refusal.sentence().contains("2048 writers; upgrade or write off n3"), refusal::sentence);
-
-    trio.restartWith(trio.n3, ProtocolRange.OURS);
     trio.put(trio.n1, "k", "v");
     trio.await("n3 has all writers", () -> trio.status(trio.n3).writers() > 3_000);
   }

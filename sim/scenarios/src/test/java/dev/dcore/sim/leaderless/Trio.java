@@ -36,7 +36,6 @@ import java.util.stream.Stream;
 final class Trio {
   static final ObjectId MAP = new ObjectId("map", Kind.MULTI_MAP);
   static final ObjectId COUNTER = new ObjectId("counter", Kind.COUNTER);
-  static final ProtocolRange OF_RELEASE_05 = new ProtocolRange(1, 1);
   static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
   /// Retires writers after 2 seconds, and may forget a member a minute after its departure.

@@ -47,7 +47,6 @@ import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.endpoints.Endpoint;
 import dev.dcore.node.endpoints.OpenApi;
 import dev.dcore.node.remote.CallFrames;
-import dev.dcore.node.remote.KeyCalls;
 import dev.dcore.node.remote.Remote;
 import dev.dcore.node.remote.RemoteApi;
 import dev.dcore.node.security.Passes;
@@ -577,17 +576,9 @@ final class TeamsTest {
   private static void assertDenied(
       AdminClient team, List<RawCalls.Sample> samples, Predicate<RawCalls.Sample> denied) {
     try (Remote remote = new Remote(List.of(team), () -> List.of(team), Scheduler.SYSTEM)) {
-      List<KeyCalls> stream = new ArrayList<>();
-      var _ =
-          remote.connect(
-              PATIENCE,
-              calls -> {
-                stream.add(calls);
-                return calls;
-              });
       List<String> wrong = new ArrayList<>();
       for (RawCalls.Sample each : samples) {
-        Throwable failure = stream.getFirst().send(each.call()).handle((_, why) -> why).join();
+        Throwable failure = remote.send(each.call(), PATIENCE).handle((_, why) -> why).join();
         if (denied.test(each)
             != (failure != null && ErrorCode.of(failure) == ErrorCode.PERMISSION_DENIED)) {
           wrong.add(each + ": " + failure);

@@ -97,19 +97,6 @@ class DisseminationTest {
   }
 
   @Seeds(1)
-  void olderAgentsAreServedButNeverReliedOn(long seed) {
-    SimulatedCluster cluster = start(seed, Secrets.NONE);
-    List<SimProcess> older = cluster.nodes().subList(0, NODES - 3);
-    for (SimProcess node : older) {
-      OlderAgent.downgrade(node, Secrets.NONE.with(entry(CERTIFICATE + node.name()), NodeId.NONE));
-    }
-    cluster.runFor(SETTLING);
-    older.forEach(node -> awaitOnAll(cluster, CERTIFICATE + node.name(), SETTLING));
-    write(cluster, LEAF, CERTIFICATE);
-    awaitOnAll(cluster, CERTIFICATE, Duration.ofSeconds(3));
-  }
-
-  @Seeds(1)
   void revocationsAndWithdrawalsNeedNoForwarder(long seed) {
     SimulatedCluster cluster = start(seed, Secrets.NONE);
     cluster.nodes().subList(0, 2).forEach(SimProcess::losePower);
