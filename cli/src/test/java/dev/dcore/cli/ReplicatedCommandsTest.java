@@ -61,6 +61,15 @@ class ReplicatedCommandsTest {
   }
 
   @Test
+  void aTakeOverNamesTheVotersThatItWritesOff() throws Exception {
+    agents.node("n2").close();
+    agents.node("n3").close();
+
+    String said = dcore.run("voters", "--take-over", "--agent", "n1").succeeded().err();
+    assertTrue(said.matches("(?s).*wrote off (n2, n3|n3, n2): .*"), said);
+  }
+
+  @Test
   void anyAgentAnswersForAll() throws Exception {
     dcore.run("kv", "put", "greeting", "hello", "--agent", "n1").succeeded();
     for (String name : NAMES) {
