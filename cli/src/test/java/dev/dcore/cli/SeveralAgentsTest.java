@@ -212,7 +212,7 @@ final class SeveralAgentsTest {
     Dcore.Ended ended = at(a + "," + gone, "doctor");
 
     assertEquals(1, ended.exitCode());
-    assertTrue(ended.out().contains("of a were not checked (it is older than 0.4)"), ended::out);
+    assertTrue(ended.out().contains("of a were not checked ("), ended::out);
     assertTrue(ended.out().contains("a is up and sees"), ended::out);
     assertTrue(ended.out().contains("the agent " + gone + " does not answer"), ended::out);
   }

@@ -80,15 +80,4 @@ public abstract class Chaos {
   public void killBy(Runnable action) {
     throw Fakes.notOverridden(this);
   }
-
-  /// Returns whether this fault, together with the active ones, could leave the replicated store
-  /// without a majority of its voters. Returns false if there is no replicated store, or if the
-  /// store is known to have lost its majority already.
-  ///
-  /// @throws IllegalStateException if this node cannot determine the answer
-  /// @hidden
-  @Internal
-  public boolean takesMajority(Fault fault) throws InterruptedException {
-    throw Fakes.notOverridden(this);
-  }
 }

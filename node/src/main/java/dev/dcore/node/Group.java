@@ -122,14 +122,6 @@ public abstract class Group {
   /// Sets the quorum policy, a condition that writes must meet in addition to a majority. Fails if
   /// the live voters do not meet it.
   ///
-  /// @hidden
-  @Internal
-  public CompletableFuture<Void> setPolicy(QuorumPolicy policy) {
-    return setPolicy(policy, false);
-  }
-
-  /// Like [#setPolicy(QuorumPolicy)], but can skip the check.
-  ///
   /// @param force whether to set the policy even if the live voters do not meet it; writes then
   ///   wait until they do
   /// @hidden

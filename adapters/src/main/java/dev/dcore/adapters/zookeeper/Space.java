@@ -237,18 +237,12 @@ record Space(String root) {
         node.stat().getCzxid(),
         node.stat().getMzxid(),
         version(node.stat().getVersion()),
-        node.lease() != 0 ? node.lease() : sessionLease(node.stat().getEphemeralOwner()));
+        node.lease());
   }
 
   /// Converts a znode's version, which starts at 0, to a key's, which starts at 1.
   static int version(int dataVersion) {
     return dataVersion < 0 ? Integer.MAX_VALUE : dataVersion + 1;
-  }
-
-  /// Derives a lease id from the session that owns an ephemeral znode. Release 0.2 of this library
-  /// stored leased keys that way. The sign bit is cleared, because a lease id may not be negative.
-  private static long sessionLease(long session) {
-    return session & Long.MAX_VALUE;
   }
 
   /// Escapes one slash-separated segment of a key, so that it is a valid znode name.

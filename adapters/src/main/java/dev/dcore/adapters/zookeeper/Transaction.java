@@ -347,13 +347,6 @@ final class Transaction {
       return lease == null ? snapshot.get(path) != null : lease != ABSENT;
     }
 
-    /// Returns whether the znode is ephemeral. Release 0.2 of this library stored leased keys in
-    /// ephemeral znodes.
-    private boolean isEphemeral(String path) {
-      Znode before = snapshot.get(path);
-      return !leaseOf.containsKey(path) && before != null && before.stat().getEphemeralOwner() != 0;
-    }
-
     /// Adds the operations for a put to the plan.
     ///
     /// @return a failure, or null on success
@@ -363,7 +356,7 @@ final class Transaction {
       }
       String path = space.node(put.key());
       int at = writes.size();
-      if (exists(path) && !isEphemeral(path)) {
+      if (exists(path)) {
         guards.add(space.guard(put.key()));
         writes.add(Op.setData(path, put.value(), -1));
         outcomes.add(
@@ -374,10 +367,7 @@ final class Transaction {
                         ((OpResult.SetDataResult) results.get(at)).getStat().getVersion())));
       } else {
         requireShallow(put.key());
-        // An ephemeral znode cannot be made persistent, so it is replaced.
-        if (exists(path)) {
-          writes.add(Op.delete(path, -1));
-        } else if (!leaseOf.containsKey(path)) {
+        if (!leaseOf.containsKey(path)) {
           createdPaths.add(path);
         }
         writes.add(Op.create(path, put.value(), call.acl(), CreateMode.PERSISTENT));

@@ -67,19 +67,9 @@ final class Writing {
   ///   `setData` was sent
   KvAnswer afterSet(KvOp.Put put, @Nullable Stat written)
       throws KvStoreFailed, InterruptedException {
-    if (written == null) {
-      return inTransaction(put);
-    }
-    // The put is complete unless the znode is ephemeral, which is how release 0.2 of this library
-    // stored leased keys. A transaction must replace such a znode with a persistent one.
-    if (written.getEphemeralOwner() == 0) {
-      return new KvAnswer.Stored(written.getMzxid(), Space.version(written.getVersion()));
-    }
-    try {
-      return inTransaction(put);
-    } catch (KvStoreFailed e) {
-      throw Call.partlyExecuted(e);
-    }
+    return written == null
+        ? inTransaction(put)
+        : new KvAnswer.Stored(written.getMzxid(), Space.version(written.getVersion()));
   }
 
   /// Puts a key with a TTL, by attaching it to a new lease.

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.persistence.BackupFile;
+import dev.dcore.io.backup.BackupFormat;
 import dev.dcore.io.persistence.KeptState;
 import dev.dcore.io.persistence.StateBackend;
 import dev.dcore.kernel.contracts.OrderedBytesContract;
@@ -134,7 +134,7 @@ class KeptStateTest extends OrderedBytesContract {
     bytes.close();
 
     assertThrows(
-        IOException.class, () -> BackupFile.write(backup, OutputStream.nullOutputStream()));
+        IOException.class, () -> BackupFormat.write(backup, OutputStream.nullOutputStream()));
     assertThrows(StateFailed.class, cursor::next);
     assertThrows(StateFailed.class, () -> snapshot.get(new byte[1]));
     cursor.close();

@@ -27,8 +27,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterEach;
@@ -216,17 +214,6 @@ class ZooKeeperLeasesIT {
     raw.setData(space.node(KEY), utf8("plain"), -1);
     execute(new KvMutation.RevokeLease(lease));
     assertEquals(0, items().getFirst().lease());
-  }
-
-  @Test
-  void aKeyMovesFromASessionOfTheEarlierReleaseToALease() throws Exception {
-    raw.create(space.node(KEY), KEY, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-    assertEquals(raw.getSessionId() & Long.MAX_VALUE, items().getFirst().lease());
-
-    long lease = grant(LONG);
-    execute(new KvOp.Put(KEY, KEY, lease));
-    raw.close();
-    assertEquals(lease, items().getFirst().lease());
   }
 
   /// The quick version of this test is [#aLeaseExpiresAfterItsProgramHasGone].

@@ -8,10 +8,6 @@ public class HelpOption {
       names = {"-h", "--help"},
       usageHelp = true,
       description = "Shows this help.")
+  @SuppressWarnings("unused") // Picocli acts on the option itself.
   private boolean helpRequested;
-
-  /// Returns whether the user asked for help.
-  boolean asked() {
-    return helpRequested;
-  }
 }

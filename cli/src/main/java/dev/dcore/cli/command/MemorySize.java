@@ -1,7 +1,6 @@
 package dev.dcore.cli.command;
 
 import dev.dcore.kernel.base.TypedText;
-import dev.dcore.kernel.memory.MemoryBudget;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -51,11 +50,6 @@ public record MemorySize(long bytes) {
           default -> 40;
         };
     return Long.parseLong(matcher.group(1)) << shift;
-  }
-
-  /// Returns the `-Xmx` flag for an agent that has this budget and keeps its state in memory.
-  public String jvmFlag() {
-    return "-Xmx" + (MemoryBudget.ofProcess(bytes, false).heapBytes() >> 10) + "k";
   }
 
   /// Converts an option's value to bytes, without a minimum.

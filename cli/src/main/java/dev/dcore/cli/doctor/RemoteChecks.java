@@ -3,7 +3,6 @@ package dev.dcore.cli.doctor;
 import dev.dcore.cli.agents.Agents;
 import dev.dcore.cli.command.CommandFailed;
 import dev.dcore.cli.command.Output;
-import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.diagnostics.DiagnosticsApi;
 import dev.dcore.node.diagnostics.Finding;
@@ -82,13 +81,11 @@ final class RemoteChecks {
             new Finding(each.level(), each.check(), "on " + name + ": " + each.sentence()));
       }
     } catch (IOException e) {
-      boolean isOldRelease =
-          e instanceof AdminClient.Refused it && it.code() == ErrorCode.NOT_FOUND;
       findings.add(
           Finding.note(
               name,
               "the machine and the data directory of %s were not checked (%s): run doctor there, with --data-dir"
-                  .formatted(name, isOldRelease ? "it is older than 0.4" : e.getMessage())));
+                  .formatted(name, e.getMessage())));
     }
   }
 }

@@ -25,7 +25,6 @@ final class MemorySizeTest {
   void aBudgetSetsTheHeap(String typed, String flag) {
     AgentMemory memory = AgentMemory.of(MemorySize.parse(typed).bytes(), "memory", null);
     assertEquals(flag, memory.jvmFlags(false).getFirst());
-    assertEquals(flag, MemorySize.parse(typed).jvmFlag());
   }
 
   @ParameterizedTest

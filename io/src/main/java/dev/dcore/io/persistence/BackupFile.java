@@ -3,16 +3,14 @@ package dev.dcore.io.persistence;
 import dev.dcore.io.backup.BackupFormat;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.persistence.state.ByteWrites;
-import dev.dcore.kernel.persistence.state.StateView;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/// Writes a store's state to a backup, and reads it back. A backup is a single portable file that
-/// is not tied to any node. All of its contents are covered by checksums.
+/// Reads a store's state from a backup. A backup is a single portable file that is not tied to any
+/// node. All of its contents are covered by checksums.
 @Internal
 public final class BackupFile {
   private BackupFile() {}
@@ -22,18 +20,6 @@ public final class BackupFile {
   /// @param position the position in the store's log at which the state was captured
   /// @param keys the number of keys
   public record Summary(long position, long keys) {}
-
-  /// Writes a backup of the whole state in `view`. The history of changes is left out, because a
-  /// restore would discard it. The view may be a snapshot of a store that is still being written
-  /// to.
-  ///
-  /// The backup uses format version 1, which every release can read and which holds only the state.
-  ///
-  /// @throws IOException if writing fails, or if the state cannot be read completely, for example
-  ///   because the node stops
-  public static void write(StateView view, OutputStream to) throws IOException {
-    BackupFormat.write(view, to);
-  }
 
   /// Reads a backup of any format version and verifies every byte. To avoid using any part of a
   /// damaged file, read it twice: first to verify it, then to load it.

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.dcore.io.backup.BackupFormat;
 import dev.dcore.kernel.persistence.state.Change;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.StateBatch;
@@ -58,7 +59,7 @@ class BackupFileTest {
       store.apply(StateBatch.withoutHistory(i + 1, 0, List.of(put)));
     }
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    BackupFile.write(store.latest(), out);
+    BackupFormat.write(store.latest(), out);
     return out.toByteArray();
   }
 

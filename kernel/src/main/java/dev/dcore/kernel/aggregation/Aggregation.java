@@ -166,7 +166,7 @@ public final class Aggregation implements Service {
     // There is nothing to load if no other member is alive. The first member in the list is this
     // node.
     if (loaded || host.members().stream().skip(1).noneMatch(it -> it.state().participates())) {
-      answer.accept(namesMax(-1));
+      answer.accept(Table.NAMES_MAX);
       return;
     }
     pendingLoads.add(answer);
@@ -188,7 +188,7 @@ public final class Aggregation implements Service {
     total = null;
     Set<String> names = new TreeSet<>(published.keySet());
     branches.values().forEach(branch -> names.addAll(branch.table().series().keySet()));
-    droppedFrom = names.stream().skip(namesMax(-1)).findFirst().orElse(null);
+    droppedFrom = names.stream().skip(Table.NAMES_MAX).findFirst().orElse(null);
     roundsLeft = names.isEmpty() ? roundsLeft - 1 : AWAKE_ROUNDS;
     if (roundsLeft == 0) {
       branches.clear();
@@ -248,7 +248,7 @@ public final class Aggregation implements Service {
   private void answerRequests() {
     if (!pendingLoads.isEmpty() && branches.values().stream().allMatch(Branch::wasTried)) {
       loaded = true;
-      pendingLoads.forEach(each -> each.accept(namesMax(-1)));
+      pendingLoads.forEach(each -> each.accept(Table.NAMES_MAX));
       pendingLoads.clear();
     }
     for (var each = requests.values().iterator(); each.hasNext(); ) {
@@ -256,7 +256,7 @@ public final class Aggregation implements Service {
       if (branches.tailMap(request.level, false).values().stream().allMatch(Branch::wasTried)) {
         each.remove();
         Table table = subtreeTotal(request.level).shifted(-host.nowNanos());
-        request.answer.accept(new Outcome.Ok(Wire.reply(table, namesMax(request.level))));
+        request.answer.accept(new Outcome.Ok(Wire.reply(table)));
       }
     }
   }
@@ -298,15 +298,6 @@ public final class Aggregation implements Service {
     } else {
       branches.computeIfPresent(level(self, id), (_, branch) -> branch.without(id));
     }
-  }
-
-  /// Returns how many names a table may hold. The limit differs between releases, so this is the
-  /// minimum over this member and its branches deeper than `level`. Level -1 covers the whole
-  /// cluster.
-  private int namesMax(int level) {
-    return branches.tailMap(level, false).values().stream()
-        .mapToInt(Branch::namesMax)
-        .reduce(Table.NAMES_MAX, Math::min);
   }
 
   private Table total() {

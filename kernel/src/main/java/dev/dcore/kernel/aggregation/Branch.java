@@ -24,9 +24,6 @@ final class Branch {
   private boolean failing;
   private Table table = Table.EMPTY;
 
-  /// The maximum number of published names that the branch's members support.
-  private int namesMax = Table.NAMES_MAX;
-
   private NodeId answeredBy = NodeId.NONE;
   private long answeredNanos;
 
@@ -64,10 +61,9 @@ final class Branch {
     return contact;
   }
 
-  void onAnswered(NodeId respondent, Wire.Reply answer, long nanos) {
+  void onAnswered(NodeId respondent, Table answer, long nanos) {
     endRequest(false);
-    table = answer.table().shifted(nanos);
-    namesMax = answer.namesMax();
+    table = answer.shifted(nanos);
     answeredBy = respondent;
     answeredNanos = nanos;
   }
@@ -82,8 +78,7 @@ final class Branch {
   }
 
   /// Called when a member of the branch sends this node a request. If the current contact is
-  /// failing, the caller replaces it. The contact may be running an older release without
-  /// aggregation, whereas the caller has just shown that it supports aggregation.
+  /// failing, the caller replaces it. The caller has just shown that it responds.
   void onCalledBy(NodeId caller) {
     if (failing && members.contains(caller)) {
       contact = caller;
@@ -105,10 +100,6 @@ final class Branch {
   /// Whether any request has ended, with or without an answer.
   boolean wasTried() {
     return tried;
-  }
-
-  int namesMax() {
-    return namesMax;
   }
 
   Table table() {

@@ -33,10 +33,6 @@ final class Wire {
   /// and then always fits in a message.
   static final int REPLY_BYTES_MAX = 256 << 10;
 
-  /// The maximum number of names in release 0.4. Replies from that release carry no limit, so this
-  /// one is assumed.
-  private static final int OLD_NAMES_MAX = 32;
-
   private static final RecordCodec<Integer> REQUEST =
       RecordCodec.<Integer>of("Request").number(1, rounds -> rounds).build(v -> v.integer(1));
 
@@ -66,17 +62,12 @@ final class Wire {
               .list(3, TAG, each -> List.copyOf(each.byTag().entrySet()))
               .build(v -> new Series(v.record(1, SUMMARY), -v.number(2), map(v.list(3, TAG)))));
 
-  private static final RecordCodec<Reply> REPLY =
-      RecordCodec.<Reply>of("Reply")
-          .list(1, SERIES, each -> List.copyOf(each.table.series().entrySet()))
-          .number(2, Reply::namesMax)
-          .build(
-              v ->
-                  new Reply(
-                      new Table(map(v.list(1, SERIES))),
-                      Math.clamp(v.number(2), OLD_NAMES_MAX, Table.NAMES_MAX)));
-
-  record Reply(Table table, int namesMax) {}
+  /// Field 2 is the limit on names. Release 0.7 assumes a lower one if the field is missing.
+  private static final RecordCodec<Table> REPLY =
+      RecordCodec.<Table>of("Reply")
+          .list(1, SERIES, table -> List.copyOf(table.series().entrySet()))
+          .number(2, _ -> Table.NAMES_MAX)
+          .build(v -> new Table(map(v.list(1, SERIES))));
 
   private Wire() {}
 
@@ -91,16 +82,12 @@ final class Wire {
   /// Encodes a reply.
   ///
   /// @param table the aggregates to send. Their timestamps must be relative to the current time
-  /// @param namesMax the maximum number of names. It differs between releases, so this is the
-  ///   lowest limit among the members that contributed to the table
-  static byte[] reply(Table table, int namesMax) {
-    byte[] whole = REPLY.encode(new Reply(table, namesMax));
-    return whole.length <= REPLY_BYTES_MAX
-        ? whole
-        : REPLY.encode(new Reply(table.map(Series::withoutGroups), namesMax));
+  static byte[] reply(Table table) {
+    byte[] whole = REPLY.encode(table);
+    return whole.length <= REPLY_BYTES_MAX ? whole : REPLY.encode(table.map(Series::withoutGroups));
   }
 
-  static Reply read(byte[] reply) throws MalformedFrame {
+  static Table read(byte[] reply) throws MalformedFrame {
     return REPLY.decode(reply);
   }
 

@@ -87,11 +87,6 @@ public final class CatalogueDuty implements Duty {
     this.listener = listener;
   }
 
-  /// Creates a task that never moves instances to a new address.
-  public CatalogueDuty(String agent, Consumer<SortedMap<String, List<Instance>>> listener) {
-    this(agent, "", listener);
-  }
-
   /// Records the result of a health check by this agent. The result is ignored if the registration
   /// has changed since the check.
   public void onChecked(Registration registration, Health health) {

@@ -52,10 +52,6 @@ public final class ConfigurationDuty implements Duty {
   private final Map<Proposal, Long> postponed = new LinkedHashMap<>();
 
   /// @param member the name of this program
-  public ConfigurationDuty(String member, ConfigurationListener listener) {
-    this(member, listener, false);
-  }
-
   /// @param selective whether to read other programs' verdicts only when it must count them. That
   ///   needs a store whose watches report all changes in order
   public ConfigurationDuty(String member, ConfigurationListener listener, boolean selective) {
@@ -85,13 +81,6 @@ public final class ConfigurationDuty implements Duty {
   /// @param refusal the reason for rejecting the change, or an empty string to accept it
   public void judged(String key, long change, String refusal) {
     trackerFor(key).judged(change, refusal);
-  }
-
-  /// Proposes a change without checking whether the store has been restored from a backup. After a
-  /// restore from a backup that lacks the key, the change may get a number that an earlier change
-  /// already had. Use [#propose(Proposal, long)] to prevent that.
-  public void propose(Proposal proposal) {
-    propose(proposal, ConfigurationKey.ANY_ERA);
   }
 
   /// Proposes a change that fails if the store has been restored since `era` was read.

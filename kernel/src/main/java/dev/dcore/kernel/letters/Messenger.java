@@ -120,11 +120,6 @@ public final class Messenger implements Service {
     }
   }
 
-  /// Sends one-way messages. The answer is true if no lane is stalled by a slow receiver.
-  ///
-  /// @param messages the supplier of the messages, which is called on the event loop
-  public record Tell(Supplier<List<Outgoing>> messages) implements Question<Boolean> {}
-
   /// Sends a request. The answer is its outcome.
   ///
   /// @param to a member's name or id
@@ -142,7 +137,8 @@ public final class Messenger implements Service {
   /// @param answer the callback, which runs once on the event loop
   public record Request(Ask ask, Consumer<Outcome> answer) implements Posted {}
 
-  /// Like [Tell], but can also send requests and replies.
+  /// Sends one-way messages, requests and replies. The answer is true if no lane is stalled by a
+  /// slow receiver.
   ///
   /// @param posted the supplier of the items, in sending order. It is called on the event loop
   public record Post(Supplier<List<Posted>> posted) implements Question<Boolean> {}
@@ -195,7 +191,6 @@ public final class Messenger implements Service {
         (from, body, _) -> processOrBuffer(from, body.length, () -> receive(from, body)));
     host.serve(HANDLED_SUBJECT, (from, body, _) -> onHandled(from, body));
     host.answer(Handled.class, (handled, answer) -> answer.accept(tellHandled(handled)));
-    host.answer(Tell.class, (tell, answer) -> answer.accept(post(tell.messages().get())));
     host.answer(Post.class, (post, answer) -> answer.accept(post(post.posted().get())));
     host.answer(Ask.class, (ask, answer) -> post(List.of(new Request(ask, answer))));
     host.answer(

@@ -80,12 +80,6 @@ public final class ResourceDuty implements Duty {
     return strategies.getOrDefault(type, inventory.strategy(type));
   }
 
-  /// Returns this member's host id in its current session with the store, or an empty string if it
-  /// has no session.
-  public String self() {
-    return hosting.self();
-  }
-
   /// Counts the resources that run here and that another member could take over.
   public int leaving() {
     return hosting.leaving();

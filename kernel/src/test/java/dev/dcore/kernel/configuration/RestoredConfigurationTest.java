@@ -24,7 +24,7 @@ class RestoredConfigurationTest implements ConfigurationListener {
   private static final long NEW_ERA = 1L << 32;
 
   private final List<String> told = new ArrayList<>();
-  private final ConfigurationDuty duty = new ConfigurationDuty("p", this);
+  private final ConfigurationDuty duty = new ConfigurationDuty("p", this, false);
   private final Controller controller = new Controller(ConfigurationKeys.ALL, duty);
   private final List<KvMutation> written = new ArrayList<>();
   private int reading;

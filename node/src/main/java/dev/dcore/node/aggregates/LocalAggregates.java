@@ -260,7 +260,7 @@ public final class LocalAggregates extends MemberAggregates {
       if (droppedNow && !reported) {
         LOG.warn(
             "The aggregate \"{}\" is dropped, because the cluster has too many names: withdraw"
-                + " another, or upgrade the members that run release 0.4",
+                + " another",
             name);
       }
       reported = droppedNow;

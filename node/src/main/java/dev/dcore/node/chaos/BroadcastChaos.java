@@ -53,10 +53,4 @@ public final class BroadcastChaos extends Chaos {
   public void killBy(Runnable action) {
     feature.killBy(action);
   }
-
-  /// Returns whether adding this fault could leave the store without a majority of its voters.
-  @Override
-  public boolean takesMajority(Fault newFault) throws InterruptedException {
-    return feature.takesMajority(newFault);
-  }
 }

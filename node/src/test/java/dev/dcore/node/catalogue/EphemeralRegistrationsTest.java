@@ -29,7 +29,7 @@ class EphemeralRegistrationsTest {
   private final MemoryStore store = new MemoryStore();
   private final EphemeralRegistrations duty =
       new EphemeralRegistrations(
-          "client", new CatalogueDuty("client", _ -> {}), store, Scheduler.SYSTEM);
+          "client", new CatalogueDuty("client", "", _ -> {}), store, Scheduler.SYSTEM);
 
   @AfterEach
   void close() {

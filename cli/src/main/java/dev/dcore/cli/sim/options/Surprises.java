@@ -42,10 +42,6 @@ public final class Surprises {
     }
   }
 
-  public boolean isSet() {
-    return onlyArgument != null || forks != null;
-  }
-
   /// Returns the full labels of the surprises to keep, or null to keep all.
   public @Nullable List<String> only() throws CommandFailed {
     try {

@@ -68,11 +68,6 @@ public final class KeyedLogFiles {
     }
   }
 
-  /// Returns whether the event completes an operation of this log.
-  public boolean owns(DiskEvent event) {
-    return event.ticket() >>> OWNER_SHIFT == owner;
-  }
-
   public void onDisk(long nowNanos, DiskEvent event) {
     Request request =
         Invariant.present(inFlight.remove(event.ticket()), "the completed operation is unknown");

@@ -309,29 +309,6 @@ public final class StateStore {
     meta = found == null ? StateMeta.NONE : StateMeta.decode(found);
   }
 
-  /// Advances the store to a later position without changing any key. Earlier positions can no
-  /// longer be read. The [#watch] listener is not notified.
-  ///
-  /// @hidden
-  @Internal
-  public void moveTo(long position) {
-    Invariant.check(position >= meta.position(), "the position must not decrease");
-    settle();
-    StateMeta moved = new StateMeta(position, meta.nowNanos(), position, meta.keys(), meta.bytes());
-    ByteWrites writes = new ByteWrites();
-    writes.put(StateKeys.META, moved.encode());
-    if (journal.meta().exists()) {
-      journal.advance(position);
-      journal.commit();
-      journal.writeMeta(writes);
-      summary.raiseFloor(position);
-      summary.commit(position);
-      summary.writeMeta(writes);
-    }
-    backend.write(writes);
-    meta = moved;
-  }
-
   /// Adds a new key without advancing the position. Use it only on a copy of the state that is
   /// being turned into a backup. The [#watch] listener is not notified.
   ///

@@ -122,10 +122,6 @@ public final class DirectFiles {
       }
     }
 
-    public void truncate(long length) {
-      file.resize(disk.nextOrdinal(), Math.min(length, file.length()));
-    }
-
     /// Truncates the file, or extends it with zeros. The zeros use disk space, because simulated
     /// files are not sparse.
     public void resize(long length) throws IOException {

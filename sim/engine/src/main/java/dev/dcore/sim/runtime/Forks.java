@@ -70,10 +70,6 @@ public final class Forks {
     return nanos.length == 0;
   }
 
-  public int size() {
-    return nanos.length;
-  }
-
   /// Returns the time of each fork, in ascending order.
   public long[] nanos() {
     return nanos.clone();

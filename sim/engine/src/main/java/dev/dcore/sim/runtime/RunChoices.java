@@ -77,7 +77,6 @@ public final class RunChoices implements ChoiceLog {
   private long draws;
   private final Map<String, Integer> buggified = new TreeMap<>();
   private boolean buggifyOver;
-  private long faultsEndNanos;
   private boolean crashesAllowed = true;
 
   /// @param quietLabels a filter for the labels whose draws are forced to their quiet value
@@ -220,12 +219,6 @@ public final class RunChoices implements ChoiceLog {
   /// the system must make progress.
   public void endBuggify() {
     buggifyOver = true;
-    faultsEndNanos = clock.getAsLong();
-  }
-
-  /// Returns the virtual time at which the last liveness phase began, or 0 if none has.
-  public long faultsEndNanos() {
-    return faultsEndNanos;
   }
 
   public long draws() {

@@ -68,7 +68,6 @@ public final class StableChecker implements Observer {
   private final Map<SimProcess, Observed> processes = new LinkedHashMap<>();
   private final List<String> violations = new ArrayList<>();
   private long removedRunning;
-  private long lastChangeNanos;
 
   public StableChecker(Simulation simulation) {
     this.simulation = simulation;
@@ -92,17 +91,6 @@ public final class StableChecker implements Observer {
   /// partitioned or leaving.
   public long removedRunning() {
     return removedRunning;
-  }
-
-  /// The time at which a process last installed a view.
-  public long lastChangeNanos() {
-    return lastChangeNanos;
-  }
-
-  /// The view that this process holds, or null.
-  public @Nullable StableView viewOf(SimProcess process) {
-    Observed observed = processes.get(process);
-    return observed == null ? null : observed.view;
   }
 
   @Override
@@ -132,7 +120,6 @@ public final class StableChecker implements Observer {
   }
 
   private void onView(SimProcess process, Observed observed, StableView view, boolean member) {
-    lastChangeNanos = simulation.queue().nowNanos();
     ProcessId self = observed.self;
     if (self == null || member != view.contains(self.id, self.boot)) {
       reportViolation(process, "misreports whether it is a member of " + view);

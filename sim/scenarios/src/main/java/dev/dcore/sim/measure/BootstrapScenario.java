@@ -21,10 +21,6 @@ public final class BootstrapScenario {
 
   private BootstrapScenario() {}
 
-  public static ScenarioResult run(long seed, int nodes, RunChoices choices) {
-    return run(seed, nodes, choices, watched -> {});
-  }
-
   /// Runs the scenario, and passes the simulation to `watch` before it starts.
   public static ScenarioResult run(
       long seed, int nodes, RunChoices choices, Consumer<Simulation> watch) {

@@ -21,7 +21,6 @@ public final class Traffic implements NetworkTap {
   private long datagrams;
   private long datagramBytes;
   private long streams;
-  private long streamFrames;
   private long streamBytes;
 
   /// Runs the cluster for this long, and returns its traffic.
@@ -48,7 +47,6 @@ public final class Traffic implements NetworkTap {
   @Override
   public void streamFrame(int from, int to, byte[] frame) {
     int segments = (frame.length + SEGMENT_BYTES_MAX - 1) / SEGMENT_BYTES_MAX;
-    streamFrames++;
     streamBytes +=
         frame.length + segments * TCP_HEADER_BYTES + (segments + 1) / 2 * TCP_HEADER_BYTES;
   }
@@ -64,10 +62,6 @@ public final class Traffic implements NetworkTap {
 
   public long streams() {
     return streams;
-  }
-
-  public long streamFrames() {
-    return streamFrames;
   }
 
   /// Returns the bytes sent on streams, including an estimate of the IP and TCP overhead.

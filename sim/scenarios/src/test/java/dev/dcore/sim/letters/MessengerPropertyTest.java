@@ -69,8 +69,8 @@ class MessengerPropertyTest {
     }
   }
 
-  private static Messenger.Tell tell(Messenger.Outgoing message) {
-    return new Messenger.Tell(() -> List.of(message));
+  private static Messenger.Post tell(Messenger.Outgoing message) {
+    return new Messenger.Post(() -> List.of(message));
   }
 
   @Seeds(16)

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.backup.BackupContents;
-import dev.dcore.io.persistence.BackupFile;
+import dev.dcore.io.backup.BackupFormat;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
@@ -82,7 +82,7 @@ class BackupTest {
       assertTrue(stopped.contains("damaged"), stopped);
       try (StateView state = group.stateAlone().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
           OutputStream out = Files.newOutputStream(backup)) {
-        BackupFile.write(state, out);
+        BackupFormat.write(state, out);
       }
     }
     assertFalse(BackupContents.read(backup).store().whole().confirmed());
@@ -250,7 +250,7 @@ class BackupTest {
   void noNodeStartsOnARestoreThatWasInterrupted() throws Exception {
     Path backup = directory.resolve("backup");
     try (OutputStream out = Files.newOutputStream(backup)) {
-      BackupFile.write(new StateStore(new MemoryBytes()).latest(), out);
+      BackupFormat.write(new StateStore(new MemoryBytes()).latest(), out);
     }
     List<Path> homes = Stream.of("n0", "n1", "n2").map(directory::resolve).toList();
     List<NodeId> voters = new ArrayList<>();
@@ -334,7 +334,7 @@ class BackupTest {
   void aSecondRestoreIntoANewDirectoryReusesNoRevision() throws Exception {
     Path backup = directory.resolve("backup");
     try (OutputStream out = Files.newOutputStream(backup)) {
-      BackupFile.write(new StateStore(new MemoryBytes()).latest(), out);
+      BackupFormat.write(new StateStore(new MemoryBytes()).latest(), out);
     }
 
     long first = revisionAfterRestore(backup, "n1", 0);
@@ -384,7 +384,7 @@ class BackupTest {
     machine.apply(7, new KvEntry(0, new KvCommand.Put(KEY, KEY, 0)).encode());
     machine.apply(8, new KvEntry(0, new KvCommand.Put(mortal, KEY, 1_500_000_000L)).encode());
     try (OutputStream out = Files.newOutputStream(backup)) {
-      BackupFile.write(store.latest(), out);
+      BackupFormat.write(store.latest(), out);
     }
 
     assertEquals(2, BackupContents.read(backup).store().whole().keys());

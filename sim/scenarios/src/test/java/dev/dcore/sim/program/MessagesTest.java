@@ -400,7 +400,7 @@ class MessagesTest {
     }
     for (int i = 0; i < 3; i++) {
       // The loop answers this only after it has processed the sends above.
-      var _ = cluster.nodes().get(i).ask(new Messenger.Tell(List::of)).get();
+      var _ = cluster.nodes().get(i).ask(new Messenger.Post(List::of)).get();
     }
     full.countDown();
     assertTrue(arrived.await(PATIENCE_SECONDS, TimeUnit.SECONDS));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.backup.BackupFormat;
 import dev.dcore.io.coordinators.Grant;
 import dev.dcore.io.persistence.BackupFile;
 import dev.dcore.kernel.errors.DcoreException;
@@ -159,7 +160,7 @@ final class RestoreWithoutAReplicaTest {
       bytes.write(removal);
       try (StateView state = new StateStore(bytes).snapshot();
           OutputStream out = Files.newOutputStream(backup)) {
-        BackupFile.write(state, out);
+        BackupFormat.write(state, out);
       }
     }
   }

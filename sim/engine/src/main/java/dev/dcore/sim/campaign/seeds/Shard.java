@@ -36,10 +36,6 @@ public record Shard(int index, int count) {
     return index % count;
   }
 
-  public boolean contains(long seed) {
-    return Math.floorMod(seed, count) == remainder();
-  }
-
   /// Returns the distance from `seed` to the shard's next seed, or 0 if `seed` is in the shard.
   public int offset(long seed) {
     return Math.floorMod(index - Math.floorMod(seed, count), count);
