@@ -136,7 +136,7 @@ class NamedVotersTest {
     assertEquals(List.of("a"), voters("a"));
   }
 
-  /// The former voters stop before the new ones can copy the replicated data from them.
+  /// The former voters stop before the data is copied, and the retry has nothing left to change.
   @Test
   void aRetriedChangeOfVotersWaitsForTheReplicatedData() throws Exception {
     start("a", "b", "c", "d", "e");
@@ -151,7 +151,7 @@ class NamedVotersTest {
     Stream.of("b", "c").map(running::remove).forEach(Node::halt);
     Thread.sleep(Duration.ofSeconds(10));
 
-    CompletableFuture<Void> retried = group("a").changeVoters(ids("d", "e"), List.of());
+    CompletableFuture<Void> retried = group("a").changeVoters(ids("a"), List.of());
     Thread.sleep(Duration.ofSeconds(10));
     assertFalse(retried.isDone());
     start("b");
