@@ -120,7 +120,7 @@ final class GroupPart
   /// Null on a node that runs no such service.
   private @Nullable NamedVoters namedVoters;
 
-  /// The state of the replica when [#namedVoters] last reviewed it.
+  /// The state of the replica that the client and [#namedVoters] last heard of.
   private @Nullable Reviewed reviewed;
 
   private record Reviewed(long group, List<NodeId> voters, boolean settled, boolean leads) {}
@@ -936,8 +936,15 @@ final class GroupPart
 
   private void reviewVotersIfChanged(GroupReplica local) {
     Reviewed state = new Reviewed(local.group(), local.voters(), hasSettledVoters(), isLeader);
-    if (namedVoters != null && !state.equals(reviewed)) {
-      reviewed = state;
+    if (state.equals(reviewed)) {
+      return;
+    }
+    reviewed = state;
+    if (!state.voters().isEmpty()) {
+      // The first voters may all be gone, with no member left to redirect the client.
+      toClient(new ClientInput.Nodes(state.voters()));
+    }
+    if (namedVoters != null) {
       namedVoters.review();
     }
   }
