@@ -18,7 +18,6 @@ import dev.dcore.kernel.store.Operation;
 import dev.dcore.kernel.store.ReplicatedEntry;
 import dev.dcore.kernel.store.ReplicatedState;
 import dev.dcore.kernel.store.SessionDisuse;
-import dev.dcore.kernel.store.SwapConflicts;
 import dev.dcore.kernel.store.UnknownQuery;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -114,7 +113,6 @@ final class GroupCallers {
   private final ResultBudget results;
   private final SessionOrder order = new SessionOrder();
   private final CommandRetries retries;
-  private final SwapConflicts conflicts;
   private final SessionDisuse disuse = new SessionDisuse();
 
   /// The logical time at [#clockSetNanos]. A leader timestamps entries with this value plus the
@@ -180,7 +178,6 @@ final class GroupCallers {
     this.state = state;
     this.results = new ResultBudget(state);
     this.retries = new CommandRetries(state);
-    this.conflicts = new SwapConflicts(state);
   }
 
   void onRole(long nowNanos, boolean leader) {
@@ -315,11 +312,6 @@ final class GroupCallers {
   /// Builds the next batch for Raft. Invalid proposals are answered here, and those that exceed the
   /// [ResultBudget] stay pending.
   ///
-  /// A compare-and-set that needs [translation][ReplicatedState#translateSwap] stays pending while
-  /// an entry in flight may [invalidate][SwapConflicts] the translation, and so do its session's
-  /// later commands. Other proposals wait only until earlier batches have *drained*: this lets the
-  /// compare-and-set make progress, and delays them by at most one commit.
-  ///
   /// @param leads whether this node leads; if not, Raft rejects the whole batch
   /// @param bytesInFlight the size of the entries that are proposed and not yet applied
   /// @param commonAbilities the command version, features and capacity that the replicas have in
@@ -340,20 +332,7 @@ final class GroupCallers {
     List<RaftInput.Proposal> allowed = new ArrayList<>(batch.size());
     long bytes = bytesInFlight;
     results.beginBatch(bytes);
-    boolean draining = false;
     for (Proposal each : batch) {
-      Operation translated =
-          leads && !draining && !results.holdsSession(each.operation)
-              ? state.translateSwap(each.operation, commonAbilities)
-              : null;
-      if (translated != null
-          && bytes > 0
-          && blockedReason.isEmpty()
-          && mayConflict(each, bytes, commonAbilities)) {
-        results.holdSession(each.operation);
-        draining = bytesInFlight > 0;
-      }
-      Operation operation = translated == null ? each.operation : translated;
       if (!leads) {
         allowed.add(new RaftInput.Proposal(each.caller, NO_COMMAND));
       } else if (blockedReason.isEmpty() && retries.absorb(each.operation, each.caller)) {
@@ -363,17 +342,12 @@ final class GroupCallers {
         order.onProposed(each.operation);
       } else if (versionRises && waitsForVersion(each, bytes, commonAbilities)) {
         pending.add(each);
-      } else if (draining
-          && !(operation instanceof Operation.AllowVersion
-              || operation instanceof Operation.Begin)) {
-        postpone(each);
       } else if (!results.admits(each.operation, bytes)
           && !each.internal
           && blockedReason.isEmpty()) {
         postpone(each);
       } else {
-        Operation valid =
-            validate(nowNanos, each, operation, bytes, commonAbilities, blockedReason);
+        Operation valid = validate(nowNanos, each, bytes, commonAbilities, blockedReason);
         if (valid == null || rejectIfOutOfOrder(each)) {
           continue;
         }
@@ -391,33 +365,13 @@ final class GroupCallers {
     return new RaftInput.Propose(allowed);
   }
 
-  /// The entries of earlier leaders are not tracked, so any of them may conflict. So may any entry
-  /// if the store is full, because the leader then compares the value itself.
-  private boolean mayConflict(Proposal swap, long bytesInFlight, Abilities abilities) {
-    return !companionLeads
-        || conflicts.mayInvalidate(swap.operation)
-        || state.codedRefusal(swap.operation, bytesInFlight, abilities).code()
-            == ErrorCode.STORE_FULL;
-  }
-
-  private Caller trackConflicts(Caller caller, Operation operation) {
-    Runnable release = conflicts.track(operation);
-    return release == null
-        ? caller
-        : Caller.writer(
-            answer -> {
-              release.run();
-              caller.answer().accept(answer);
-            });
-  }
-
   /// Timestamps an operation and adds it to the batch.
   ///
   /// @return the size of its entry in bytes
   private int propose(
       long nowNanos, Caller caller, Operation operation, List<RaftInput.Proposal> batch) {
     byte[] entry = new ReplicatedEntry(clock(nowNanos), operation).encode();
-    batch.add(new RaftInput.Proposal(trackConflicts(caller, operation), entry));
+    batch.add(new RaftInput.Proposal(caller, entry));
     results.onProposed(entry.length);
     order.onProposed(operation);
     return entry.length;
@@ -451,6 +405,9 @@ final class GroupCallers {
     if (!pending.isEmpty() || state.isGrant(proposal.operation)) {
       return true;
     }
+    if (state.isUnsupportedSwap(proposal.operation)) {
+      return true;
+    }
     Refusal refusal = state.codedRefusal(proposal.operation, bytesInFlight, commonAbilities);
     return !refusal.isEmpty() && refusal.code() == ErrorCode.UNSUPPORTED;
   }
@@ -460,16 +417,15 @@ final class GroupCallers {
   private @Nullable Operation validate(
       long nowNanos,
       Proposal proposal,
-      Operation operation,
       long bytesInFlight,
       Abilities commonAbilities,
       String blockedReason) {
+    Operation operation = proposal.operation;
     if (proposal.internal) {
       return operation;
     }
     if (!blockedReason.isEmpty() && operation instanceof Operation.OpenSession) {
-      // Reply with a redirect, which clients retry. After a rejection, a client of release 0.2
-      // would never try to open a session again.
+      // Reply with a redirect, which clients retry.
       proposal.caller.answer(
           stopped == null
               ? new ClientReply.NotLeader(

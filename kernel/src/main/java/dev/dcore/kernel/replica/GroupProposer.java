@@ -63,8 +63,16 @@ final class GroupProposer {
 
   /// A new store does not wait for a voter that has never run. It would lack its origin of fencing
   /// tokens meanwhile. If that voter starts with an older release, its replica stops and says so.
+  ///
+  /// Any other key-value store does not wait for the required version either, because a release
+  /// that lacks it cannot join.
   private int versionOfVoters(Raft raft) {
-    return state.isNewStore() ? raft.versionOfKnownVoters() : raft.abilitiesOfAll().version();
+    if (state.isNewStore()) {
+      return raft.versionOfKnownVoters();
+    }
+    return state.hasKeyValues()
+        ? Math.min(raft.versionOfKnownVoters(), versionRequired)
+        : raft.abilitiesOfAll().version();
   }
 
   /// On a leader, queues the maintenance commands that are due.

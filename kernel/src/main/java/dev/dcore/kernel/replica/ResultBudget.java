@@ -149,18 +149,6 @@ final class ResultBudget {
     return true;
   }
 
-  /// Admits no more commands of the operation's session in this batch.
-  void holdSession(Operation operation) {
-    if (operation instanceof Operation.Execute execute) {
-      waiting.add(execute.session());
-    }
-  }
-
-  /// Returns whether an earlier command of the operation's session is waiting.
-  boolean holdsSession(Operation operation) {
-    return operation instanceof Operation.Execute execute && waiting.contains(execute.session());
-  }
-
   /// Returns whether an operation that was not admitted may wait for the next batch. False if the
   /// waiting commands exceed [#WAITING_BYTES_MAX].
   boolean mayWait(Operation operation) {

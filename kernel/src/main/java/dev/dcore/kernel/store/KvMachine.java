@@ -303,11 +303,10 @@ public final class KvMachine implements StateMachine {
     return TokenOrigin.VERSION;
   }
 
-  /// Returns the lowest command version that the store needs in order to work. [KvAddition] came
-  /// later, but is optional: without it, counters fall back to compare-and-set.
+  /// Returns the newest command version that every release with a compatible protocol supports.
   @Override
   public int versionRequired() {
-    return 2;
+    return RefusedSwap.VERSION;
   }
 
   @Override

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Older versions and other kinds of store always take the `else` branch. If that branch returns
 /// the expected value, the caller knows that swaps are not supported, and must write the key with a
-/// second command. The caller's later writes can overtake that command, so a leader whose store has
-/// not reached [#VERSION] yet [translates][#translate] each swap instead.
+/// second command. The caller's later writes can overtake that command, so a leader that is about
+/// to reach [#VERSION] holds each swap until then.
 ///
 /// A mismatch is no error, even if the write lacks space or rights. To find it in the order of the
 /// caller's writes, whoever refuses the write evaluates the swap's [#comparison] in its place, and
@@ -101,33 +101,6 @@ public final class KvSwap {
 
   private static KvMutation.Txn decode(byte[] command) {
     return Invariant.present(KvResultSize.transactionIn(command), "a swap must be a transaction");
-  }
-
-  /// Returns the key of an encoded swap, or null if the swap sets the lease itself.
-  static byte @Nullable [] keyThatKeepsItsLease(byte[] command) {
-    KvMutation.Txn swap = decode(command);
-    return hasMark(swap, KEEPS_LEASE) ? ((KvOp.Put) swap.then().getFirst()).key() : null;
-  }
-
-  /// Rewrites an encoded swap as a transaction that every command version executes in one step. It
-  /// takes only the key's lease from `state`.
-  static byte[] translate(byte[] command, StateReader state) {
-    return KvMessages.MUTATIONS.encode(resolve(decode(command), state));
-  }
-
-  /// Like [#translate], for a swap whose two values exceed the size limit of a transaction. The
-  /// value is compared here, and the transaction writes the key only if it is still as in `state`.
-  static byte[] translateOversized(byte[] command, StateReader state) {
-    KvMutation.Txn swap = decode(command);
-    KvCompare expected = swap.compares().getFirst();
-    KvCompare alwaysFalse = swap.compares().getLast();
-    KvItem current = KvState.item(state, expected.key());
-    KvCompare condition =
-        current != null && expected.holds(current)
-            ? KvCompare.revisionIs(expected.key(), current.revision())
-            : alwaysFalse;
-    return KvMessages.MUTATIONS.encode(
-        new KvMutation.Txn(List.of(condition), resolve(swap, state).then(), swap.otherwise()));
   }
 
   /// Converts a swap into the equivalent plain transaction for this state. Returns any other

@@ -463,7 +463,7 @@ public final class ReplicatedState {
         || (machine instanceof NamedMachines named && named.isForUserMachine(command));
   }
 
-  private boolean hasKeyValues() {
+  public boolean hasKeyValues() {
     return machine instanceof KvMachine || machine instanceof NamedMachines;
   }
 
@@ -475,33 +475,10 @@ public final class ReplicatedState {
       return EtcdMessages.limitsOf(command).requestBytesMax()
           + (EtcdMessages.isMarked(command) ? 1 : 0);
     }
-    return isOversized(command)
+    return command.length > requestBytesMax
             && (LargePut.matches(command) || (version >= KvSwap.VERSION && KvSwap.isIn(command)))
         ? LargePut.COMMAND_BYTES_MAX
         : requestBytesMax;
-  }
-
-  /// Rewrites a compare-and-set ([KvSwap]) as a plain transaction if the log's command version does
-  /// not support swaps yet. The translation depends on the current state, so it is equivalent only
-  /// if no entry in flight [conflicts][SwapConflicts] with it.
-  ///
-  /// Nothing is translated if all voters have reported and one runs an older release. Translation
-  /// would stop if that voter became the leader, so clients could not rely on it anyway.
-  ///
-  /// @param abilities what the voters support; its version is 0 until all of them have reported
-  /// @return the translated operation, or null if the operation is not translated
-  public @Nullable Operation translateSwap(Operation operation, Abilities abilities) {
-    boolean hasOldVoter = abilities.version() > 0 && abilities.version() < KvSwap.VERSION;
-    if (!lacksSwaps()
-        || hasOldVoter
-        || !(operation instanceof Operation.Execute execute && KvSwap.isIn(execute.command()))) {
-      return null;
-    }
-    byte[] command =
-        isOversized(execute.command())
-            ? KvSwap.translateOversized(execute.command(), reader())
-            : KvSwap.translate(execute.command(), reader());
-    return withCommand(execute, command);
   }
 
   /// Returns the part of a refused operation that the leader proposes in its place: a
@@ -525,20 +502,11 @@ public final class ReplicatedState {
     if (part == null || !refusal(withCommand(execute, part), reader).isEmpty()) {
       return null;
     }
-    return comparison == null
-        ? withCommand(execute, part)
-        : substituteSwap(execute, new RefusedSwap(comparison, refusal.sentence()), abilities);
-  }
-
-  private @Nullable Operation substituteSwap(
-      Operation.Execute execute, RefusedSwap swap, Abilities abilities) {
-    if (version >= RefusedSwap.VERSION) {
-      return withCommand(execute, swap.encode());
+    if (comparison == null) {
+      return withCommand(execute, part);
     }
-    // A translated swap has waited for the entries in flight, so the leader can compare it here.
-    return translateSwap(execute, abilities) == null || swap.matches(reader())
-        ? null
-        : withCommand(execute, swap.asMismatch());
+    RefusedSwap swap = new RefusedSwap(comparison, refusal.sentence());
+    return version >= RefusedSwap.VERSION ? withCommand(execute, swap.encode()) : null;
   }
 
   private byte @Nullable [] withoutOptionalData(Operation.Execute execute) {
@@ -552,12 +520,12 @@ public final class ReplicatedState {
         execute.session(), execute.sequence(), execute.firstIncomplete(), command);
   }
 
-  boolean lacksSwaps() {
-    return version < KvSwap.VERSION && hasKeyValues();
-  }
-
-  boolean isOversized(byte[] command) {
-    return command.length > requestBytesMax;
+  /// Returns whether the operation is a [KvSwap] that the log's command version would only read.
+  public boolean isUnsupportedSwap(Operation operation) {
+    return version < KvSwap.VERSION
+        && hasKeyValues()
+        && operation instanceof Operation.Execute execute
+        && KvSwap.isIn(execute.command());
   }
 
   /// Returns whether the log's current version allows this command. The command must have passed

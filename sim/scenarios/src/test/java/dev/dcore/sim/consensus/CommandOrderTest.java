@@ -3,7 +3,6 @@ package dev.dcore.sim.consensus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.consensus.RaftConfig;
@@ -173,7 +172,7 @@ final class CommandOrderTest {
   }
 
   @Test
-  void translatedSwapsShareTheirCommits() {
+  void swapsShareTheirCommits() {
     startWithAVoterMissing();
     group.put(group.leader(), "key", "0");
     for (int i = 0; i < 100; i++) {
@@ -189,7 +188,7 @@ final class CommandOrderTest {
   }
 
   @Test
-  void aTranslatedSwapKeepsTheLeaseThatAWriteInFlightSets() {
+  void aSwapKeepsTheLeaseThatAWriteInFlightSets() {
     startWithAVoterMissing();
     SimProcess at = group.leader();
     var granted = (KvAnswer.Granted) group.submit(at, new KvMutation.GrantLease(0, TIMEOUT_NANOS));
@@ -212,22 +211,6 @@ final class CommandOrderTest {
   }
 
   @Test
-  void waitingSwapsDoNotDelayOtherSessions() {
-    startWithAVoterMissing();
-    group.put(group.leader(), "key", "key");
-    for (int i = 0; i < 50; i++) {
-      submit(group.leader(), new KvMutation.PutForTime(KEY, KEY, TIMEOUT_NANOS));
-      submit(group.leader(), KvSwap.of(KEY, KEY, KEY, KvSwap.KEPT_LEASE));
-    }
-
-    long other = group.submit(follower(), PUT).revision();
-    group.runFor(5);
-
-    assertInOrder(100);
-    assertTrue(other < revisions.get(20), "the other session's write has revision " + other);
-  }
-
-  @Test
   void aStreamOfExpiriesDoesNotStarveASwap() {
     startWithAVoterMissing();
     for (int i = 0; i < 1_000; i++) {
@@ -236,14 +219,13 @@ final class CommandOrderTest {
     }
     group.simulation.runFor(Duration.ofMillis(1_040).toNanos());
 
-    byte[] large = new byte[500 << 10]; // Only a large swap waits for all earlier entries.
+    byte[] large = new byte[500 << 10];
     submit(group.leader(), KvSwap.of(KEY, large, large, KvSwap.KEPT_LEASE));
     group.simulation.runFor(Duration.ofMillis(30).toNanos());
 
     assertInOrder(1);
   }
 
-  /// The store stays at command version 1 until the third voter has reported its version.
   private void startWithAVoterMissing() {
     group.node(1).start();
     group.node(2).start();

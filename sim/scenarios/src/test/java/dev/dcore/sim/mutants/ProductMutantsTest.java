@@ -96,8 +96,8 @@ class ProductMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "runs-a-swap-in-two-steps-in-a-new-store",
               KERNEL + "replica/GroupCallers.java",
-              "Operation operation = translated == null ? each.operation : translated;",
-              "Operation operation = each.operation;",
+              "if (state.isUnsupportedSwap(proposal.operation)) {",
+              "if (false) {",
               93),
           new Mutant(
               "takes-a-refused-renewal-for-a-timeout",

@@ -500,6 +500,20 @@ class EtcdServiceTest {
   }
 
   @Test
+  void anUpgradedStoreDoesNotWaitForAVoterThatStaysDown() throws Exception {
+    LocalCluster cluster = withLastNode(new EarlierRelease(2));
+    cluster.node(1).keyValues().put("key", "old");
+    for (int number = 1; number <= 3; number++) {
+      cluster.kill(number);
+    }
+    cluster.restart(1);
+    cluster.restart(2);
+
+    assertTrue(cluster.node(1).keyValues().compareAndSet("key", "old", "new").set());
+    MemberNode.of(cluster.node(1)).etcd().put(Put.of(KEY, NUL, 0)).get();
+  }
+
+  @Test
   void callsAreRefusedUntilTheLastReplicaIsUpgraded() throws Exception {
     LocalCluster cluster = withLastNode(new EarlierRelease(2));
     EtcdService etcd = MemberNode.of(cluster.node(2)).etcd();
