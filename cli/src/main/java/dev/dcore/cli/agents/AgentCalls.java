@@ -23,7 +23,7 @@ public final class AgentCalls {
   private static final int TOO_LARGE = 413;
 
   /// The message prefix for a write whose outcome is unknown. Agents use the same prefix. Do not
-  /// reword it: scripts and release 0.2 match this text.
+  /// reword it: scripts match this text.
   public static final String NOT_KNOWN = "it is not known whether it was done: ";
 
   /// Calls an agent and processes its response.

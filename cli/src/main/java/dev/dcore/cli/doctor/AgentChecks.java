@@ -250,8 +250,7 @@ final class AgentChecks {
         throw e;
       }
       var coordinator = agent.call(RemoteApi.COORDINATOR, RemoteApi.Describe.UNCHECKED);
-      // Release 0.2 sends no error code. If such an agent uses Raft, any error here means that its
-      // store is unavailable.
+      // If the agent uses Raft, any error here means that its store is unavailable.
       if (e.code() == ErrorCode.UNAVAILABLE || coordinator.coordinator().equals("raft")) {
         store.unavailable(check, agentLabel + ": " + e.getMessage());
       } else if (!coordinator.sharesKeys() && !dataSplitReported) {

@@ -13,7 +13,6 @@ import dev.dcore.node.diagnostics.Finding;
 import dev.dcore.node.endpoints.Caller;
 import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.monitoring.Alert;
-import dev.dcore.node.monitoring.Metric;
 import dev.dcore.node.monitoring.Sample;
 import java.io.IOException;
 import java.time.Duration;
@@ -49,9 +48,6 @@ final class AlertChecks {
           Alert.CERTIFICATE_NOT_RENEWED, Alert.CERTIFICATE_EXPIRES,
           Alert.AUTHORITY_EXPIRES, Alert.AUTHORITY_EXPIRED);
 
-  /// Releases 0.2 and 0.3 both report this version string.
-  private static final String AMBIGUOUS_VERSION = "0.2.0";
-
   private record RaisedAlert(Alert alert, Finding finding) {}
 
   /// The raised alerts, keyed by message so that an alert about the shared store appears only once.
@@ -69,7 +65,7 @@ final class AlertChecks {
     try {
       List<Sample> samples = MetricsCommand.samples(agentClient);
       evaluate(check, agentLabel, samples);
-      if (Alert.NOT_READY.worst(samples).isPresent() || !reportsReadiness(samples)) {
+      if (Alert.NOT_READY.worst(samples).isPresent()) {
         checkReadiness(check, agentLabel, Caller.of(agentClient));
       }
     } catch (IOException e) {
@@ -92,11 +88,6 @@ final class AlertChecks {
     } catch (IOException _) {
       // Ask the next agent for the versions instead.
     }
-  }
-
-  /// Returns whether the samples include the readiness metric, which release 0.4 added.
-  private static boolean reportsReadiness(List<Sample> samples) {
-    return samples.stream().anyMatch(each -> each.series().equals(Metric.READY.series()));
   }
 
   private void checkReadiness(String check, String agentLabel, Caller agent) throws IOException {
@@ -156,11 +147,7 @@ final class AlertChecks {
     }
     String summary =
         members.entrySet().stream()
-            .map(
-                each ->
-                    (each.getKey().equals(AMBIGUOUS_VERSION) ? "0.2 or 0.3" : each.getKey())
-                        + " on "
-                        + String.join(", ", each.getValue()))
+            .map(each -> each.getKey() + " on " + String.join(", ", each.getValue()))
             .collect(Collectors.joining("; "));
     return Optional.of(
         Finding.note(

@@ -96,7 +96,7 @@ class AlertChecksTest {
             + promtoolCase(alert, oneNew + build.formatted("b", "0.5.0"), 1));
     assertEquals(Optional.empty(), AlertChecks.versions(Map.of("a", "0.4.0", "b", "0.4.0")));
     String said = AlertChecks.versions(Map.of("a", "0.4.0", "b", "0.2.0")).orElseThrow().sentence();
-    assertTrue(said.contains("0.2 or 0.3 on b; 0.4.0 on a"), said);
+    assertTrue(said.contains("0.2.0 on b; 0.4.0 on a"), said);
   }
 
   /// Returns metrics just past the alert's threshold if `beyond`, and otherwise exactly at it.

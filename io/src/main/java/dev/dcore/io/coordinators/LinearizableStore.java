@@ -160,8 +160,7 @@ public class LinearizableStore implements Registry, AutoCloseable {
 
   /// Returns a shared lock that prevents the election from having a leader while the lock is held.
   /// The lock is granted once all earlier candidates have left the election. Later candidates wait
-  /// until all holders have released it, even if those candidates run an older release of this
-  /// library.
+  /// until all holders have released it.
   ///
   /// @hidden
   @Internal

@@ -119,13 +119,11 @@ public final class AccessMachine implements StateMachine {
   ///
   /// Send the command only if [#floorBelow] shows that the floor is too low. Each redundant command
   /// still adds 1 to the stored number, so 256 of them would raise the floor above `version`.
-  /// Release 0.4 stores floors but does not enforce them.
   public static byte[] raiseFloor(String subject, long version) {
     return advance(FLOOR_PREFIX + subject, encodeFloor(version));
   }
 
-  /// Returns a premise that holds only while the subject's floor is below `version`. Replicas of
-  /// release 0.4 can check this premise too.
+  /// Returns a premise that holds only while the subject's floor is below `version`.
   public static Premise floorBelow(String subject, long version) {
     return new Premise(FLOOR_PREFIX + subject, encodeFloor(version) - 1);
   }

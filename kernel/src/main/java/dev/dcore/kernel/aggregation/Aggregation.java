@@ -80,8 +80,7 @@ public final class Aggregation implements Service {
   /// members are still listed as alive.
   private static final long EXPIRY_NANOS = 30 * ROUND.toNanos();
 
-  /// The message subject of aggregation requests. Members that run an older release without
-  /// aggregation reject these requests, and are then skipped like failed contacts.
+  /// The message subject of aggregation requests. A member that rejects them is skipped.
   private static final String SUBJECT = "dcore.aggregate";
 
   /// Replaces the values that this member publishes under `name`. [Summary#NONE] withdraws them.

@@ -128,8 +128,6 @@ public sealed interface RaftMessage {
   /// @param round a counter within the term, by which [Reads] confirms leadership
   record Heartbeat(long term, long commit, long round) implements RaftMessage {
     /// The round number of a heartbeat that only carries the commit index and needs no reply.
-    /// Releases up to 0.4 reply anyway. That is harmless, because only rounds from 1 on confirm
-    /// reads.
     static final long NOTICE = 0;
 
     public Heartbeat {

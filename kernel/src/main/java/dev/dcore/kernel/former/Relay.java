@@ -44,7 +44,7 @@ final class Relay {
   /// The version that each successor has been sent. After a failure it gets everything again.
   private final Map<NodeId, Long> sent = new LinkedHashMap<>();
 
-  /// The members that run a release before 0.6. The rings skip them.
+  /// The members that do not run this service. The rings skip them.
   private final Set<NodeId> unsupported = new TreeSet<>();
 
   private boolean active;

@@ -32,7 +32,7 @@ final class Census {
   /// this value.
   static final long INCOMPLETE = 1;
 
-  /// No digest was sent: the node runs release 0.2, or has no replica.
+  /// No digest was sent: the node has no replica.
   private static final long ABSENT = 0;
 
   /// What a node reports in addition to its acceptor state.
@@ -42,7 +42,7 @@ final class Census {
   /// @param offer the node's *staged* backup, as a list of at most one element. A backup is staged
   ///   if it has been restored on the node, but the restored store has not started yet.
   /// @param knowsRestores whether the node can take part in the bootstrap of a restored store. A
-  ///   node of release 0.3 would ignore the restore and start an empty store
+  ///   node without a replica cannot
   /// @param leads whether the node is the leader of a store. It reports this only if the asking
   ///   node was restored from a backup.
   /// @param voters the names that the node was given for the first voters, while it waits for them

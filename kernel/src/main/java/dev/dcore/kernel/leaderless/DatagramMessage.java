@@ -8,8 +8,7 @@ import java.util.List;
 /// datagrams, because a stream to each member would cost a TLS handshake.
 ///
 /// A service sends one by calling one of the [#SUBJECTS]. Its handler may run more than once. A
-/// call fails if UDP is blocked or the member runs an older release, so every caller must fall back
-/// to a request on a stream.
+/// call fails if UDP is blocked, so every caller must fall back to a request on a stream.
 public sealed interface DatagramMessage {
   /// The subject by which replicas compare their [Digests].
   String DIGEST = "dcore.crdt.digest";

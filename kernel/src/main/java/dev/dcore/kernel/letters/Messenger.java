@@ -201,7 +201,6 @@ public final class Messenger implements Service {
   public void onMember(MemberEvent event) {
     Member member = event.member();
     memberCache.clear();
-    requester.onChanged(member.id());
     application.onChange(event);
     bufferTimers.cancel(member.id());
     releaseBuffered(member.id());

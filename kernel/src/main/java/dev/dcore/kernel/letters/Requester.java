@@ -7,16 +7,13 @@ import dev.dcore.kernel.service.Host;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Sends a [Messenger]'s requests, and matches the answers to them. Consecutive requests with the
-/// same member and timeout travel as a [RequestBatch], once that member has announced support for
-/// batches.
+/// same member and timeout travel as a [RequestBatch].
 ///
 /// Invariant: requests to a member are sent in call order, each at most once, and each gets exactly
 /// one outcome.
@@ -47,9 +44,6 @@ final class Requester {
 
   private final Host host;
 
-  /// The members that have announced support for batches since their last membership event.
-  private final Set<NodeId> supportsBatches = new LinkedHashSet<>();
-
   private final Map<NodeId, UnsentBatch> unsentBatches = new LinkedHashMap<>();
   private final Map<Long, InFlight> batches = new LinkedHashMap<>();
   private int pending;
@@ -62,17 +56,9 @@ final class Requester {
     host.serve(RequestBatch.ANSWERS_SUBJECT, (from, body, _) -> onAnswers(from, body));
   }
 
-  /// Forgets whether the member supports batches, because it may now run another release.
-  void onChanged(NodeId member) {
-    supportsBatches.remove(member);
-  }
-
-  /// Adds a request to the batch that the next [#flush] sends. If the member is not known to
-  /// support batches, the request is sent immediately.
+  /// Adds a request to the batch that the next [#flush] sends.
   void add(NodeId to, Letter letter, Consumer<Outcome> answer) {
-    if (!supportsBatches.contains(to)) {
-      send(to, letter, letter.timeoutNanos(), answer);
-    } else if (reserveOrReject(answer)) {
+    if (reserveOrReject(answer)) {
       UnsentBatch before = unsentBatches.get(to);
       if (before != null && !before.canAdd(letter)) {
         flush();
@@ -113,20 +99,15 @@ final class Requester {
 
   private void call(NodeId to, Letter letter, long timeoutNanos, Consumer<Outcome> answer) {
     byte[] body = Letter.CODEC.encode(letter);
-    host.call(
-        to, SUBJECT, body, timeoutNanos, outcome -> complete(answer, decodeReply(to, outcome)));
+    host.call(to, SUBJECT, body, timeoutNanos, outcome -> complete(answer, decodeReply(outcome)));
   }
 
-  private Outcome decodeReply(NodeId from, Outcome outcome) {
+  private static Outcome decodeReply(Outcome outcome) {
     if (!(outcome instanceof Outcome.Ok(byte[] body))) {
       return outcome;
     }
     try {
-      Reply reply = Reply.CODEC.decode(body);
-      if (reply.takesBatches()) {
-        supportsBatches.add(from);
-      }
-      return reply.outcome();
+      return Reply.CODEC.decode(body).outcome();
     } catch (MalformedFrame e) {
       return new Outcome.Indeterminate("the answer cannot be read: " + e.reason());
     }
@@ -172,12 +153,6 @@ final class Requester {
     if (outcome instanceof Outcome.Ok(byte[] last)) {
       onAnswers(batch.to(), last);
       unanswered = LOST;
-    } else if (outcome instanceof Outcome.Rejected rejected
-        && rejected.code() == ErrorCode.UNSUPPORTED) {
-      onChanged(batch.to());
-      unanswered =
-          new Outcome.Rejected(
-              ErrorCode.UNAVAILABLE, "the member has restarted with an earlier release");
     }
     batches.remove(id);
     for (int i = 0; i < batch.answers().size(); i++) {

@@ -96,8 +96,7 @@ final class GroupChanges {
       }
     }
 
-    /// Asks the leader whether the change is still in progress, and fails the change if not. A
-    /// leader of release 0.2 rejects the poll, and the wait then continues.
+    /// Asks the leader whether the change is still in progress, and fails the change if not.
     private void pollLeader() {
       timers.set(poll, POLL_NANOS);
       host.call(

@@ -3,8 +3,7 @@ package dev.dcore.kernel.pressure;
 import dev.dcore.kernel.runtime.Command;
 import dev.dcore.kernel.service.Question;
 
-/// Changes how the node treats a command. Only that command is answered. These are questions
-/// because a new kind of [Command] would break released programs that switch over all kinds.
+/// Changes how the node treats a command. Only that command is answered.
 public sealed interface CallControl extends Question<Void> {
   /// Runs a command ahead of users' calls, whose backlog never sheds it.
   record Prioritize(Command command) implements CallControl {}

@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// Invariant: a fragment cannot be mistaken for a chunk, which never begins with a negative length.
-/// A resume key cannot be mistaken for a real key, which never begins with `ff`. Releases before
-/// 0.3 reject a fragment as malformed.
+/// A resume key cannot be mistaken for a real key, which never begins with `ff`.
 final class ChunkFragments {
   /// Maximum size of a fragment. It is well below the message limit, but still large, because the
   /// sender rereads the whole value for each fragment.

@@ -24,8 +24,7 @@ import java.util.TreeSet;
 ///
 /// STAMP is random, so each revocation of a name has its own entry. Readmitting a name overwrites
 /// only the entries that the admitting node has seen, so it never undoes a concurrent revocation.
-/// Times are ISO 8601 in whole seconds, and are compared as text. Agents of release 0.2 forward the
-/// entries for names, but do not enforce them.
+/// Times are ISO 8601 in whole seconds, and are compared as text.
 @Internal
 public final class Revocations {
   private static final String NAME = "name/";

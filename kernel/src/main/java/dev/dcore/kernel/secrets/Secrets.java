@@ -190,10 +190,7 @@ public final class Secrets {
 
   private record Encoded(List<Entry> entries, long horizon) {
     private static final RecordCodec<Encoded> CODEC =
-        RecordCodec.<Encoded>of("secrets")
-            .list(1, Entry.CODEC, Encoded::entries)
-            .number(2, Encoded::horizon)
-            .build(in -> new Encoded(in.list(1, Entry.CODEC), in.number(2)));
+        RecordCodec.plain("secrets", Encoded.class, Entry.CODEC);
   }
 
   private final SortedMap<String, Entry> entries;

@@ -10,7 +10,6 @@ import java.util.List;
 
 /// The query for one page of the keys that are attached to a lease. It is not a [KvQuery], because
 /// adding a subtype to that sealed interface would break exhaustive switches in users' code.
-/// Replicas before release 0.5 reject the query as unknown.
 ///
 /// The answer is a [KvAnswer.Found] whose items have keys but no values.
 @Internal

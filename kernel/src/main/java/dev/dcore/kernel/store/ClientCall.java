@@ -10,8 +10,7 @@ public sealed interface ClientCall {
 
   /// Like [Write], but preserves the order of a client's pipelined commands. The leader appends the
   /// command only if it has already appended the previous one, and otherwise answers
-  /// [ClientReply.NotLeader] so that the client retries. Leaders of releases 0.2 and 0.3 treat this
-  /// call as a plain [Write].
+  /// [ClientReply.NotLeader] so that the client retries.
   ///
   /// @param previous the sequence number of the previous command that is still in flight
   record WriteAfter(Operation.Execute command, long previous) implements ClientCall {
@@ -31,7 +30,7 @@ public sealed interface ClientCall {
   /// A call with an access check. The replica first runs `guard` as a query. If the result is not
   /// empty, it refuses the call with `PERMISSION_DENIED`, and uses the result as the error text.
   /// The guard sees every write that was acknowledged before the call, unless the call is a stale
-  /// read. The guard does not enter the log, and replicas of releases 0.2 and 0.3 ignore it.
+  /// read. The guard does not enter the log.
   record Guarded(byte[] guard, ClientCall call) implements ClientCall {}
 
   /// A call from a newer release that this release cannot decode. It is refused.

@@ -19,7 +19,7 @@ public sealed interface ClientMessage {
 
   record Reply(long call, ClientReply reply) implements ClientMessage {}
 
-  /// Several messages in one frame. Releases up to 0.4 cannot read it.
+  /// Several messages in one frame.
   ///
   /// @param sender the sender's address, which is the `replyTo` of every call
   record Batch(Address sender, List<Call> calls, List<Reply> replies) implements ClientMessage {}

@@ -22,10 +22,7 @@ record RefusedSwap(KvMutation.Txn comparison, String reason) {
           .add(
               TYPE,
               RefusedSwap.class,
-              RecordCodec.<RefusedSwap>of("refused swap")
-                  .record(1, KvMessages.TXN, RefusedSwap::comparison)
-                  .text(2, RefusedSwap::reason)
-                  .build(in -> new RefusedSwap(in.record(1, KvMessages.TXN), in.text(2))))
+              RecordCodec.plain("refused swap", RefusedSwap.class, KvMessages.TXN))
           .typed();
 
   RefusedSwap {

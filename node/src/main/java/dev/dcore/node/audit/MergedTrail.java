@@ -12,7 +12,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -67,10 +66,10 @@ final class MergedTrail {
     if (found.dropped() > 0 || found.discardedUntil() != null) {
       gaps.add(new Gap(agent, found.dropped(), found.discardedUntil(), null));
     }
-    for (String reason : Objects.requireNonNullElse(found.gaps(), List.<String>of())) {
+    for (String reason : found.gaps()) {
       gaps.add(new Gap(agent, 0, null, reason));
     }
-    for (KnownMember member : Objects.requireNonNullElse(found.gone(), List.<KnownMember>of())) {
+    for (KnownMember member : found.gone()) {
       if (!memberIds.contains(member.id())) {
         former.merge(
             member.name(), member, BinaryOperator.maxBy(Comparator.comparing(KnownMember::until)));

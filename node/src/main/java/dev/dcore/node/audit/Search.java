@@ -38,16 +38,15 @@ final class Search {
   /// @param more whether older matches were left out
   /// @param dropped the number of calls that were not recorded or whose lines are damaged
   /// @param discardedUntil the time up to which lines were deleted to make room, or null
-  /// @param gaps the reasons why lines may be missing; null if the member runs release 0.4
-  /// @param gone the members that died or left during the searched period; null if the member runs
-  ///   release 0.4
+  /// @param gaps the reasons why lines may be missing
+  /// @param gone the members that died or left during the searched period
   record Found(
       List<String> lines,
       boolean more,
       long dropped,
       @Nullable String discardedUntil,
-      @Nullable List<String> gaps,
-      @Nullable List<Continuity.KnownMember> gone) {}
+      List<String> gaps,
+      List<Continuity.KnownMember> gone) {}
 
   private record Match(Instant at, long number, String text) {}
 

@@ -18,9 +18,7 @@ import java.util.Objects;
 
 /// Implements the endpoints of [CatalogueApi], which register, list and remove service instances.
 record CatalogueRoutes(Sessions sessions, CatalogueFeature feature) {
-  /// The value of the `replicated` field in responses, which is now always true. Up to release 0.3,
-  /// it was false in clusters that were coordinated by gossip, because each agent there had its own
-  /// catalogue.
+  /// The value of the `replicated` field in responses, which is always true.
   private static final boolean REPLICATED = true;
 
   void serve(Server server) {

@@ -199,7 +199,7 @@ public final class ServiceRegistry {
   }
 
   /// Waits until a service is known. Throws like [#awaitLoaded], which lookups cannot declare.
-  /// Programs of release 0.5 catch them around `services().healthy(name)`.
+  /// Programs catch them around `services().healthy(name)`.
   @SuppressWarnings("unchecked") // The cast is erased, so the exception passes unchanged.
   <X extends Exception> void requireLoaded(String service) throws X {
     try {

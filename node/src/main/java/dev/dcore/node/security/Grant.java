@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// ROLE HASH END from=HASH                       derived from the token with that hash
 /// ```
 ///
-/// END is the expiry time, or `never`. Releases 0.2 and 0.3 ignore a line with more than three
-/// words, so they refuse a token with rights by name. Release 0.4 likewise refuses a derived token.
+/// END is the expiry time, or `never`.
 ///
 /// @param role the holder's role, or null if the holder has only rights by name
 /// @param write the scopes that may be both written and read

@@ -283,8 +283,7 @@ public final class KeptAccess implements Feature {
     long era = writeBackIfRestored();
     Messages messaging = messages;
     if (era > 0 && messaging != null && !floorAtLeast(GATHERED, era)) {
-      // Ignore failures: a member of release 0.4, or a member without a replica, refuses the
-      // request.
+      // Ignore failures: a member without a replica refuses the request.
       messaging
           .query(Map.of(), REQUEST, Bytes.ofLong(era), byte[].class, GATHER_TIMEOUT)
           .values()

@@ -134,10 +134,6 @@ public final class StoredTopic<T> extends KeptTopic<T> {
     return change(new TopicCommand.Delete(name, Topics.subscriber(subscriber)));
   }
 
-  String name() {
-    return name;
-  }
-
   private byte[] encode(T message) throws GroupFailed {
     String errorPrefix = "the message cannot be published: ";
     byte[] body;

@@ -41,7 +41,7 @@ public interface TopicPort {
   /// @param confirmedNanos the send time, on the monotonic clock, of the last request that
   ///   confirmed the lease
   /// @param born the topic's incarnation, as reported by [#scan]. It is 0 if the topic does not
-  ///   exist or the agent runs release 0.2.
+  ///   exist.
   /// @param afterRestore the number of the first message after the latest restore within this page,
   ///   or 0 if the page spans no restore. Restoring a backup leaves a gap in the message numbers.
   record Page(

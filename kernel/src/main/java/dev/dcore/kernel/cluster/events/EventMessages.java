@@ -11,23 +11,10 @@ public final class EventMessages {
   /// The code of [EventMessage.Have]. Messages with this code or a higher one travel on streams.
   private static final int HAVE_CODE = 52;
 
-  private static final RecordCodec<UserEvent> EVENT =
-      RecordCodec.<UserEvent>of("event")
-          .id(1, UserEvent::origin)
-          .number(2, UserEvent::number)
-          .number(3, UserEvent::time)
-          .text(4, UserEvent::name)
-          .bytes(5, UserEvent::payload)
-          .flag(6, UserEvent::coalesced)
-          .build(
-              in ->
-                  new UserEvent(
-                      in.id(1), in.number(2), in.number(3), in.text(4), in.bytes(5), in.flag(6)));
+  private static final RecordCodec<UserEvent> EVENT = RecordCodec.plain("event", UserEvent.class);
 
   private static final RecordCodec<EventMessage.Spread> SPREAD =
-      RecordCodec.<EventMessage.Spread>of("event spread")
-          .list(1, EVENT, EventMessage.Spread::events)
-          .build(in -> new EventMessage.Spread(in.list(1, EVENT)));
+      RecordCodec.plain("event spread", EventMessage.Spread.class, EVENT);
 
   private static final RecordCodec<EventMessage.Old> OLD =
       RecordCodec.plain("old event", EventMessage.Old.class, EVENT);

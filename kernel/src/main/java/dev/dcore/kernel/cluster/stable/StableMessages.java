@@ -8,11 +8,7 @@ import dev.dcore.kernel.transport.RecordCodec;
 @Internal
 public final class StableMessages {
   private static final RecordCodec<StableMember> MEMBER =
-      RecordCodec.<StableMember>of("stable member")
-          .id(1, StableMember::id)
-          .number(2, StableMember::boot)
-          .number(3, StableMember::since)
-          .build(in -> new StableMember(in.id(1), in.number(2), in.number(3)));
+      RecordCodec.plain("stable member", StableMember.class);
 
   /// The body of [StableMessage.WholeView].
   public static final RecordCodec<StableView> VIEW =

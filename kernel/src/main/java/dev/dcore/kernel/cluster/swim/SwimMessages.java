@@ -85,13 +85,7 @@ public final class SwimMessages {
           .id(4, Accusation::accuser)
           .build(in -> new Accusation(in.id(1), in.number(2), in.constant(3, VERDICTS), in.id(4)));
 
-  private static final RecordCodec<GrayReport> DOUBT =
-      RecordCodec.<GrayReport>of("doubt")
-          .id(1, GrayReport::target)
-          .number(2, GrayReport::incarnation)
-          .id(3, GrayReport::doubter)
-          .number(4, GrayReport::epoch)
-          .build(in -> new GrayReport(in.id(1), in.number(2), in.id(3), in.number(4)));
+  private static final RecordCodec<GrayReport> DOUBT = RecordCodec.plain("doubt", GrayReport.class);
 
   private static final RecordCodec<SwimMessage.StateEntry> STATE_ENTRY =
       RecordCodec.<SwimMessage.StateEntry>of("state entry")

@@ -16,8 +16,6 @@ import org.junit.jupiter.api.Test;
 
 /// What replicas cost while they are idle, and that they still repair each other.
 class DigestsTest {
-  /// The position of the message code in a datagram.
-  private static final int TYPE_OFFSET = 2;
 
   @Test
   void idleReplicasConfirmEveryPeerWithoutAStream() {

@@ -25,12 +25,6 @@ import org.junit.jupiter.api.Test;
 class RequestBatchTest {
   private static final long TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
 
-  /// A successful reply without a body, as releases 0.2 and 0.3 write it.
-  private static final byte[] RELEASED_REPLY = {0x08, 1, 0x20, 1};
-
-  /// The same reply with field 7, which advertises support for batches.
-  private static final byte[] OFFERING_REPLY = {0x08, 1, 0x20, 1, 0x38, 1};
-
   /// The requests that n2's application has received.
   private final List<Long> received = new ArrayList<>();
 
@@ -77,32 +71,12 @@ class RequestBatchTest {
     cluster.runFor(Duration.ofSeconds(1));
   }
 
-  /// Completes one request, whose answer tells n1 that n2 supports batches.
-  private void introduce() {
-    var _ = request(1);
-    answer(0);
-  }
-
-  /// Restarts n2 as a node that supports only single requests.
-  private void downgrade(byte[] reply) {
-    server.kill();
-    server.services(
-        List.of(
-            host -> {
-              host.serve("letter", (_, _, answer) -> answer.accept(new Outcome.Ok(reply)));
-              return new Service() {};
-            }));
-    server.start();
-    cluster.runFor(Duration.ofSeconds(10));
-  }
-
   private static long count(Map<Integer, Outcome> outcomes, Class<? extends Outcome> kind) {
     return outcomes.values().stream().filter(kind::isInstance).count();
   }
 
   @Test
   void anAnswerDoesNotWaitForTheRestOfItsBatch() {
-    introduce();
     Map<Integer, Outcome> outcomes = request(3);
 
     answer(0);
@@ -113,7 +87,6 @@ class RequestBatchTest {
 
   @Test
   void onlyTheAnswerThatIsTooLargeFails() {
-    introduce();
     Map<Integer, Outcome> outcomes = request(4);
     int large = RequestMessage.BODY_BYTES_MAX - 100;
 
@@ -126,33 +99,10 @@ class RequestBatchTest {
 
   @Test
   void theLimitCountsRequestsAndNotBatches() {
-    introduce();
 
     Map<Integer, Outcome> outcomes = request(10_001);
 
     assertEquals(List.of(10_000), List.copyOf(outcomes.keySet()));
     assertEquals(ErrorCode.OVERLOADED, ((Outcome.Rejected) outcomes.get(10_000)).code());
-  }
-
-  @Test
-  void aMemberOfAnEarlierReleaseGetsSingleRequests() {
-    introduce();
-    downgrade(RELEASED_REPLY);
-
-    assertEquals(3, count(request(3), Outcome.Ok.class));
-    assertEquals(3, count(request(3), Outcome.Ok.class));
-  }
-
-  /// This happens when the requester has not yet learned of the restart.
-  @Test
-  void aBatchThatReachesAnEarlierReleaseIsRejectedAndNotRepeated() {
-    downgrade(OFFERING_REPLY);
-    var _ = request(1);
-
-    Map<Integer, Outcome> outcomes = request(3);
-
-    assertEquals(3, count(outcomes, Outcome.Rejected.class));
-    assertEquals(ErrorCode.UNAVAILABLE, ((Outcome.Rejected) outcomes.get(0)).code());
-    assertEquals(3, count(request(3), Outcome.Ok.class));
   }
 }
