@@ -779,8 +779,16 @@ final class GroupPart
     NodeId id = member.id();
     boolean participates = member.state().participates();
     Address previousAddress = participates ? byId.put(id, member.address()) : byId.remove(id);
-    if (previousAddress != null) {
-      byAddress.remove(previousAddress, id);
+    if (previousAddress != null
+        && !(participates && previousAddress.equals(member.address()))
+        && byAddress.remove(previousAddress, id)) {
+      // Stale gossip about an earlier process may have displaced the one that runs there.
+      byId.forEach(
+          (other, address) -> {
+            if (address.equals(previousAddress)) {
+              byAddress.put(address, other);
+            }
+          });
     }
     // If two members have the same address, prefer the one that is alive. The suspected one is an
     // earlier process at that address.
