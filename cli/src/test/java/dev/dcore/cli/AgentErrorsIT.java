@@ -72,7 +72,8 @@ class AgentErrorsIT {
   void upSaysWhyAnAgentDidNotStartAndLeavesTheOthers() throws Exception {
     Dcore dcore = new Dcore(directory);
     int dns = Dns.freePorts(2);
-    ClusterPlan.make(directory, new ClusterPlan.Request(2, null, "gossip", null, true, List.of()))
+    ClusterPlan.make(
+            directory, new ClusterPlan.Request(2, null, "gossip", null, true, List.of(), List.of()))
         .cluster()
         .withDns(dns)
         .write(directory.resolve(".dcore"));

@@ -572,7 +572,8 @@ public final class CommandLineTest {
   }
 
   private void recordTwoNodes() throws CommandFailed {
-    ClusterPlan.make(directory, new ClusterPlan.Request(2, null, "gossip", null, true, List.of()))
+    ClusterPlan.make(
+            directory, new ClusterPlan.Request(2, null, "gossip", null, true, List.of(), List.of()))
         .cluster()
         .write(directory);
   }

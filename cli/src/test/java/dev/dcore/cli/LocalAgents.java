@@ -27,7 +27,7 @@ final class LocalAgents implements AutoCloseable {
   /// Records a new cluster, as `up --insecure` does, and starts it.
   static LocalAgents up(Dcore dcore, int nodes, String coordinator) throws Exception {
     ClusterPlan.Request request =
-        new ClusterPlan.Request(nodes, null, coordinator, null, true, List.of());
+        new ClusterPlan.Request(nodes, null, coordinator, null, true, List.of(), List.of());
     ClusterPlan.make(dcore.dataDirectory(), request).cluster().write(dcore.dataDirectory());
     return start(dcore);
   }
@@ -35,7 +35,7 @@ final class LocalAgents implements AutoCloseable {
   /// Like [#up], with `--coordinator gossip --shared-keys=false`.
   static LocalAgents upWithStandaloneStores(Dcore dcore, int nodes) throws Exception {
     ClusterPlan.Request request =
-        new ClusterPlan.Request(nodes, null, "gossip", null, true, List.of());
+        new ClusterPlan.Request(nodes, null, "gossip", null, true, List.of(), List.of());
     ClusterFile cluster = ClusterPlan.make(dcore.dataDirectory(), request).cluster();
     cluster.withSharedKeys(false).write(dcore.dataDirectory());
     return start(dcore);

@@ -49,18 +49,7 @@ public record ClusterPlan(
       @Nullable AgentTransport transport,
       boolean insecure,
       List<String> options,
-      List<String> servers) {
-    /// Creates a request that names no external servers.
-    public Request(
-        @Nullable Integer nodes,
-        @Nullable String label,
-        @Nullable String coordinator,
-        @Nullable AgentTransport transport,
-        boolean insecure,
-        List<String> options) {
-      this(nodes, label, coordinator, transport, insecure, options, List.of());
-    }
-  }
+      List<String> servers) {}
 
   /// Plans the cluster. Recorded nodes keep their ports. While any node is running, the cluster can
   /// grow but not shrink.

@@ -81,16 +81,6 @@ record ClusterStatus(
             .toList();
   }
 
-  /// Creates the status of a cluster without an external coordinator or rejected agents.
-  ClusterStatus(
-      String cluster,
-      @Nullable String leader,
-      @Nullable Double viewAgreement,
-      @Nullable StoreView store,
-      List<NodeStatus> nodes) {
-    this(cluster, leader, viewAgreement, store, nodes, Map.of(), Map.of(), List.of(), null);
-  }
-
   /// Returns a copy without the view agreement. That figure covers the last few seconds, so it is
   /// misleadingly low just after the cluster has formed.
   ClusterStatus justStarted() {

@@ -22,7 +22,8 @@ class AgentPortsTest {
   @Test
   void aNewAgentYieldsThePortThatWasNamedForDnsOrEtcd(@TempDir Path data) throws Exception {
     ClusterPlan plan =
-        ClusterPlan.make(data, new ClusterPlan.Request(1, null, "gossip", null, true, List.of()));
+        ClusterPlan.make(
+            data, new ClusterPlan.Request(1, null, "gossip", null, true, List.of(), List.of()));
     ClusterFile cluster = plan.cluster();
     int admin = Address.parse(plan.added().getFirst().admin()).port();
 

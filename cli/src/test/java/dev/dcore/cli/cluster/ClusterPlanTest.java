@@ -179,7 +179,7 @@ class ClusterPlanTest {
 
   private ClusterFile withEtcd() throws CommandFailed {
     return ClusterPlan.make(
-            directory, new ClusterPlan.Request(3, null, "etcd", null, true, List.of()))
+            directory, new ClusterPlan.Request(3, null, "etcd", null, true, List.of(), List.of()))
         .cluster();
   }
 
@@ -204,17 +204,19 @@ class ClusterPlanTest {
 
   private ClusterPlan plan(@Nullable Integer nodes, @Nullable String label) throws CommandFailed {
     return ClusterPlan.make(
-        directory, new ClusterPlan.Request(nodes, label, "gossip", null, true, List.of()));
+        directory,
+        new ClusterPlan.Request(nodes, label, "gossip", null, true, List.of(), List.of()));
   }
 
   private ClusterPlan transported(AgentTransport transport) throws CommandFailed {
     return ClusterPlan.make(
-        directory, new ClusterPlan.Request(2, null, "gossip", transport, true, List.of()));
+        directory,
+        new ClusterPlan.Request(2, null, "gossip", transport, true, List.of(), List.of()));
   }
 
   private ClusterPlan wished(int nodes, String within) throws CommandFailed {
     List<String> options = List.of("--detect-within", within);
     return ClusterPlan.make(
-        directory, new ClusterPlan.Request(nodes, null, "gossip", null, true, options));
+        directory, new ClusterPlan.Request(nodes, null, "gossip", null, true, options, List.of()));
   }
 }

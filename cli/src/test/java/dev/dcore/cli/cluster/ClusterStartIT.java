@@ -30,7 +30,8 @@ class ClusterStartIT {
   @Test
   void newVotersWhosePortsAreTakenBeforeTheyStartGetOthers() throws Exception {
     ClusterPlan plan =
-        ClusterPlan.make(data, new ClusterPlan.Request(3, null, "raft", null, true, List.of()));
+        ClusterPlan.make(
+            data, new ClusterPlan.Request(3, null, "raft", null, true, List.of(), List.of()));
     List<RecordedNode> planned = plan.added();
 
     try (ServerSocket _ = take(planned.get(1).admin());

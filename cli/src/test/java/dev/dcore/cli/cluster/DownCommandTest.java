@@ -30,7 +30,8 @@ class DownCommandTest {
   @Needs("linux")
   void withoutSignalsAnAgentThatIsStillStartingIsAskedToLeave(@TempDir Path data) throws Exception {
     ClusterFile cluster =
-        ClusterPlan.make(data, new ClusterPlan.Request(1, null, "gossip", null, true, List.of()))
+        ClusterPlan.make(
+                data, new ClusterPlan.Request(1, null, "gossip", null, true, List.of(), List.of()))
             .cluster();
     RecordedNode node = cluster.nodes().getFirst().with(AgentProcess.of(ProcessHandle.current()));
     Path home = node.directory(data);

@@ -8,6 +8,7 @@ import dev.dcore.cli.store.GroupStatuses;
 import dev.dcore.cli.store.StoreView;
 import dev.dcore.node.store.GroupApi.GroupStatus;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class StatusTest {
@@ -159,7 +160,10 @@ class StatusTest {
             null),
         List.of(
             new ClusterStatus.NodeStatus("n2", null, "dead", "127.0.0.1:7102", "127.0.0.1:7202"),
-            new ClusterStatus.NodeStatus(
-                "n1", 4711L, "alive", "127.0.0.1:7101", "127.0.0.1:7201")));
+            new ClusterStatus.NodeStatus("n1", 4711L, "alive", "127.0.0.1:7101", "127.0.0.1:7201")),
+        Map.of(),
+        Map.of(),
+        List.of(),
+        null);
   }
 }

@@ -285,7 +285,7 @@ class DoctorTest {
   }
 
   private static ClusterPlan.Request request() {
-    return new ClusterPlan.Request(2, null, "gossip", null, true, List.of());
+    return new ClusterPlan.Request(2, null, "gossip", null, true, List.of(), List.of());
   }
 
   private List<Finding.Level> levels() {

@@ -45,11 +45,7 @@ public final class RaftMessages {
           .build(in -> new RaftMessage.Appended(in.number(1), in.number(2)));
 
   private static final RecordCodec<RaftMessage.Heartbeat> HEARTBEAT =
-      RecordCodec.<RaftMessage.Heartbeat>of("heartbeat")
-          .number(1, RaftMessage.Heartbeat::term)
-          .number(2, RaftMessage.Heartbeat::commit)
-          .number(3, RaftMessage.Heartbeat::round)
-          .build(in -> new RaftMessage.Heartbeat(in.number(1), in.number(2), in.number(3)));
+      RecordCodec.plain("heartbeat", RaftMessage.Heartbeat.class);
 
   private static final RecordCodec<RaftMessage.HeartbeatAnswered> HEARTBEAT_ANSWERED =
       RecordCodec.<RaftMessage.HeartbeatAnswered>of("heartbeat-answered")

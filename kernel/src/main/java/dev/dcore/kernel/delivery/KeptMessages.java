@@ -16,22 +16,7 @@ import java.util.List;
 record KeptMessages(
     String channel, String to, long timeoutNanos, String reason, List<Item> items, long sentNanos) {
   static final RecordCodec<KeptMessages> CODEC =
-      RecordCodec.<KeptMessages>of("kept messages")
-          .text(1, KeptMessages::channel)
-          .text(2, KeptMessages::to)
-          .number(3, KeptMessages::timeoutNanos)
-          .text(4, KeptMessages::reason)
-          .list(5, Item.CODEC, KeptMessages::items)
-          .number(6, KeptMessages::sentNanos)
-          .build(
-              in ->
-                  new KeptMessages(
-                      in.text(1),
-                      in.text(2),
-                      in.number(3),
-                      in.text(4),
-                      in.list(5, Item.CODEC),
-                      in.number(6)));
+      RecordCodec.plain("kept messages", KeptMessages.class, Item.CODEC);
 
   /// The memory that a batch needs in addition to its contents.
   private static final int OVERHEAD_BYTES = 400;

@@ -26,25 +26,7 @@ record Shipment(
   /// transfer.
   static final int BYTES_MAX = 1 << 20;
 
-  static final RecordCodec<Shipment> CODEC =
-      RecordCodec.<Shipment>of("shipment")
-          .text(1, Shipment::channel)
-          .text(2, Shipment::to)
-          .number(3, Shipment::turn)
-          .number(4, Shipment::next)
-          .number(5, Shipment::failures)
-          .bytes(6, Shipment::messages)
-          .number(7, Shipment::generation)
-          .build(
-              in ->
-                  new Shipment(
-                      in.text(1),
-                      in.text(2),
-                      in.number(3),
-                      in.number(4),
-                      in.integer(5),
-                      in.bytes(6),
-                      in.number(7)));
+  static final RecordCodec<Shipment> CODEC = RecordCodec.plain("shipment", Shipment.class);
 
   /// The receiver's progress on a route at the time of its reply.
   ///
@@ -56,23 +38,7 @@ record Shipment(
   /// @param generation the highest generation of a handled message
   record Receipt(
       long handled, boolean busy, long failed, String reason, boolean refused, long generation) {
-    static final RecordCodec<Receipt> CODEC =
-        RecordCodec.<Receipt>of("receipt")
-            .number(1, Receipt::handled)
-            .flag(2, Receipt::busy)
-            .number(3, Receipt::failed)
-            .text(4, Receipt::reason)
-            .flag(5, Receipt::refused)
-            .number(6, Receipt::generation)
-            .build(
-                in ->
-                    new Receipt(
-                        in.number(1),
-                        in.flag(2),
-                        in.number(3),
-                        in.text(4),
-                        in.flag(5),
-                        in.number(6)));
+    static final RecordCodec<Receipt> CODEC = RecordCodec.plain("receipt", Receipt.class);
 
     /// Reasons are truncated, because they are stored with dead letters.
     private static final int REASON_CHARS_MAX = 256;

@@ -93,11 +93,7 @@ public final class EtcdMessages {
                       in.bytes(1), in.bytes(2), in.number(3), in.flag(4), in.flag(5), in.flag(6)));
 
   private static final RecordCodec<DeleteRange> DELETE =
-      RecordCodec.<DeleteRange>of("delete")
-          .bytes(1, DeleteRange::key)
-          .bytes(2, DeleteRange::rangeEnd)
-          .flag(3, DeleteRange::prevKv)
-          .build(in -> new DeleteRange(in.bytes(1), in.bytes(2), in.flag(3)));
+      RecordCodec.plain("delete", DeleteRange.class);
 
   private static final RecordCodec<Compare> COMPARE =
       RecordCodec.<Compare>of("comparison")
@@ -118,11 +114,7 @@ public final class EtcdMessages {
                       in.bytes(6)));
 
   private static final RecordCodec<FlatTxn.Head> HEAD =
-      RecordCodec.<FlatTxn.Head>of("head of a transaction")
-          .list(1, COMPARE, FlatTxn.Head::compares)
-          .number(2, FlatTxn.Head::success)
-          .number(3, FlatTxn.Head::failure)
-          .build(in -> new FlatTxn.Head(in.list(1, COMPARE), in.integer(2), in.integer(3)));
+      RecordCodec.plain("head of a transaction", FlatTxn.Head.class, COMPARE);
 
   private static final RecordCodec<Txn> TXN =
       flat(
@@ -194,15 +186,7 @@ public final class EtcdMessages {
                       in.number(6)));
 
   private static final RecordCodec<EtcdResponse.Range> RANGE_RESPONSE =
-      RecordCodec.<EtcdResponse.Range>of("found")
-          .number(1, EtcdResponse.Range::revision)
-          .list(2, KEY_VALUE, EtcdResponse.Range::kvs)
-          .flag(3, EtcdResponse.Range::more)
-          .number(4, EtcdResponse.Range::count)
-          .build(
-              in ->
-                  new EtcdResponse.Range(
-                      in.number(1), in.list(2, KEY_VALUE), in.flag(3), in.number(4)));
+      RecordCodec.plain("found", EtcdResponse.Range.class, KEY_VALUE);
 
   private static final RecordCodec<EtcdResponse.Put> PUT_RESPONSE =
       RecordCodec.<EtcdResponse.Put>of("stored")
@@ -214,20 +198,10 @@ public final class EtcdMessages {
                       in.number(1), in.has(2) ? in.list(2, KEY_VALUE).getFirst() : null));
 
   private static final RecordCodec<EtcdResponse.DeleteRange> DELETE_RESPONSE =
-      RecordCodec.<EtcdResponse.DeleteRange>of("deleted")
-          .number(1, EtcdResponse.DeleteRange::revision)
-          .number(2, EtcdResponse.DeleteRange::deleted)
-          .list(3, KEY_VALUE, EtcdResponse.DeleteRange::prevKvs)
-          .build(
-              in ->
-                  new EtcdResponse.DeleteRange(in.number(1), in.number(2), in.list(3, KEY_VALUE)));
+      RecordCodec.plain("deleted", EtcdResponse.DeleteRange.class, KEY_VALUE);
 
   private static final RecordCodec<FlatTxn.Outcome> OUTCOME =
-      RecordCodec.<FlatTxn.Outcome>of("outcome of a transaction")
-          .number(1, FlatTxn.Outcome::revision)
-          .flag(2, FlatTxn.Outcome::succeeded)
-          .number(3, FlatTxn.Outcome::responses)
-          .build(in -> new FlatTxn.Outcome(in.number(1), in.flag(2), in.integer(3)));
+      RecordCodec.plain("outcome of a transaction", FlatTxn.Outcome.class);
 
   private static final RecordCodec<EtcdResponse.Txn> TXN_RESPONSE =
       flat(

@@ -84,10 +84,7 @@ public final class FeedMessages {
       RecordCodec.plain("adjust", Adjust.class, JOIN, ID);
 
   private static final RecordCodec<Receivers> RECEIVERS =
-      RecordCodec.<Receivers>of("receivers")
-          .list(1, ID, Receivers::watchers)
-          .number(2, Receivers::revisions)
-          .build(in -> new Receivers(in.list(1, ID), in.integer(2)));
+      RecordCodec.plain("receivers", Receivers.class, ID);
 
   public static final MessageTable.Typed<Request> REQUESTS =
       new MessageTable.Builder<Request>()
@@ -108,14 +105,7 @@ public final class FeedMessages {
                   .build(in -> new Changed(in.record(1, WatchMessages.CHANGES))))
           .add(6, Receivers.class, RECEIVERS)
           .plain(4, "missed", Missed.class)
-          .add(
-              5,
-              Reached.class,
-              RecordCodec.<Reached>of("reached")
-                  .number(1, Reached::revision)
-                  .number(2, Reached::serial)
-                  .list(3, ID, Reached::behind)
-                  .build(in -> new Reached(in.number(1), in.number(2), in.list(3, ID))))
+          .add(5, Reached.class, RecordCodec.plain("reached", Reached.class, ID))
           .typed();
 
   private FeedMessages() {}

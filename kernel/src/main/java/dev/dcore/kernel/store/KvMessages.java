@@ -161,10 +161,7 @@ public final class KvMessages {
               in -> new KvQuery.Scan(in.record(1, RANGE), in.integer(2), in.flag(3), in.number(4)));
 
   private static final RecordCodec<KvQuery.Predecessor> PREDECESSOR =
-      RecordCodec.<KvQuery.Predecessor>of("predecessor")
-          .record(1, RANGE, KvQuery.Predecessor::range)
-          .number(2, KvQuery.Predecessor::revision)
-          .build(in -> new KvQuery.Predecessor(in.record(1, RANGE), in.number(2)));
+      RecordCodec.plain("predecessor", KvQuery.Predecessor.class, RANGE);
 
   public static final MessageTable.Typed<KvQuery> QUERIES =
       new MessageTable.Builder<KvQuery>()
@@ -248,11 +245,7 @@ public final class KvMessages {
           .build(in -> new KvAnswer.Decided(in.number(1), in.flag(2), in.list(3, STEP_ANSWER)));
 
   private static final RecordCodec<KvAnswer.Granted> GRANTED =
-      RecordCodec.<KvAnswer.Granted>of("granted")
-          .number(1, KvAnswer.Granted::revision)
-          .number(2, KvAnswer.Granted::lease)
-          .number(3, KvAnswer.Granted::ttlNanos)
-          .build(in -> new KvAnswer.Granted(in.number(1), in.number(2), in.number(3)));
+      RecordCodec.plain("granted", KvAnswer.Granted.class);
 
   private static final RecordCodec<KvAnswer.Failed> FAILED =
       RecordCodec.<KvAnswer.Failed>of("failed")

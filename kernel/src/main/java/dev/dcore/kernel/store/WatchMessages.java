@@ -27,10 +27,7 @@ public final class WatchMessages {
           .typed();
 
   static final RecordCodec<KvWatch> WATCH =
-      RecordCodec.<KvWatch>of("watch")
-          .record(1, KvMessages.RANGE, KvWatch::range)
-          .number(2, KvWatch::from)
-          .build(in -> new KvWatch(in.record(1, KvMessages.RANGE), in.number(2)));
+      RecordCodec.plain("watch", KvWatch.class, KvMessages.RANGE);
 
   /// The request that begins a watch.
   public static final MessageTable.Typed<KvWatch> WATCHES =

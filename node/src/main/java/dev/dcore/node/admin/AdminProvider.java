@@ -1,7 +1,6 @@
 package dev.dcore.node.admin;
 
 import dev.dcore.kernel.annotations.Internal;
-import dev.dcore.node.MemberChange;
 import dev.dcore.node.Node;
 import java.util.List;
 
@@ -11,7 +10,4 @@ import java.util.List;
 public interface AdminProvider {
   /// See [AdminServer#routes].
   Routes routes(Node node, String token, AgentFacts facts, List<Routes.Subject> extraRoutes);
-
-  /// See [MemberJson#of(MemberChange)].
-  JsonObject json(MemberChange change);
 }

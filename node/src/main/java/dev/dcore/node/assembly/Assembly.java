@@ -8,7 +8,6 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.Configuration;
 import dev.dcore.node.Group;
 import dev.dcore.node.LocalCluster;
-import dev.dcore.node.MemberChange;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.NodeFailed;
@@ -16,7 +15,6 @@ import dev.dcore.node.NodeProvider;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.AdminProvider;
 import dev.dcore.node.admin.AgentFacts;
-import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.admin.Routes;
 import dev.dcore.node.adminserver.RouteTable;
 import dev.dcore.node.base.Implementation;
@@ -26,8 +24,6 @@ import dev.dcore.node.configuration.StoredConfiguration;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.coordination.GossipRegistry;
 import dev.dcore.node.crdt.CrdtFeature;
-import dev.dcore.node.endpoints.Json;
-import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.metrics.NodeMeters;
 import dev.dcore.node.monitoring.MonitoringProvider;
 import dev.dcore.node.store.CoordinatorProbe;
@@ -95,11 +91,6 @@ public final class Assembly
   public Routes routes(
       Node node, String token, AgentFacts facts, List<Routes.Subject> extraRoutes) {
     return RouteTable.of(node, MemberNode.of(node).features(), token, facts, extraRoutes);
-  }
-
-  @Override
-  public JsonObject json(MemberChange change) {
-    return Json.object(MembersApi.Change.of(change));
   }
 
   @Override

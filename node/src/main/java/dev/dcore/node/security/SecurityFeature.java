@@ -146,12 +146,6 @@ public final class SecurityFeature implements Feature, Served {
     return Optional.ofNullable(directory);
   }
 
-  /// Returns why this node is locked out of the cluster; see [Security#rejection]. The result is
-  /// empty if it is not locked out, or has no credentials.
-  public Optional<String> rejection() {
-    return secured == null ? Optional.empty() : secured.rejection();
-  }
-
   public CredentialExpiries credentialExpiries() {
     return expiries;
   }

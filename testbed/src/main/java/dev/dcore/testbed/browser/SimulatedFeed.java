@@ -17,12 +17,12 @@ import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.NodeConfig;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.MemberChange;
-import dev.dcore.node.admin.MemberJson;
 import dev.dcore.node.admin.Role;
 import dev.dcore.node.dashboard.DashboardApi;
 import dev.dcore.node.dashboard.DashboardApi.AgentInfo;
 import dev.dcore.node.dashboard.DashboardApi.Details;
 import dev.dcore.node.dashboard.DashboardApi.Summary;
+import dev.dcore.node.endpoints.Json;
 import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.members.MembersApi.MemberInfo;
 import dev.dcore.node.members.NetworkApi;
@@ -149,7 +149,7 @@ public final class SimulatedFeed implements RequestHandler, AutoCloseable {
   }
 
   private static void send(OutputStream out, MemberChange change) throws IOException {
-    out.write(bytes(MemberJson.of(change)));
+    out.write(bytes(Json.object(MembersApi.Change.of(change))));
     out.flush();
   }
 
