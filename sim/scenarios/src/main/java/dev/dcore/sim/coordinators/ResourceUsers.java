@@ -105,7 +105,7 @@ final class ResourceUsers {
             .startNode(Node.builder().tags(Collections.singletonMap("zone", zone(client.index))))
             .resources();
     resources.type(TYPE, new Handler(client), CAPACITY);
-    resources.takeAny();
+    resources.takeAnyWhenUsed();
   }
 
   private final class Handler implements ResourceHandler {
