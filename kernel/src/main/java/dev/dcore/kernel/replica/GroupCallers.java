@@ -433,6 +433,11 @@ final class GroupCallers {
               : stopped);
       return null;
     }
+    ClientReply noJob = RestoredJobs.answerIfEarly(operation, state, clock(nowNanos));
+    if (noJob != null) {
+      proposal.caller.answer(noJob);
+      return null;
+    }
     Refusal refusal = state.codedRefusal(operation, bytesInFlight, commonAbilities);
     Operation valid =
         refusal.isEmpty()
@@ -442,12 +447,7 @@ final class GroupCallers {
       valid = null;
       refusal = new Refusal(ErrorCode.UNAVAILABLE, Client.WRITES_WAIT + blockedReason);
     }
-    Refusal delay =
-        valid == null
-            ? Refusal.NONE
-            : state
-                .delayRefusal(valid, clock(nowNanos))
-                .or(RestoredJobs.delayRefusal(valid, state, clock(nowNanos)));
+    Refusal delay = valid == null ? Refusal.NONE : state.delayRefusal(valid, clock(nowNanos));
     if (!delay.isEmpty()) {
       valid = null;
       refusal = delay;

@@ -1,12 +1,12 @@
 package dev.dcore.kernel.replica;
 
-import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.kernel.queue.QueueCommand;
 import dev.dcore.kernel.queue.QueueMachine;
 import dev.dcore.kernel.queue.QueueMessages;
 import dev.dcore.kernel.queue.QueueQuestion;
 import dev.dcore.kernel.queue.QueuedJob;
+import dev.dcore.kernel.store.ClientReply;
 import dev.dcore.kernel.store.GrantDelay;
 import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.Operation;
@@ -16,6 +16,7 @@ import dev.dcore.kernel.store.UnknownQuery;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Computes the commands that a restore applies to release running queue jobs ([QueueMachine]).
 /// These are the jobs that workers held when the backup was taken.
@@ -30,22 +31,30 @@ import java.util.List;
 final class RestoredJobs {
   private RestoredJobs() {}
 
-  /// Refuses a take that comes too early for a store whose replicas cannot hold jobs back yet.
+  /// Answers a take with no job if it comes too early for a store whose replicas cannot hold jobs
+  /// back yet. Returns null for any other operation.
   ///
   /// @param nowNanos the logical time on the leader's clock
-  static Refusal delayRefusal(Operation operation, ReplicatedState state, long nowNanos) {
+  static @Nullable ClientReply answerIfEarly(
+      Operation operation, ReplicatedState state, long nowNanos) {
     if (state.version() >= GrantDelay.JOBS_VERSION
         || !(operation instanceof Operation.Execute execute)) {
-      return Refusal.NONE;
+      return null;
     }
     var request = NamedMachines.addressee(execute.command());
     try {
-      return request.getKey().equals(QueueMachine.NAME)
-              && QueueMessages.COMMANDS.decode(request.getValue()) instanceof QueueCommand.Take take
-          ? GrantDelay.refusal(take.nanos(), state.reader(), nowNanos)
-          : Refusal.NONE;
+      long endNanos =
+          request.getKey().equals(QueueMachine.NAME)
+                  && QueueMessages.COMMANDS.decode(request.getValue())
+                      instanceof QueueCommand.Take take
+              ? GrantDelay.endNanos(state.reader(), take.nanos())
+              : 0;
+      var none = new QueueAnswer.Taken(nowNanos, List.of(), endNanos);
+      return nowNanos < endNanos
+          ? new ClientReply.Answered(state.position(), QueueMessages.ANSWERS.encode(none))
+          : null;
     } catch (MalformedFrame _) {
-      return Refusal.NONE; // A cancellation has another codec.
+      return null; // A cancellation has another codec.
     }
   }
 

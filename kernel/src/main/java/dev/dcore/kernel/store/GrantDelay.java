@@ -33,7 +33,7 @@ public final class GrantDelay {
   private static final long NANOS_MAX = Duration.ofMinutes(5).toNanos();
 
   /// The command version from which every replica holds back the jobs of the backup. Below it, the
-  /// leader refuses every take instead.
+  /// leader answers every take with no job.
   public static final int JOBS_VERSION = 8;
 
   private static final KeyRange RESERVED = prefix("");
@@ -53,7 +53,8 @@ public final class GrantDelay {
     return state.before().storeVersion() < JOBS_VERSION ? 0 : endNanos(state, timeoutNanos);
   }
 
-  private static long endNanos(StateReader state, long leaseNanos) {
+  /// Returns the logical time before which nothing is granted for this long, or 0.
+  public static long endNanos(StateReader state, long leaseNanos) {
     return state.era() == 0 ? 0 : state.eraNanos() + Math.clamp(leaseNanos, NANOS_MIN, NANOS_MAX);
   }
 
@@ -74,8 +75,7 @@ public final class GrantDelay {
         .orElse(Refusal.NONE);
   }
 
-  /// Refuses a grant for this long if it comes too early.
-  public static Refusal refusal(long leaseNanos, StateReader state, long nowNanos) {
+  private static Refusal refusal(long leaseNanos, StateReader state, long nowNanos) {
     long remainingNanos = endNanos(state, leaseNanos) - nowNanos;
     return remainingNanos <= 0
         ? Refusal.NONE

@@ -1,11 +1,10 @@
 package dev.dcore.kernel.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.consensus.Entry;
-import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.queue.QueueAnswer;
@@ -15,6 +14,7 @@ import dev.dcore.kernel.queue.QueueMessages;
 import dev.dcore.kernel.queue.QueuedJob;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.store.Applied;
+import dev.dcore.kernel.store.ClientReply;
 import dev.dcore.kernel.store.GrantDelay;
 import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.Operation;
@@ -102,19 +102,22 @@ class RestoredJobsTest {
     byte[] entry = new ReplicatedEntry(0, new Operation.AllowVersion(7)).encode();
     var _ = state.replicated().apply(state.position() + 1, entry);
     QueueCommand take = new QueueCommand.Take("q", 1, 3 * GrantDelay.NANOS_MIN);
-    assertEquals(Refusal.NONE, delay(take, 0));
+    assertNull(early(take, 0));
 
     restore();
 
-    assertEquals(Refusal.NONE, delay(new QueueCommand.Put("q", "", new byte[1], 0, 5), 0));
-    assertEquals(ErrorCode.UNAVAILABLE, delay(take, 3 * GrantDelay.NANOS_MIN - 1).code());
-    assertEquals(Refusal.NONE, delay(take, 3 * GrantDelay.NANOS_MIN));
+    long end = 3 * GrantDelay.NANOS_MIN;
+    assertNull(early(new QueueCommand.Put("q", "", new byte[1], 0, 5), 0));
+    assertEquals(
+        new QueueAnswer.Taken(end - 1, List.of(), end),
+        QueueMessages.ANSWERS.decode(((ClientReply.Answered) early(take, end - 1)).result()));
+    assertNull(early(take, end));
   }
 
-  private Refusal delay(QueueCommand command, long leaderNanos) {
+  private ClientReply early(QueueCommand command, long leaderNanos) {
     byte[] request =
         NamedMachines.request(QueueMachine.NAME, QueueMessages.COMMANDS.encode(command));
-    return RestoredJobs.delayRefusal(
+    return RestoredJobs.answerIfEarly(
         Operation.Execute.once(request), state.replicated(), leaderNanos);
   }
 
