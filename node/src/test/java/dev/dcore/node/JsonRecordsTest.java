@@ -181,9 +181,30 @@ class JsonRecordsTest {
   void aWrongValueForAGenericArrayIsNamed() {
     byte[] wrong = Texts.utf8("{\"rows\":5}");
     assertEquals(
-        "rows is 5, which is not a valid List[]",
+        "rows is a number, which is not a valid List[]",
         assertThrows(IOException.class, () -> Codec.JSON_RECORDS.decode(wrong, Rows.class))
             .getMessage());
+  }
+
+  @Test
+  void noErrorQuotesTheValue() {
+    for (String wrong :
+        List.of(
+            "x4111",
+            "{\"flags\":x4111}",
+            "{\"flags\":4111}",
+            "{\"flags\":{\"true\":\"4111\"}}",
+            "{\"flags\":{\"true\":0.4111}}",
+            "{\"flags\":{\"true\":4111e99999999999}}",
+            "{\"flags\":{\"4111\":1}}",
+            "{\"numbers\":{\"4111\":[]}}")) {
+      Throwable error =
+          assertThrows(
+              IOException.class, () -> Codec.JSON_RECORDS.decode(Texts.utf8(wrong), Keys.class));
+      for (; error != null; error = error.getCause()) {
+        assertFalse(error.toString().contains("4111"), error::toString);
+      }
+    }
   }
 
   /// Otherwise the receiver would reject them, and a reliable message would become a dead letter.

@@ -6,14 +6,20 @@ import dev.dcore.node.json.Variants;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.exc.InputCoercionException;
 import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.exc.InvalidDefinitionException;
+import tools.jackson.databind.exc.InvalidTypeIdException;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.exc.ValueInstantiationException;
 import tools.jackson.databind.json.JsonMapper;
 
 /// The codec behind [JacksonCodec].
@@ -72,7 +78,7 @@ final class JacksonFormat extends CheckedFormat implements Codec {
           ? mapper.writeValueAsBytes(value)
           : mapper.writerFor(type).writeValueAsBytes(value);
     } catch (JacksonException e) {
-      throw failure(e);
+      throw new IOException(inField(e, firstLine(e) + remedy(e)), e);
     } catch (StackOverflowError e) {
       throw new IOException("it is nested too deeply, or contains itself", e);
     }
@@ -87,7 +93,7 @@ final class JacksonFormat extends CheckedFormat implements Codec {
       try {
         return legacyValue != null ? legacyValue : read(fallbackMapper, bytes, type);
       } catch (JacksonException _) {
-        throw failure(e);
+        throw new IOException(inField(e, whyUnreadable(e) + remedy(e))); // The cause quotes values.
       }
     }
   }
@@ -119,16 +125,36 @@ final class JacksonFormat extends CheckedFormat implements Codec {
 
   /// Builds a one-line error that starts with the field. Jackson's own message has several lines,
   /// and names the field last.
-  private static IOException failure(JacksonException e) {
+  private static String inField(JacksonException e, String reason) {
     String path =
         e.getPath().stream()
+            .filter(step -> !(step.from() instanceof Map)) // The keys of a map are data.
             .map(JacksonException.Reference::getPropertyName)
             .filter(Objects::nonNull)
             .limit(PATH_NAMES_MAX)
             .collect(Collectors.joining("."));
-    String reason =
-        String.valueOf(e.getOriginalMessage()).lines().findFirst().orElse("") + remedy(e);
-    return new IOException(path.isEmpty() ? reason : path + ": " + reason, e);
+    return path.isEmpty() ? reason : path + ": " + reason;
+  }
+
+  /// Says why a value cannot be read, without the value, which most of Jackson's messages quote.
+  private static String whyUnreadable(JacksonException e) {
+    return switch (e) {
+      case InvalidDefinitionException _ -> firstLine(e).replaceFirst(" value \\(.*", " value");
+      case InvalidTypeIdException _, ValueInstantiationException _, StreamConstraintsException _ ->
+          firstLine(e);
+      case MismatchedInputException wrong when wrong.getTargetType() != null ->
+          "it is not a valid " + wrong.getTargetType().getSimpleName();
+      case InputCoercionException wrong ->
+          "it is not a valid " + wrong.getTargetType().getSimpleName();
+      case StreamReadException _ -> "it is not valid JSON";
+      default ->
+          "reading it failed with "
+              + Objects.requireNonNullElse(e.getCause(), e).getClass().getSimpleName();
+    };
+  }
+
+  private static String firstLine(JacksonException e) {
+    return String.valueOf(e.getOriginalMessage()).lines().findFirst().orElse("");
   }
 
   private static String remedy(JacksonException e) {

@@ -11,6 +11,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BuilderBasedDeserializer;
+import tools.jackson.databind.exc.InvalidTypeIdException;
 import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.jsontype.NamedType;
@@ -71,10 +72,12 @@ final class VariantCheck extends ValueDeserializerModifier {
               storedType == null
                   ? Variants.namesAnother(name, type, fits.test(object))
                   : !type.isAssignableFrom(storedType);
-          return isOtherVariant
-              ? context.reportInputMismatch(
-                  type, "it is of type %s, not %s", name, type.getSimpleName())
-              : null;
+          if (isOtherVariant) {
+            String reason = "it is of type " + name + ", not " + type.getSimpleName();
+            throw InvalidTypeIdException.from(
+                context.getParser(), reason, context.constructType(type), name);
+          }
+          return null;
         });
   }
 

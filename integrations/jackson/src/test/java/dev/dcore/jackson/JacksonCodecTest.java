@@ -2,6 +2,7 @@ package dev.dcore.jackson;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -189,6 +190,24 @@ class JacksonCodecTest {
     String wrong = "{\"date\":\"01.01.1970\",\"n\":2.5}";
     String why = assertThrows(IOException.class, () -> read(CODEC, wrong, Day.class)).getMessage();
     assertTrue(why.startsWith("n: ") && why.lines().count() == 1, why);
+  }
+
+  private record Payer(int number, Map<String, LocalDate> uses, Day day) {}
+
+  @Test
+  void noErrorQuotesTheValue() {
+    for (String wrong :
+        List.of(
+            "x4111",
+            "{\"number\":\"4111-1\"}",
+            "{\"number\":41110000000000}",
+            "{\"uses\":{\"4111\":\"x4111\"}}",
+            "{\"day\":\"4111\"}")) {
+      Throwable error = assertThrows(IOException.class, () -> read(CODEC, wrong, Payer.class));
+      for (; error != null; error = error.getCause()) {
+        assertFalse(error.toString().contains("4111"), error::toString);
+      }
+    }
   }
 
   private record Plan(String name, Map<Day, String> notes) {}

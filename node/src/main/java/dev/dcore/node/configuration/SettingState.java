@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class SettingState<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Setting.class);
 
-  /// The maximum length of a validation error message. A message may quote a large value, but has
+  /// The maximum length of a validation error message. A validator's message may be long, but has
   /// to be stored in the configuration history and printed on one line.
   private static final int REFUSAL_CHARS_MAX = 500;
 
@@ -155,10 +155,9 @@ public final class SettingState<T> {
       problem = refusal.sentence();
       known = true;
       LOG.warn(
-          "the value of \"{}\" in the configuration is not used, because {}; {} is used instead",
+          "the value of \"{}\" in the configuration is not used, because {}",
           key,
-          refusal.sentence(),
-          value);
+          refusal.sentence());
       return false;
     }
     Set<String> unknown = new LinkedHashSet<>();

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// @param initial the setting's default value
 record SettingValues<T>(Class<T> type, T initial) {
   private static final JsonRecords JSON = JsonRecords.SETTINGS;
+  private static final String TRAILING_TEXT = "something follows the value";
 
   /// @throws IOException if the value cannot be encoded
   byte[] write(T value) throws IOException {
@@ -127,8 +128,7 @@ record SettingValues<T>(Class<T> type, T initial) {
       parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
       Object json = JsonRecords.parse(parser);
       if (parser.nextToken() != null) {
-        throw new JsonParseException(
-            parser, "something follows the value", parser.currentTokenLocation());
+        throw new JsonParseException(parser, TRAILING_TEXT, parser.currentTokenLocation());
       }
       return json;
     } catch (JsonProcessingException e) {
@@ -137,22 +137,23 @@ record SettingValues<T>(Class<T> type, T initial) {
           "it is not valid JSON for the type "
               + type.getSimpleName()
               + (at == null ? "" : ", at line " + at.getLineNr() + ", column " + at.getColumnNr())
-              + ": "
-              + simplifyMessage(String.valueOf(e.getOriginalMessage())),
-          e);
+              + hint(String.valueOf(e.getOriginalMessage())));
     }
   }
 
-  /// Simplifies a parser's error message, and removes its advice to programmers.
-  private static String simplifyMessage(String message) {
+  /// Names the common mistakes. The parser's own message may quote the value, so it is not shown.
+  private static String hint(String message) {
     if (message.contains("comment")) {
-      return "JSON has no comments";
+      return ": JSON has no comments";
+    } else if (message.matches(
+        "(?s)Unexpected character \\('[}\\]]'.*(double-quote|valid value).*")) {
+      return ": a comma or a colon has nothing after it";
+    } else if (message.startsWith("Duplicate field")) {
+      return ": a field occurs twice";
+    } else if (message.startsWith("Unexpected end-of-input")) {
+      return ": it ends too early";
     }
-    if (message.matches("(?s)Unexpected character \\('[}\\]]'.*(double-quote|valid value).*")) {
-      return "a comma or a colon has nothing after it";
-    }
-    return message.replaceAll(
-        "(?s) \\(code \\d+[^)]*\\)| \\((start marker|for ).*|: enable `.*", "");
+    return message.equals(TRAILING_TEXT) ? ": " + TRAILING_TEXT : "";
   }
 
   private static Duration parseDuration(String trimmed) throws IOException {
@@ -163,9 +164,7 @@ record SettingValues<T>(Class<T> type, T initial) {
               .toBigInteger()
               .longValueExact());
     } catch (ArithmeticException e) {
-      throw new IOException(
-          "it is not a duration: write it like 30s, 500ms, 1m30s or 1d, not \"" + trimmed + "\"",
-          e);
+      throw new IOException("it is not a duration: write it like 30s, 500ms, 1m30s or 1d", e);
     }
   }
 
@@ -178,7 +177,7 @@ record SettingValues<T>(Class<T> type, T initial) {
       }
       names.add(name);
     }
-    throw new IOException("\"" + trimmed + "\" is not one of " + String.join(", ", names));
+    throw new IOException("it is not one of " + String.join(", ", names));
   }
 
   /// Normalizes the case of a record's field names, and fills in missing fields from the default.

@@ -14,8 +14,8 @@ public interface Dialect {
   /// Returns how the components of a record class map to JSON fields.
   Shape shape(Class<?> record);
 
-  /// Whether an error inside a list or map names the offending item or key. If false, it names only
-  /// the enclosing field.
+  /// Whether an error inside a list or map says that an item or a key is at fault. If false, it
+  /// names only the enclosing field.
   boolean namesItems();
 
   /// Whether a map can have null values. Otherwise they are neither written nor accepted.

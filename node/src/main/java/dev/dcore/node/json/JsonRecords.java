@@ -1,7 +1,9 @@
 package dev.dcore.node.json;
 
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.jr.ob.JSON;
@@ -46,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A record's fields are named after its components, and dates and times are ISO 8601 strings.
 /// Reading is strict: a value of the wrong type is rejected rather than read as 0 or null. A
-/// missing field reads as null, 0 or false.
+/// missing field reads as null, 0 or false. An error names the field and the type, never the value.
 public final class JsonRecords implements Dialect {
   /// The variant for messages. It accepts null for a value of any type.
   public static final JsonRecords MESSAGES = new JsonRecords(true);
@@ -136,6 +138,13 @@ public final class JsonRecords implements Dialect {
   public <T> T decodeAs(byte[] bytes, Type type) throws IOException {
     try (JsonParser parser = new SignedZeros(EXACT.createParser(bytes))) {
       return (T) mapper.read(parse(parser), Declared.of(type));
+    } catch (JsonProcessingException e) {
+      // The parser's message quotes the text, so it is not even the cause.
+      JsonLocation at = e.getLocation();
+      throw new IOException(
+          at == null
+              ? "it exceeds a limit of the JSON parser"
+              : "it is not valid JSON, at line " + at.getLineNr() + ", column " + at.getColumnNr());
     }
   }
 
@@ -145,8 +154,8 @@ public final class JsonRecords implements Dialect {
   public static @Nullable Object parse(Object source) throws IOException {
     try {
       return EXACT.anyFrom(source);
-    } catch (NumberFormatException e) {
-      throw new IOException("it has a number whose exponent is too large", e);
+    } catch (NumberFormatException _) {
+      throw new IOException("it has a number whose exponent is too large");
     }
   }
 
@@ -164,7 +173,7 @@ public final class JsonRecords implements Dialect {
 
   @Override
   public boolean namesItems() {
-    return true; // An error names the offending list item or map key.
+    return true; // An error says that an item or a key is at fault.
   }
 
   @Override
@@ -325,9 +334,8 @@ public final class JsonRecords implements Dialect {
       } else if (type == BigInteger.class && !(number instanceof BigDecimal)) {
         return exact.toBigIntegerExact();
       }
-    } catch (ArithmeticException e) {
-      throw new IOException(
-          where + " is " + number + ", which is not a valid " + type.getSimpleName(), e);
+    } catch (ArithmeticException _) {
+      throw typeMismatch(number, type, where);
     }
     throw typeMismatch(number, type, where);
   }
@@ -382,8 +390,9 @@ public final class JsonRecords implements Dialect {
         switch (json) {
           case Map<?, ?> _ -> "an object";
           case List<?> _ -> "a list";
-          case String text -> "the text \"" + text + "\"";
-          default -> json.toString();
+          case String _ -> "a string";
+          case Boolean _ -> "a boolean";
+          default -> "a number";
         };
     return new IOException(
         where + " is " + kind + ", which is not a valid " + type.getSimpleName());

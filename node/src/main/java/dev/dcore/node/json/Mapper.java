@@ -133,7 +133,7 @@ public final class Mapper {
       if (object.containsKey(key)) {
         throw new IOException(where + " has two keys with the same text");
       } else if (entry.getValue() != null || dialect.keepsNullEntries()) {
-        object.put(key, write(entry.getValue(), values, dialect.namesItems() ? key : where));
+        object.put(key, write(entry.getValue(), values, itemOf(where)));
       }
     }
     return object;
@@ -300,9 +300,7 @@ public final class Mapper {
       Object json = field.getValue();
       result.put(
           key.raw == String.class ? name : readKey(name, key, where),
-          json == null && keepNulls
-              ? null
-              : read(json, value, dialect.namesItems() ? name : where));
+          json == null && keepNulls ? null : read(json, value, itemOf(where)));
     }
     return raw.isInstance(result) ? result : Containers.map(raw, key.raw, result, where);
   }

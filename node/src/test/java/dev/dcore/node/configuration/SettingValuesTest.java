@@ -153,10 +153,9 @@ class SettingValuesTest {
         refusal("\n{\n \"rps\": 1,\n}"));
     assertEquals(no + "1, column 2: JSON has no comments", refusal("{// more\n}"));
     assertEquals(no + "1, column 4: something follows the value", refusal("{} {}"));
-    assertEquals(no + "1, column 17: Duplicate field 'rps'", refusal("{\"rps\": 1, \"rps\": 2}"));
-    assertEquals(
-        no + "1, column 10: Unexpected end-of-input: expected close marker for Object",
-        refusal("{\"rps\": 1"));
+    assertEquals(no + "1, column 17: a field occurs twice", refusal("{\"rps\": 1, \"rps\": 2}"));
+    assertEquals(no + "1, column 10: it ends too early", refusal("{\"rps\": 1"));
+    assertEquals(no + "1, column 9", refusal("{\"rps\": secret}"));
     assertEquals("it has the field \"rps\" twice", refusal("{\"rps\": 1, \"RPS\": 2}"));
   }
 

@@ -86,9 +86,7 @@ class ConfigurationTest {
     var _ = one.set("pause", utf8("for ever"));
     Setting<Duration> pause = two.setting("pause", Duration.class, Duration.ofSeconds(1));
     assertEquals(Duration.ofSeconds(1), pause.get());
-    assertEquals(
-        "it is not a duration: write it like 30s, 500ms, 1m30s or 1d, not \"for ever\"",
-        pause.problem());
+    assertEquals("it is not a duration: write it like 30s, 500ms, 1m30s or 1d", pause.problem());
 
     var _ = one.set("pause", utf8("1m30s"));
     while (!pause.problem().isEmpty()) {

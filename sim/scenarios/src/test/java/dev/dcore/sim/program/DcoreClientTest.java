@@ -126,7 +126,7 @@ final class DcoreClientTest {
               .getCause();
 
       assertEquals(
-          "the answer is not a valid Integer: it is the text \"text1\", which is not a valid Integer",
+          "the answer is not a valid Integer: it is a string, which is not a valid Integer",
           failed.getMessage());
       assertTrue(ErrorCode.of(failed).indeterminate());
       assertEquals(1, handled.get());

@@ -562,7 +562,7 @@ class MessagesTest {
             () ->
                 Codec.JSON_RECORDS.decode(
                     "{\"number\":\"two\"}".getBytes(StandardCharsets.UTF_8), Count.class));
-    assertEquals("number is the text \"two\", which is not a valid int", field.getMessage());
+    assertEquals("number is a string, which is not a valid int", field.getMessage());
     MessageFailed large = failure(one.topic("large", String.class).publish("x".repeat(3_000_000)));
     assertEquals(ErrorCode.INVALID_ARGUMENT, large.code(), large::toString);
   }
