@@ -19,7 +19,7 @@ public final class Program {
   private static final Properties RESULTS = new Properties();
 
   public static void main(String[] arguments) {
-    System.setErr(System.out); // The test reads the log.
+    System.setErr(System.out); // A failure shows the log.
     try {
       run(Path.of(arguments[0]), Long.parseLong(arguments[1]), Integer.parseInt(arguments[2]),
           List.of(arguments).subList(3, arguments.length));

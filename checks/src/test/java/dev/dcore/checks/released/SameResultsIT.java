@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -48,8 +47,6 @@ class SameResultsIT {
 
   /// The results of each version, as `Program` records them.
   private static final Map<String, Properties> RESULTS = new HashMap<>();
-
-  private static final Map<String, String> LOGS = new HashMap<>();
 
   /// The result of a step that `version` took on the data directory of `writer`.
   private record Result(String version, String writer, String step, String subject) {
@@ -83,13 +80,16 @@ class SameResultsIT {
   private static final List<Correction> CORRECTIONS =
       List.of(
           new Correction("(put|enqueue) write-only", Result::refused),
-          new Correction("(get|take|rewrite) (other|newer)-variant", Result::refused),
+          new Correction("(get|take|rewrite) (other|newer|similar)-variant.*", Result::refused),
+          new Correction(
+              "(put|enqueue) ((scaling|upper-case|sorting)-getter|normalizing-accessor)",
+              Result::refused),
+          new Correction("(put|enqueue) (lazy-.*|memoized|injected-clock)", Result::refused),
           new Correction(
               "(get|take) read-only-id", it -> it.text().equals(it.writersResultOf("show"))),
           new Correction(
               "rewrite (read-only-id|unknown-constant)",
               it -> unescaped(it.text()).equals(unescaped(it.writersResultOf("put")))),
-          new Correction("rewrite own-view-.*", SameResultsIT::alsoKeepsUnknownNulls),
           new Correction(
               "enqueue lone-variant",
               it -> it.text().contains("@type") && untagged(it).equals(untagged(it.in(FIRST)))));
@@ -112,7 +112,7 @@ class SameResultsIT {
       command.addAll(List.of("Program", directory.toString(), String.valueOf(Soak.FRESH_SEED)));
       command.add(String.valueOf(ROUNDS * CALLS_PER_ROUND));
       command.addAll(VERSIONS.subList(0, VERSIONS.indexOf(version) + 1));
-      LOGS.put(version, Child.run(Duration.ofMinutes(8), command).out());
+      var _ = Child.run(Duration.ofMinutes(8), command);
       try (Reader results = Files.newBufferedReader(directory.resolve(version + ".properties"))) {
         RESULTS.computeIfAbsent(version, _ -> new Properties()).load(results);
       }
@@ -143,25 +143,9 @@ class SameResultsIT {
   @Tag("soak-only")
   void itFindsWhatRelease05Broke() {
     List<Result> wrong = resultsOf("0.5").filter(each -> !isRight(each)).toList();
-    for (String fault :
-        List.of(
-            "get own-view",
-            "take own-view",
-            "put scaling-getter",
-            "put omitted-empty-list",
-            "put lazy-pattern",
-            "get read-only-total")) {
+    for (String fault : List.of("put omitted-empty-list", "get read-only-total")) {
       assertTrue(wrong.stream().anyMatch(each -> each.is(fault)), fault + "; " + REPLAY);
     }
-  }
-
-  @Test
-  void aSuspicionIsLoggedOncePerClass() {
-    String log = LOGS.get(CURRENT);
-    long views = resultsOf(FIRST).filter(each -> each.is("get own-view.*")).count();
-
-    assertEquals(ROUNDS, log.lines().filter(it -> it.contains(": compiled is read")).count(), log);
-    assertEquals(views, log.lines().filter(it -> it.contains("unknown @type")).count(), log);
   }
 
   @Test
@@ -199,13 +183,6 @@ class SameResultsIT {
         .findFirst()
         .map(each -> each.right.test(result))
         .orElseGet(() -> result.text().equals(result.in(FIRST).text()));
-  }
-
-  private static boolean alsoKeepsUnknownNulls(Result result) {
-    Pattern nulls = Pattern.compile(",\"\\w+\":null");
-    return nulls.matcher(result.text()).replaceAll("").equals(result.in(FIRST).text())
-        && nulls.matcher(result.text()).results().count()
-            == nulls.matcher(result.writersResultOf("put")).results().count();
   }
 
   /// JSON has two spellings for an emoji.

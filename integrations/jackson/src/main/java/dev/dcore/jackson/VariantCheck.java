@@ -4,10 +4,8 @@ import dev.dcore.node.json.Variants;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BuilderBasedDeserializer;
@@ -35,7 +33,7 @@ final class VariantCheck extends ValueDeserializerModifier {
     if (properties.stream().anyMatch(each -> each.getName().equals(Variants.FIELD))) {
       return reader; // The class uses the type field's name for a property of its own.
     }
-    return withTypeCheck(reader, type, config, object -> fits(object, properties, config));
+    return withTypeCheck(reader, type, config);
   }
 
   /// Adds the check to a custom deserializer that is specified in an annotation. This needs its own
@@ -50,14 +48,11 @@ final class VariantCheck extends ValueDeserializerModifier {
           (ValueDeserializer<?>)
               ClassUtil.createInstance(deserializerClass, config.canOverrideAccessModifiers());
     }
-    return withTypeCheck(reader, variant.getRawType(), config, _ -> true);
+    return withTypeCheck(reader, variant.getRawType(), config);
   }
 
   private static ValueDeserializer<?> withTypeCheck(
-      ValueDeserializer<?> reader,
-      Class<?> type,
-      DeserializationConfig config,
-      Predicate<JsonNode> fits) {
+      ValueDeserializer<?> reader, Class<?> type, DeserializationConfig config) {
     Map<String, Class<?>> variantsByName = annotatedNames(type, config);
     return new Lookahead(
         reader,
@@ -70,7 +65,7 @@ final class VariantCheck extends ValueDeserializerModifier {
           Class<?> storedType = variantsByName.get(name);
           boolean isOtherVariant =
               storedType == null
-                  ? Variants.namesAnother(name, type, fits.test(object))
+                  ? Variants.namesAnother(name, type)
                   : !type.isAssignableFrom(storedType);
           if (isOtherVariant) {
             String reason = "it is of type " + name + ", not " + type.getSimpleName();
@@ -104,23 +99,5 @@ final class VariantCheck extends ValueDeserializerModifier {
         config.getAnnotationIntrospector().findPOJOBuilderConfig(config, builder.getClassInfo());
     var build = builder.get().findMethod(names == null ? "build" : names.buildMethodName, null);
     return build == null ? builder.getBeanClass() : build.getRawReturnType();
-  }
-
-  private static boolean fits(
-      JsonNode object, List<BeanPropertyDefinition> properties, DeserializationConfig config) {
-    return Variants.fits(
-        properties,
-        each -> isPresent(object, each, config),
-        each -> each.couldDeserialize() && each.getRawPrimaryType().isPrimitive());
-  }
-
-  private static boolean isPresent(
-      JsonNode object, BeanPropertyDefinition property, DeserializationConfig config) {
-    if (object.has(property.getName()) || object.has(property.getInternalName())) {
-      return true;
-    }
-    var aliases =
-        config.getAnnotationIntrospector().findPropertyAliases(config, property.getPrimaryMember());
-    return aliases != null && aliases.stream().anyMatch(each -> object.has(each.getSimpleName()));
   }
 }

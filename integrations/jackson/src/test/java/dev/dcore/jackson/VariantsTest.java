@@ -75,15 +75,15 @@ class VariantsTest {
   @MethodSource("codecs")
   void aNewerVariantIsUnreadable(Codec codec) throws IOException {
     assertUnreadable(codec, codec.encode(new Shipped("a")), Paid.class, "Shipped, not Paid");
+    assertUnreadable(codec, codec.encode(new Payment("a", 1)), Paid.class, "Payment, not Paid");
   }
 
   @ParameterizedTest
   @MethodSource("codecs")
-  void renamedClassesAndUntaggedValuesAreRead(Codec codec) throws IOException {
+  void viewsAndUntaggedValuesAreRead(Codec codec) throws IOException {
     record Summary(String order) {}
     byte[] paid = codec.encode(new Paid("a", 1));
 
-    assertEquals(new Payment("a", 1), codec.decode(paid, Payment.class));
     assertEquals(new Summary("a"), codec.decode(paid, Summary.class));
     assertEquals(new Paid("a", 0), codec.decode(codec.encode(new Summary("a")), Paid.class));
   }
@@ -128,6 +128,25 @@ class VariantsTest {
 
     assertSkipped(JACKSON, new Closed(1), Opened.class);
     assertEquals(new Opened(1), JACKSON.decode(newer, Opened.class));
+  }
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, visible = true)
+  sealed interface Lamp {}
+
+  record On(int lamp) implements Lamp {}
+
+  record Off(int lamp) implements Lamp {}
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.CLASS, property = "@type", visible = true)
+  sealed interface Valve {}
+
+  record Shut(int valve) implements Valve {}
+
+  @Test
+  void aVariantIsKnownByTheNameThatJacksonDerives() throws IOException {
+    assertSkipped(JACKSON, new On(1), Off.class);
+    assertEquals(new On(1), JACKSON.decode(JACKSON.encode(new On(1)), Lamp.class));
+    assertEquals(new Shut(1), JACKSON.decode(JACKSON.encode(new Shut(1)), Valve.class));
   }
 
   @Test

@@ -146,6 +146,31 @@ class WholeValuesTest {
     assertTrue(refusal(login).startsWith("storedName "));
   }
 
+  static final class Card extends Entity {
+    private String number = "";
+    private int pin;
+
+    public String getNumber() {
+      return number.replaceAll(".(?=.{4})", "*");
+    }
+
+    boolean accepts(int entered) {
+      return entered == pin;
+    }
+  }
+
+  @Test
+  void aLossThatNoGetterShowsIsRefused() {
+    Card masked = new Card();
+    masked.number = "41111111";
+    Card hidden = new Card();
+    hidden.pin = 7;
+
+    assertTrue(hidden.accepts(7));
+    assertTrue(refusal(masked).startsWith("number would be read back"), refusal(masked));
+    assertTrue(refusal(hidden).startsWith("pin would be read back"), refusal(hidden));
+  }
+
   static final class Folder extends Entity {
     private List<Folder> children = List.of();
 

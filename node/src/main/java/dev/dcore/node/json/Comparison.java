@@ -2,7 +2,6 @@ package dev.dcore.node.json;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Instant;
 import java.util.AbstractMap.SimpleImmutableEntry;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Calendar;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Date;
 import java.util.HashMap;
@@ -32,10 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// Checks that a value survives serialization, on behalf of [CheckedFormat]. It compares the value,
 /// field by field, with the *copy* that results from encoding and decoding it.
 ///
-/// An `equals` method may compare only an id, so a difference that a getter or an accessible field
-/// shows is a loss, whatever `equals` says. A hidden difference may be just a cache, or a field
-/// that its getter normalizes. It is accepted with a warning if the object, or one that contains
-/// it, equals its copy.
+/// An `equals` method may compare only an id, so a field that differs is a loss, whatever `equals`
+/// says. Only locks, caches and the internals of a value with its own serializer may differ.
 ///
 /// The copy may use different implementations of lists, sets and maps. If the declared type does
 /// not determine the class, as with `Object`, [Untyped] decides whether the copy is acceptable.
@@ -82,10 +80,9 @@ public final class Comparison {
   ///
   /// @param name the description of the location in error messages
   /// @param exempt the names of the fields to skip here; see [Rules#exemptInside]
-  /// @param owner the object that has the field, or null for the value itself
-  private record Location(String name, Set<String> exempt, @Nullable Owner owner) {
+  private record Location(String name, Set<String> exempt) {
     Location item() {
-      return new Location("an item of " + name, exempt, owner);
+      return new Location("an item of " + name, exempt);
     }
 
     String mismatch(String how, String remedy) {
@@ -94,32 +91,6 @@ public final class Comparison {
 
     String changed() {
       return mismatch("with a different value", MAP_OR_EXCLUDE);
-    }
-  }
-
-  /// An object whose fields are being compared, with its copy.
-  private static final class Owner {
-    private final Object value;
-    private final Object copy;
-    private final @Nullable Owner outer;
-    private @Nullable Boolean equal;
-
-    Owner(Object value, Object copy, @Nullable Owner outer) {
-      this.value = value;
-      this.copy = copy;
-      this.outer = outer;
-    }
-
-    /// Whether `equals` accepts the copy of this object, or of one that contains it.
-    boolean equalsCopy() {
-      if (equal == null) {
-        try {
-          equal = value.equals(copy) && copy.equals(value);
-        } catch (RuntimeException | StackOverflowError _) {
-          equal = false; // A generated `equals` never ends on a cyclic object.
-        }
-      }
-      return equal || (outer != null && outer.equalsCopy());
     }
   }
 
@@ -146,15 +117,8 @@ public final class Comparison {
   /// met again is assumed equal, which ends the recursion in cyclic objects.
   private final SequencedSet<Pair> assumedEqual = new LinkedHashSet<>();
 
-  /// The objects whose lazy fields have been computed, each with the getters that did so.
-  private final IdentityHashMap<Object, List<Method>> lazyInitialized = new IdentityHashMap<>(2);
-
-  /// The pairs whose getters are known to differ. Without it, comparing both a field and its getter
-  /// would double the work at each level of nesting.
-  private final Set<Pair> visiblyDifferent = new LinkedHashSet<>();
-
-  /// The fields with hidden differences.
-  private final Set<Field> suspects = new LinkedHashSet<>();
+  /// The objects whose lazy fields have been computed.
+  private final Set<Object> lazyInitialized = Collections.newSetFromMap(new IdentityHashMap<>(2));
 
   /// Whether items can be matched by hash. It becomes false once a `hashCode` throws, for example
   /// by overflowing the stack on a cyclic object.
@@ -178,15 +142,9 @@ public final class Comparison {
   }
 
   void requireEqual(Object value, @Nullable Object copy) throws IOException {
-    String difference = difference(value, copy, new Location("it", Set.of(), null));
+    String difference = difference(value, copy, new Location("it", Set.of()));
     if (difference != null) {
       throw new IOException(difference);
-    }
-    for (Field field : suspects) {
-      Suspicions.warnOnce(
-          field.getDeclaringClass(),
-          field.getName()
-              + " is read back with a different value, although no getter shows it; if it is a cache, make it transient");
     }
   }
 
@@ -383,9 +341,7 @@ public final class Comparison {
         Untyped.isEncodedKey(copy.getKey(), entry.getKey())
             ? null
             : difference(
-                entry.getKey(),
-                copy.getKey(),
-                new Location("a key of " + where.name, Set.of(), where.owner));
+                entry.getKey(), copy.getKey(), new Location("a key of " + where.name, Set.of()));
     return keyDifference != null
         ? keyDifference
         : difference(entry.getValue(), copy.getValue(), where.item());
@@ -475,10 +431,9 @@ public final class Comparison {
     String difference = compareFields(value, copy, where);
     // The difference may be a lazily computed field. Initialize such fields once, and retry.
     if (difference != null && !areInitialized(value, copy)) {
-      List<Method> getters =
-          Fields.computeLazy(value, copy, field -> !rules.exempts(copy.getClass(), field, value));
-      lazyInitialized.put(value, getters);
-      lazyInitialized.put(copy, getters);
+      Fields.computeLazy(value, copy, field -> !rules.exempts(copy.getClass(), field, value));
+      lazyInitialized.add(value);
+      lazyInitialized.add(copy);
       difference = compareFields(value, copy, where);
     }
     while (difference != null && assumedEqual.size() > assumedCount) {
@@ -489,11 +444,10 @@ public final class Comparison {
 
   private boolean areInitialized(Object value, Object copy) {
     return value instanceof Record
-        || (lazyInitialized.containsKey(value) && lazyInitialized.containsKey(copy));
+        || (lazyInitialized.contains(value) && lazyInitialized.contains(copy));
   }
 
   private @Nullable String compareFields(Object value, Object copy, Location where) {
-    Owner owner = new Owner(value, copy, where.owner);
     Class<?> type = copy.getClass();
     for (Fields.InstanceField member : Fields.of(type)) {
       String name = member.field().getName();
@@ -505,52 +459,21 @@ public final class Comparison {
         continue;
       }
       Object decoded = direct ? member.read(copy) : member.callGetter(copy);
-      Location location = new Location(name, rules.exemptInside(type, name), owner);
+      Location location = new Location(name, rules.exemptInside(type, name));
       String difference = difference(original, decoded, location);
-      if (difference != null && original == null && member.hasGetter()) {
+      if (difference != null && (original == null || decoded == null) && member.hasGetter()) {
         // The getter may replace null with a default.
-        difference = difference(member.callGetter(value), decoded, location);
+        difference =
+            original == null
+                ? difference(member.callGetter(value), decoded, location)
+                : difference(original, member.callGetter(copy), location);
       }
       if (difference != null
           && !isIgnorable(member, value, copy, original == null || decoded == null)) {
-        if (!direct
-            || !areInitialized(value, copy)
-            || !owner.equalsCopy()
-            || isVisible(member, value, copy, location)) {
-          return difference;
-        }
-        suspects.add(member.field());
+        return difference;
       }
     }
     return null;
-  }
-
-  /// Returns whether the users of the class can see that this field differs.
-  private boolean isVisible(
-      Fields.InstanceField member, Object value, Object copy, Location where) {
-    Pair pair = new Pair(value, copy);
-    if (Modifier.isPublic(member.field().getModifiers()) || visiblyDifferent.contains(pair)) {
-      return true;
-    }
-    List<Method> getters = lazyInitialized.getOrDefault(value, List.of());
-    if (member.hasGetter() && (value instanceof Record || getters.contains(member.getter()))) {
-      Object original = member.callGetter(value);
-      Object decoded = member.callGetter(copy);
-      boolean visible =
-          (member.holds(value, original) && member.holds(copy, decoded))
-              || difference(original, decoded, where) != null;
-      if (visible) {
-        visiblyDifferent.add(pair);
-      }
-      return visible;
-    }
-    // A getter need not be named after the field that it returns.
-    return (member.isSharedData() && !sameOpaqueValue(value, copy))
-        || getters.stream()
-            .anyMatch(
-                each ->
-                    member.holds(value, Fields.call(each, value))
-                        && member.holds(copy, Fields.call(each, copy)));
   }
 
   /// Returns whether a difference in this field is harmless, because the field is a lock, a cache

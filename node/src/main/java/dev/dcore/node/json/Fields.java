@@ -4,9 +4,6 @@ import java.lang.ref.Reference;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.text.Format;
-import java.time.InstantSource;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,10 +23,6 @@ final class Fields extends ClassValue<List<Fields.InstanceField>> {
       Pattern.compile("_?(cached|memoized)([A-Z].*)?|_?cache|.*Cache");
   private static final Pattern AFFIXES = Pattern.compile("^_?(cached|lazy)?|(Cache|_)$");
   private static final Pattern GETTER = Pattern.compile("(get|is)[A-Z].*");
-
-  /// The types of fields that an object computes with, rather than stores data in.
-  private static final List<Class<?>> TOOLS =
-      List.of(Pattern.class, Format.class, DateTimeFormatter.class, InstantSource.class);
 
   /// One instance field.
   ///
@@ -79,17 +72,6 @@ final class Fields extends ClassValue<List<Fields.InstanceField>> {
           && (getter == null || !Modifier.isPublic(getter.getModifiers()))
           && Stream.of(field.getDeclaringClass().getMethods())
               .noneMatch(method -> method.getName().equalsIgnoreCase(setter));
-    }
-
-    /// Whether the field holds data that other classes access without a getter: they read it
-    /// directly, or pass it to a setter.
-    boolean isSharedData() {
-      Class<?> type = field.getType();
-      boolean isTool =
-          type.isAnnotationPresent(FunctionalInterface.class)
-              || TOOLS.stream().anyMatch(each -> each.isAssignableFrom(type));
-      return !isTool
-          && ((field.getModifiers() & (Modifier.PRIVATE | Modifier.PROTECTED)) == 0 || !isHidden());
     }
 
     boolean isNamedAsCache() {
@@ -164,8 +146,7 @@ final class Fields extends ClassValue<List<Fields.InstanceField>> {
   ///
   /// @param compared a predicate that says whether the named field takes part in the comparison.
   ///   The getters of other fields are not called, because they might query a database.
-  /// @return the methods that were called, which are safe to call again
-  static List<Method> computeLazy(Object value, Object copy, Predicate<String> compared) {
+  static void computeLazy(Object value, Object copy, Predicate<String> compared) {
     List<Method> getters = new ArrayList<>();
     List<@Nullable Method> fieldGetters = new ArrayList<>();
     for (InstanceField member : of(copy.getClass())) {
@@ -185,16 +166,13 @@ final class Fields extends ClassValue<List<Fields.InstanceField>> {
         getters.add(method);
       }
     }
-    getters.removeIf(each -> !callIfIdempotent(each, value, copy));
-    return getters;
+    getters.forEach(each -> callIfIdempotent(each, value, copy));
   }
 
   /// Calls a method on both objects, unless it is a mutator that only looks like a getter, such as
   /// `next()`. The method is first called twice on the copy. If the second call changes a field
   /// again, the copy is restored and the caller's value is left untouched.
-  ///
-  /// @return whether the method is idempotent
-  private static boolean callIfIdempotent(Method method, Object value, Object copy) {
+  private static void callIfIdempotent(Method method, Object value, Object copy) {
     List<InstanceField> mutable =
         of(copy.getClass()).stream()
             .filter(each -> !Modifier.isFinal(each.field.getModifiers()))
@@ -208,11 +186,10 @@ final class Fields extends ClassValue<List<Fields.InstanceField>> {
         && IntStream.range(0, afterFirstCall.size())
             .allMatch(i -> mutable.get(i).holds(copy, afterFirstCall.get(i)))) {
       var _ = call(method, value);
-      return true;
+      return;
     }
     IntStream.range(0, afterFirstCall.size())
         .forEach(i -> mutable.get(i).write(copy, originalValues.get(i)));
-    return false;
   }
 
   private static List<?> valuesOf(List<InstanceField> fields, Object owner) {

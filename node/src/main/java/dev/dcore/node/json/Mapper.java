@@ -235,7 +235,7 @@ public final class Mapper {
     try {
       Shape shape = dialect.shape(type.raw);
       if (fields.get(Variants.FIELD) instanceof String name
-          && Variants.namesAnother(name, type.raw, fits(fields, shape))) {
+          && Variants.namesAnother(name, type.raw)) {
         throw new IOException(where + " is of type " + name + ", not " + type.raw.getSimpleName());
       }
       Map<Type, Declared> variables = type.variablesInside();
@@ -248,11 +248,6 @@ public final class Mapper {
     } catch (ReflectiveOperationException | RuntimeException e) {
       throw dialect.failure(where + " is not a valid " + type.raw.getSimpleName(), e);
     }
-  }
-
-  private static boolean fits(Map<?, ?> fields, Shape shape) {
-    return Variants.fits(
-        shape.parts, part -> fields.containsKey(part.name), part -> part.type.isPrimitive());
   }
 
   private @Nullable Object readField(Map<?, ?> fields, Part part, Declared type)

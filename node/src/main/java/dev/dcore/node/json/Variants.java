@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 
 /// Finds the *variants* of an application's sealed type, which are its concrete subclasses. In
 /// JSON, the type tag [#FIELD] holds the variant's simple name. Tags are resolved only among the
@@ -54,13 +53,10 @@ public final class Variants extends ClassValue<Map<String, Class<?>>> {
     return SEALED_ABOVE.get(type);
   }
 
-  /// Returns whether the type tag `name` denotes a different variant than `type`.
-  ///
-  /// An unknown tag may be a former name of `type`, or the name that another service gives the same
-  /// data. It may also be a variant that a newer program has added, so it is logged.
-  ///
-  /// @param fits whether the JSON object can be a `type` at all, as determined by [#fits]
-  public static boolean namesAnother(String name, Class<?> type, boolean fits) {
+  /// Returns whether the type tag `name` denotes a different variant than `type`. An unknown tag
+  /// does, because a newer program may have added that variant. A class outside any sealed type
+  /// ignores the tag.
+  public static boolean namesAnother(String name, Class<?> type) {
     if (name.equals(type.getSimpleName())) {
       return false;
     }
@@ -72,29 +68,7 @@ public final class Variants extends ClassValue<Map<String, Class<?>>> {
         return !type.isAssignableFrom(named) && (named.isSealed() || !named.isAssignableFrom(type));
       }
     }
-    if (!parents.isEmpty() && fits) {
-      Suspicions.warnOnce(
-          type,
-          "a value with an unknown @type is read as this class; if it is a new variant, add that variant to this program");
-    }
-    return !parents.isEmpty() && !fits;
-  }
-
-  /// Returns false if a class has primitive properties and a JSON object has none of them. Further
-  /// fields and missing ones prove nothing: readers declare only what they need, classes gain
-  /// fields, and writers omit nulls.
-  public static <P> boolean fits(
-      List<P> properties, Predicate<P> isPresent, Predicate<P> isPrimitive) {
-    boolean hasPrimitives = false;
-    for (P property : properties) {
-      if (isPrimitive.test(property)) {
-        if (isPresent.test(property)) {
-          return true;
-        }
-        hasPrimitives = true;
-      }
-    }
-    return !hasPrimitives;
+    return !parents.isEmpty();
   }
 
   private static List<Class<?>> parentsOf(Class<?> type) {
