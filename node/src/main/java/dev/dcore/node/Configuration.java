@@ -61,13 +61,13 @@ public class Configuration implements AutoCloseable {
   ///
   /// @param type a record, `String`, `Integer`, `BigDecimal` or another number, `Boolean`, an enum,
   ///   `Duration`, `Instant`, `UUID` or `byte[]`. A field of a record may also be an `Optional`
-  /// @param defaultValue the default, used while the key has no value
+  /// @param defaultValue the default, used while the key is known to have no value
   public <T> Setting<T> setting(String key, Class<T> type, T defaultValue) {
     return setting(key, type, defaultValue, _ -> "");
   }
 
   /// Like [#setting(String, Class, Object)], but also rejects values that fail validation. It waits
-  /// briefly for the current value to be [loaded][Setting#known].
+  /// up to 5 seconds for the store, and then leaves the waiting to [Setting#get].
   ///
   /// @param validator a function that returns one sentence explaining why a value is invalid, or an
   ///   empty string if it is valid

@@ -24,6 +24,9 @@ public final class CachedSetting<T> extends Setting<T> {
 
   @Override
   public T get() {
+    if (!state.known()) {
+      configuration.followed().awaitAnswer(state);
+    }
     return state.value();
   }
 

@@ -15,10 +15,8 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvEra;
-import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.ChangeRefused;
-import dev.dcore.node.Configuration;
 import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /// Connects one program (a member or a client) to the shared configuration. Thread-safe.
 ///
@@ -66,7 +63,8 @@ public final class ConfigurationSession {
     this.member = member;
     this.scheduler = scheduler;
     this.duty = new ConfigurationDuty(member, new Listener(), selective);
-    this.followed = new FollowedKeys(scheduler, this::follow, this::unfollow);
+    this.followed =
+        new FollowedKeys(scheduler, store, ConfigurationKeys::state, this::follow, this::unfollow);
   }
 
   public LinearizableStore store() {
@@ -244,24 +242,9 @@ public final class ConfigurationSession {
       }
     }
 
-    /// Records that this program cannot vote on the key. Also warns if the program may not read the
-    /// key, because an unreadable key would silently appear to be unset.
     @Override
     public void observes(String key) {
       nonVotingKeys.add(key);
-      var _ =
-          store
-              .store()
-              .ask(new KvQuery.Get(ConfigurationKeys.state(key), 0), ReadLevel.LOCAL)
-              .whenComplete(
-                  (_, failure) -> {
-                    if (failure != null && ErrorCode.of(failure).isDenial()) {
-                      LoggerFactory.getLogger(Configuration.class)
-                          .warn(
-                              "this token may not read the setting \"{}\": its default is used",
-                              key);
-                    }
-                  });
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.dcore.node.configuration;
 
+import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.node.context.Scheduler;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,16 +11,26 @@ import org.jspecify.annotations.Nullable;
 /// The keys for which a program has settings that it has not released. Thread-safe.
 final class FollowedKeys {
   private final Scheduler scheduler;
+  private final LinearizableStore session;
+  private final Function<String, byte[]> storeKey;
   private final Consumer<String> onFirst;
   private final Consumer<String> onLast;
   private final Map<String, SettingGroup> groups = new ConcurrentHashMap<>();
 
   /// The two callbacks alternate for each key, and must not block.
   ///
+  /// @param storeKey returns a key of the store that needs the same rights as the setting
   /// @param onFirst called when a key gets its first setting
   /// @param onLast called when its last setting is released
-  FollowedKeys(Scheduler scheduler, Consumer<String> onFirst, Consumer<String> onLast) {
+  FollowedKeys(
+      Scheduler scheduler,
+      LinearizableStore session,
+      Function<String, byte[]> storeKey,
+      Consumer<String> onFirst,
+      Consumer<String> onLast) {
     this.scheduler = scheduler;
+    this.session = session;
+    this.storeKey = storeKey;
     this.onFirst = onFirst;
     this.onLast = onLast;
   }
@@ -36,14 +47,23 @@ final class FollowedKeys {
     SettingGroup group;
     synchronized (this) {
       boolean first = !groups.containsKey(key);
-      group = groups.computeIfAbsent(key, _ -> new SettingGroup(key, scheduler));
+      group =
+          groups.computeIfAbsent(
+              key, _ -> new SettingGroup(key, scheduler, session, storeKey.apply(key)));
       setting = group.add(setting);
       if (first) {
         onFirst.accept(key);
       }
     }
-    group.awaitInitialValue();
+    group.awaitBriefly(setting);
     return setting;
+  }
+
+  void awaitAnswer(SettingState<?> setting) {
+    SettingGroup group = groups.get(setting.key());
+    if (group != null) {
+      group.awaitAnswer(setting);
+    }
   }
 
   synchronized void release(SettingState<?> setting) {

@@ -83,7 +83,9 @@ public final class GossipConfiguration extends VersionedConfiguration {
     this.session = session;
     this.keys = session.store();
     this.scheduler = scheduler;
-    this.settingsByKey = new FollowedKeys(scheduler, this::follow, this::unfollow);
+    this.settingsByKey =
+        new FollowedKeys(
+            scheduler, session, key -> keyOf(key, Change.NONE), this::follow, this::unfollow);
   }
 
   @Override

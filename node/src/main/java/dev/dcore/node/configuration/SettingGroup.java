@@ -1,7 +1,10 @@
 package dev.dcore.node.configuration;
 
+import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.context.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
@@ -20,13 +23,19 @@ import org.slf4j.LoggerFactory;
 final class SettingGroup {
   private static final Logger LOG = LoggerFactory.getLogger(SettingGroup.class);
 
-  /// How long to wait for the initial value. A healthy store answers within milliseconds.
+  /// How long a declaration waits for the value. A healthy store answers within milliseconds.
   private static final Duration INITIAL_VALUE_TIMEOUT = Duration.ofSeconds(5);
+
+  /// How often a wait for the store checks whether it is still worth waiting.
+  private static final Duration RECHECK = Duration.ofSeconds(1);
+
+  private static final String DENIED = "this token may not read it";
 
   private final String key;
   private final Scheduler scheduler;
+  private final LinearizableStore session;
+  private final KvQuery.Get anyRead;
   private final List<SettingState<?>> settings = new CopyOnWriteArrayList<>();
-  private final CompletableFuture<Boolean> firstValueApplied = new CompletableFuture<>();
 
   /// The thread that is currently running a validator or listener, or null.
   private volatile @Nullable Thread callbackThread;
@@ -36,12 +45,16 @@ final class SettingGroup {
   private CompletableFuture<Void> lastTask = CompletableFuture.completedFuture(null);
   private final Map<SettingState<?>, Long> handles = new HashMap<>();
   private boolean known;
+  private long lastChange;
   private byte @Nullable [] value;
 
   /// The number of the latest change that has been applied to the settings.
   private long applied;
 
-  SettingGroup(String key, Scheduler scheduler) {
+  /// @param storeKey a key of the store that needs the same rights as the setting
+  SettingGroup(String key, Scheduler scheduler, LinearizableStore session, byte[] storeKey) {
+    this.session = session;
+    this.anyRead = new KvQuery.Get(storeKey, 0);
     this.scheduler = scheduler;
     this.key = key;
   }
@@ -62,31 +75,22 @@ final class SettingGroup {
     if (handles.computeIfPresent(setting, (_, count) -> count == 1 ? null : count - 1) == null) {
       settings.remove(setting);
     }
-    if (settings.isEmpty()) {
-      notifyAll();
-    }
+    notifyAll();
     return settings.isEmpty();
   }
 
   private void start(SettingState<?> setting) {
     settings.add(setting);
     if (known) {
-      run(
-          () -> {
-            if (setting.apply(value())) {
-              setting.notifyListeners();
-            }
-          });
+      long change = lastChange;
+      byte[] current = value;
+      run(() -> applyTo(List.of(setting), change, current));
     }
   }
 
   /// Whether the key's value has been loaded from the store.
   synchronized boolean isKnown() {
     return known;
-  }
-
-  private synchronized byte @Nullable [] value() {
-    return value;
   }
 
   /// Runs user code after all earlier tasks for this key.
@@ -145,15 +149,47 @@ final class SettingGroup {
   /// @param next the new value, or null if the key is unset
   synchronized void apply(long change, byte @Nullable [] next) {
     known = true;
+    lastChange = change;
     value = next;
-    run(
-        () -> {
-          List<SettingState<?>> changed =
-              settings.stream().filter(each -> each.apply(next)).toList();
-          onApplied(change); // Before the listeners, which may be slow.
-          changed.forEach(SettingState::notifyListeners);
-          firstValueApplied.complete(true);
-        });
+    List<SettingState<?>> declared = List.copyOf(settings);
+    run(() -> applyTo(declared, change, next));
+  }
+
+  private void applyTo(List<SettingState<?>> declared, long change, byte @Nullable [] next) {
+    // A watch omits the keys that the token may not read, so no trace of a key proves nothing yet.
+    boolean readable = next != null || change != 0 || confirmReadable();
+    List<SettingState<?>> changed =
+        declared.stream()
+            .filter(each -> readable && settings.contains(each) && each.apply(next))
+            .toList();
+    onApplied(change); // Before the listeners, which may be slow.
+    changed.forEach(SettingState::notifyListeners);
+  }
+
+  /// Waits until the store allows or denies a read of the key. Returns false also if it is closed.
+  private boolean confirmReadable() {
+    try {
+      while (!session.isClosed() && !settings.isEmpty()) {
+        try {
+          var _ = session.store().ask(anyRead, ReadLevel.LOCAL).get();
+          return true;
+        } catch (ExecutionException e) {
+          if (ErrorCode.of(e.getCause()) == ErrorCode.PERMISSION_DENIED) {
+            onDenied();
+            return false;
+          }
+          scheduler.sleep(RECHECK);
+        }
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    return false;
+  }
+
+  private synchronized void onDenied() {
+    settings.forEach(each -> each.refuse(DENIED));
+    notifyAll();
   }
 
   private synchronized void onApplied(long change) {
@@ -173,19 +209,45 @@ final class SettingGroup {
     }
   }
 
-  /// Waits briefly until the current value is loaded and applied.
-  void awaitInitialValue() {
-    CompletableFuture<Void> done;
+  /// Waits briefly for the store's answer, so that a new setting normally votes on the next change.
+  void awaitBriefly(SettingState<?> setting) {
     try {
-      boolean _ = scheduler.timeout(firstValueApplied.copy(), INITIAL_VALUE_TIMEOUT).get();
-      synchronized (this) {
-        done = lastTask;
+      if (!awaitAnswer(setting, INITIAL_VALUE_TIMEOUT)) {
+        LOG.warn("the store has not answered for the setting \"{}\": its readers will wait", key);
+        // If the token may read no setting at all, the watch never begins.
+        var _ =
+            session
+                .store()
+                .ask(anyRead, ReadLevel.LOCAL)
+                .whenComplete(
+                    (_, failure) -> {
+                      if (failure != null && ErrorCode.of(failure) == ErrorCode.PERMISSION_DENIED) {
+                        onDenied();
+                      }
+                    });
       }
-      scheduler.timeout(done.copy(), INITIAL_VALUE_TIMEOUT).get();
-    } catch (ExecutionException _) {
-      LOG.warn("the configuration of \"{}\" is not known yet: its default is used", key);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /// Waits for the store's answer as long as one can come, or until the thread is interrupted.
+  void awaitAnswer(SettingState<?> setting) {
+    try {
+      boolean over = false;
+      while (!over) {
+        over = awaitAnswer(setting, RECHECK) || session.isClosed();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Returns false on a timeout. A callback of this key does not wait: it holds up the answer.
+  private boolean awaitAnswer(SettingState<?> setting, Duration maxWait)
+      throws InterruptedException {
+    return Thread.currentThread().equals(callbackThread)
+        || scheduler.await(
+            this, maxWait.toNanos(), () -> setting.isAnswered() || !settings.contains(setting));
   }
 }

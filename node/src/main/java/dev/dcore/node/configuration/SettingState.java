@@ -28,7 +28,7 @@ public final class SettingState<T> {
   private static final int REFUSAL_CHARS_MAX = 500;
 
   private static final String NOT_LOADED =
-      "the value is not known yet because the store has not answered, so the default is used";
+      "the value is not known yet because the store has not answered";
 
   private final Executor callbacks;
   private final String key;
@@ -37,6 +37,8 @@ public final class SettingState<T> {
   private final List<Consumer<T>> listeners = new CopyOnWriteArrayList<>();
   private volatile T value;
   private volatile @Nullable String problem = NOT_LOADED;
+
+  /// Whether [#value] is a stored value, or the default of a key that was found to be unset.
   private volatile boolean known;
 
   /// The fields of the current value that this program's record type does not have.
@@ -62,11 +64,21 @@ public final class SettingState<T> {
     return key;
   }
 
+  /// @throws IllegalStateException unless the value is [#known]
   public T value() {
+    if (!known) {
+      throw new IllegalStateException(
+          "the setting \"" + key + "\" has no usable value: " + problem());
+    }
     return value;
   }
 
-  /// Returns whether the key has been loaded from the store.
+  /// Returns whether the store has answered, even if with an invalid value or a denial.
+  boolean isAnswered() {
+    return !NOT_LOADED.equals(problem);
+  }
+
+  /// Returns whether there is a value to use.
   public boolean known() {
     return known;
   }
@@ -105,10 +117,10 @@ public final class SettingState<T> {
     callbacks.execute(
         () -> {
           listeners.add(guarded);
-          if (subscribed.get()) {
-            guarded.accept(value);
-          } else {
+          if (!subscribed.get()) {
             listeners.remove(guarded);
+          } else if (known) {
+            guarded.accept(value);
           }
         });
     return () -> {
@@ -152,12 +164,7 @@ public final class SettingState<T> {
   boolean apply(byte @Nullable [] bytes) {
     Refusal refusal = bytes == null ? Refusal.NONE : validate(bytes, /* typedByHand= */ false);
     if (!refusal.isEmpty()) {
-      problem = refusal.sentence();
-      known = true;
-      LOG.warn(
-          "the value of \"{}\" in the configuration is not used, because {}",
-          key,
-          refusal.sentence());
+      refuse(refusal.sentence());
       return false;
     }
     Set<String> unknown = new LinkedHashSet<>();
@@ -175,11 +182,17 @@ public final class SettingState<T> {
           unknown);
     }
     unknownFields = unknown;
-    // If the first load finds no value, nothing changes: listeners already have the default.
-    boolean changed = known || bytes != null;
+    known = true; // First, so that no thread finds an answer without its value.
     problem = null;
-    known = true;
-    return changed;
+    return true;
+  }
+
+  /// Records why the stored value cannot be used. An earlier value stays in effect.
+  void refuse(String reason) {
+    if (!reason.equals(problem)) {
+      problem = reason;
+      LOG.warn("the value of \"{}\" in the configuration is not used, because {}", key, reason);
+    }
   }
 
   private static boolean ignore(String field, Set<String> ignored) {

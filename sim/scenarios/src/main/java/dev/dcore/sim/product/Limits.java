@@ -80,7 +80,7 @@ final class Limits implements FeatureWorkload {
         value > 0 || runState.isDisturbedSince(since),
         "%s is invalid, but passed the node's validator",
         write);
-    int used = setting.get();
+    int used = setting.known() ? setting.get() : 0;
     boolean isStale = used == 0 || changeNumbersByValue.getOrDefault(used, number) < number;
     boolean restored = era != runState.era() || runState.isSplitBrain();
     check(
@@ -111,7 +111,10 @@ final class Limits implements FeatureWorkload {
       Setting<Integer> setting = settings.get(incarnation.number);
       // An invalid value may have been stored while no validator was reachable. In that case, each
       // node must report a problem instead of using the value.
-      if (setting == null || (value < 0 ? setting.problem().isEmpty() : setting.get() != value)) {
+      if (setting == null
+          || (value < 0
+              ? setting.problem().isEmpty()
+              : !setting.known() || setting.get() != value)) {
         return Optional.of(incarnation + " does not follow the setting's stored value " + value);
       }
     }

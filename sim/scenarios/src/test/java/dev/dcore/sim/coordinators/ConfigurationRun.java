@@ -134,8 +134,8 @@ public final class ConfigurationRun {
         int value = checker.value(key);
         // A value that the program rejects may have taken effect while it had no session.
         if (setting == null
-            || !setting.known()
-            || (setting.get() != value && !setting.problem().equals("no " + value))) {
+            || !((setting.known() && setting.get() == value)
+                || setting.problem().equals("no " + value))) {
           return Optional.of(client + " does not follow " + key + ", whose value is " + value);
         }
       }

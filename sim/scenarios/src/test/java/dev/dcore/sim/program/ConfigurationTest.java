@@ -1,5 +1,6 @@
 package dev.dcore.sim.program;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,21 +84,69 @@ class ConfigurationTest {
   }
 
   @Test
-  void aNewSettingKeepsItsDefaultIfTheStoredValueIsInvalid() throws Exception {
+  void aNewSettingHasNoValueIfTheStoredOneIsInvalid() throws Exception {
     var _ = one.set("pause", utf8("for ever"));
     Setting<Duration> pause = two.setting("pause", Duration.class, Duration.ofSeconds(1));
-    assertEquals(Duration.ofSeconds(1), pause.get());
+    BlockingQueue<Duration> seen = new LinkedBlockingQueue<>();
+    var _ = pause.onChange(seen::add);
+    assertThrows(IllegalStateException.class, pause::get);
+    assertFalse(pause.known());
     assertEquals("it is not a duration: write it like 30s, 500ms, 1m30s or 1d", pause.problem());
 
     var _ = one.set("pause", utf8("1m30s"));
-    while (!pause.problem().isEmpty()) {
-      Thread.sleep(1);
-    }
+    assertEquals(Duration.ofSeconds(90), seen.take());
+    assertEquals("", pause.problem());
     assertEquals(Duration.ofSeconds(90), pause.get());
 
     byte[] large = utf8("x".repeat(500_000));
     String reason = assertThrows(ChangeRefused.class, () -> one.set("pause", large)).reason();
     assertTrue(reason.startsWith("it is not a duration"), reason);
+  }
+
+  @Test
+  void afterAColdStartReadersWaitForTheStore() throws Exception {
+    one.setting("pay", Boolean.class, true).set(false);
+    List.of(1, 2, 3).forEach(cluster::kill);
+    Configuration first = cluster.restart(1).configuration();
+    Setting<Boolean> pay = first.setting("pay", Boolean.class, true);
+    Setting<Integer> unset = first.setting("unset", Integer.class, 9);
+    Setting<Integer> released = first.setting("released", Integer.class, 9);
+    BlockingQueue<Object> seen = new LinkedBlockingQueue<>();
+    var _ = pay.onChange(seen::add);
+    Thread.ofVirtual().start(() -> seen.add(pay.get()));
+    Thread.sleep(Duration.ofMinutes(1));
+    assertEquals(List.of(), List.copyOf(seen));
+    released.release();
+    assertThrows(IllegalStateException.class, released::get);
+
+    var _ = cluster.restart(2);
+    assertEquals(List.of(false, false, 9), List.of(seen.take(), seen.take(), unset.get()));
+  }
+
+  @Test
+  void aStopEndsTheWaitForAValue() throws Exception {
+    List.of(2, 3).forEach(cluster::kill);
+    Setting<Integer> count = one.setting("count", Integer.class, 0);
+    Thread.ofVirtual().start(() -> cluster.kill(1));
+    assertThrows(IllegalStateException.class, count::get);
+  }
+
+  @Test
+  void aListenerGetsTheDefaultOnceAndMayDeleteItsKey() throws Exception {
+    Setting<Integer> count = one.setting("count", Integer.class, 9);
+    BlockingQueue<Integer> seen = new LinkedBlockingQueue<>();
+    var _ =
+        count.onChange(
+            value -> {
+              seen.add(value);
+              if (value == 5) {
+                assertDoesNotThrow(() -> one.delete("count", "ann"));
+              }
+            });
+    assertEquals(9, seen.take());
+    count.set(5);
+    assertEquals(5, seen.take());
+    assertEquals(9, seen.poll(5, TimeUnit.SECONDS));
   }
 
   @Test

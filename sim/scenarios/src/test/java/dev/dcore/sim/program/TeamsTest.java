@@ -682,10 +682,12 @@ final class TeamsTest {
         BlockingQueue<String> values = new LinkedBlockingQueue<>();
         Setting<String> setting = client.configuration().setting("shop", String.class, "default");
         var _ = setting.onChange(values::add);
-        values.add(setting.get());
-        while (!"shop secret".equals(values.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS))) {
-          assertEquals("default", setting.get());
-        }
+        assertEquals("shop secret", setting.get());
+        assertEquals("shop secret", values.take());
+
+        Setting<String> foreign = client.configuration().setting("other", String.class, "default");
+        assertThrows(IllegalStateException.class, foreign::get);
+        assertEquals("this token may not read it", foreign.problem());
       }
     }
   }
