@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// [TextKeyValues#bytes] returns it. It is linearizable, and applies each write once. Each write
 /// has a revision, a number that is higher than that of every earlier write.
 ///
+/// Keys that begin with `dcore/` are the product's own. A prefix or a range skips them, unless it
+/// lies wholly below `dcore/`.
+///
 /// Thread-safe. Futures fail like those of a [Group], and with [GroupFailed] if the store rejects a
 /// request.
 @Api
@@ -28,8 +31,8 @@ public abstract class KeyValues {
   /// Constructor for the implementation and for test fakes.
   protected KeyValues() {}
 
-  /// Returns the store that executes these calls, for code that takes a [KvStore]. It is shared, so
-  /// do not close it.
+  /// Returns the store that executes these calls, for code that takes a [KvStore]. Its ranges
+  /// include the keys below `dcore/`. It is shared, so do not close it.
   public abstract KvStore store();
 
   /// Creates or overwrites a key, and detaches it from any lease.

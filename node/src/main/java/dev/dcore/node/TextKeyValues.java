@@ -9,6 +9,9 @@ import java.util.SortedMap;
 /// writes are linearizable. In UTF-8, a key has 1 to 1,024 bytes and a value at most 512 KiB.
 /// Thread-safe.
 ///
+/// Keys that begin with `dcore/` are the product's own. A prefix skips them, unless it begins with
+/// `dcore/` too.
+///
 /// Each method blocks until it completes. On failure it throws [GroupFailed], which says whether
 /// the operation may still have taken effect. For bytes, futures and revisions, use [#bytes].
 @Api
@@ -44,9 +47,8 @@ public abstract class TextKeyValues {
 
   /// Returns all keys with this prefix and their values, as a consistent snapshot at one revision.
   ///
-  /// Keys are read in pages of 1,000, and the store may drop that revision from its history before
-  /// the last page is read. If this happens repeatedly, the method logs a warning and reads each
-  /// page at its own revision. The result is then not a consistent snapshot.
+  /// @throws GroupFailed with [dev.dcore.kernel.errors.ErrorCode#COMPACTED] if the store changes so
+  ///   fast that, in three attempts, the revision leaves its history before the last page is read
   public abstract SortedMap<String, String> list(String prefix)
       throws GroupFailed, InterruptedException;
 

@@ -2,6 +2,7 @@ package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.etcd.EtcdKeys;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
@@ -30,8 +31,9 @@ final class Reading {
 
   static final int ANSWER_BYTES_MAX = 1 << 20;
 
-  /// Maximum number of attempts to scan a range atomically. If the range keeps changing, the last
-  /// result is returned: each of its keys is current, but together they are not a snapshot.
+  /// Maximum number of attempts to scan a range atomically. If the range keeps changing, the scan
+  /// fails. Only the product's own keys are returned anyway: locks and services need current keys,
+  /// but no snapshot.
   private static final int ATTEMPTS = 4;
 
   /// Maximum number of keys read per request. Batches are smaller if the values are large.
@@ -130,10 +132,20 @@ final class Reading {
       if (scan.at() != 0) {
         requireUnchanged(walk.lastChangeRevision, scan.at(), currentRevision);
       }
-      if (!linearizable || walk.lastChangeRevision <= currentRevision || attempt == ATTEMPTS) {
+      boolean torn = linearizable && walk.lastChangeRevision > currentRevision;
+      if (!torn || (attempt == ATTEMPTS && needsNoSnapshot(scan.range()))) {
         return new KvAnswer.Found(currentRevision, walk.items, walk.more);
+      } else if (attempt == ATTEMPTS) {
+        throw new KvStoreFailed(
+            ErrorCode.COMPACTED,
+            "ZooKeeper keeps no earlier values, and the keys change too fast to be read at one"
+                + " revision");
       }
     }
+  }
+
+  private static boolean needsNoSnapshot(KeyRange range) {
+    return KvOp.isOnly(range) || EtcdKeys.visible(range).isEmpty();
   }
 
   /// Returns true if no key in the range has changed after revision `since`. Returns false if a key

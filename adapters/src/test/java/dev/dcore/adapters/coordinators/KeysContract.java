@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.coordinators.Guarantees;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvAnswer.Deleted;
@@ -349,7 +351,7 @@ interface KeysContract extends Connected {
                 other().decide(List.of(), both, List.of());
                 continue;
               }
-              List<KvItem> items = store().scan(store().range(""), 2, false).items();
+              List<KvItem> items = scanUnlessTooBusy();
               if (!items.isEmpty()) {
                 assertEquals(2, items.size());
                 assertEquals(items.getFirst().revision(), items.getLast().revision());
@@ -360,6 +362,17 @@ interface KeysContract extends Connected {
             over.set(true);
           }
         });
+  }
+
+  /// ZooKeeper has no history, so it refuses a scan whose keys keep changing.
+  private List<KvItem> scanUnlessTooBusy() throws Exception {
+    try {
+      return store().scan(store().range(""), 2, false).items();
+    } catch (Exception e) {
+      assertEquals(Guarantees.Reads.LINEARIZABLE_AFTER_SYNC, store().store().guarantees().reads());
+      assertEquals(ErrorCode.COMPACTED, ErrorCode.of(e));
+      return List.of();
+    }
   }
 
   @Test

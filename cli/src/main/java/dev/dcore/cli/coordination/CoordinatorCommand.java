@@ -104,8 +104,8 @@ public final class CoordinatorCommand extends CommandGroup {
   @Command(
       name = "export",
       description = {
-        "Writes all keys and values to a file.",
-        "Skips keys that are attached to a lease, and may miss concurrent writes.",
+        "Writes a snapshot of all keys and values to a file.",
+        "Includes counters, settings and services. Skips keys that are attached to a lease.",
         "To save queues, topics and your own state machines, use `dcore backup`."
       })
   static final class Export extends AskingCommand {

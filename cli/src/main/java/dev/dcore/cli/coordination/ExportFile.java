@@ -115,12 +115,15 @@ final class ExportFile {
     try (BufferedWriter out = Files.newBufferedWriter(file)) {
       line(out, new JsonObject().with("format", FORMAT).with("content", "keys and values"));
       for (KeyRange remaining : ranges) {
+        long revision = 0; // All pages are read at the revision of the first.
         KvAnswer.Found page;
         do {
           page =
               StoreCalls.await(
-                  store.ask(new KvQuery.Scan(remaining, PAGE, false, 0), ReadLevel.LINEARIZABLE),
+                  store.ask(
+                      new KvQuery.Scan(remaining, PAGE, false, revision), ReadLevel.LINEARIZABLE),
                   KvAnswer.Found.class);
+          revision = revision == 0 ? page.revision() : revision;
           for (KvItem item : page.items()) {
             remaining = remaining.after(item.key());
             if (Arrays.equals(item.key(), TokenBase.key())) {

@@ -277,9 +277,9 @@ final class StoredMap {
     var _ = Dcore.await(store.deleteAll(prefix, Integer.MAX_VALUE));
   }
 
-  /// Visits the entries page by page. They are not an atomic snapshot.
+  /// Visits the entries as of one revision.
   void forEach(Consumer<Entry> visitor) throws DcoreException, InterruptedException {
-    long _ = Pages.read(store, prefix, item -> entry(item).ifPresent(visitor));
+    Pages.readSnapshot(store, prefix, item -> entry(item).ifPresent(visitor));
   }
 
   private Optional<Entry> entry(KvItem item) {

@@ -1,6 +1,7 @@
 package dev.dcore.io.coordinators;
 
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
@@ -101,7 +102,8 @@ public final class StoreCalls {
     return await(answer, KvAnswer.Found.class).items().stream().findFirst();
   }
 
-  /// Returns all keys with this prefix, reading them in pages.
+  /// Returns all keys with this prefix, reading them in pages. A store with a history reads all
+  /// pages at one revision.
   public static List<KvItem> list(KvStore store, byte[] prefix)
       throws KvStoreFailed, InterruptedException {
     return list(store, prefix, SessionLoop.NEVER);
@@ -114,13 +116,17 @@ public final class StoreCalls {
       throws KvStoreFailed, InterruptedException {
     List<KvItem> items = new ArrayList<>();
     KeyRange remaining = KeyRange.ofPrefix(prefix);
+    long revision = 0;
     while (true) {
-      KvQuery page = new KvQuery.Scan(remaining, PAGE_SIZE, false, 0);
+      KvQuery page = new KvQuery.Scan(remaining, PAGE_SIZE, false, revision);
       var found =
           await(awaitDone(store.ask(page, ReadLevel.LINEARIZABLE), deadline), KvAnswer.Found.class);
       items.addAll(found.items());
       if (!found.more()) {
         return items;
+      }
+      if (revision == 0 && store.guarantees().reads() == Guarantees.Reads.LINEARIZABLE) {
+        revision = found.revision();
       }
       remaining = remaining.after(found.items().getLast().key());
     }

@@ -41,6 +41,12 @@ public final class EtcdKeys {
     return RESERVED.contains(key);
   }
 
+  /// Returns whether a range ends where the reserved keys begin, or begins where they end.
+  public static boolean bordersReserved(KeyRange range) {
+    return Arrays.equals(range.to(), RESERVED.from())
+        || Arrays.equals(range.from(), AFTER_RESERVED);
+  }
+
   /// Removes the reserved keys from a range. Returns the remaining subranges, at most two, in key
   /// order.
   public static List<KeyRange> visible(KeyRange range) {

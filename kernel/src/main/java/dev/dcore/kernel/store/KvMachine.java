@@ -4,6 +4,7 @@ import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.etcd.EtcdKeys;
 import dev.dcore.kernel.etcd.EtcdMessages;
 import dev.dcore.kernel.etcd.EtcdRequest;
 import dev.dcore.kernel.persistence.state.Entry;
@@ -296,6 +297,12 @@ public final class KvMachine implements StateMachine {
     byte[] end = data.to();
     long after = end == null ? 0 : state.count(new KeyRange(end, null));
     return state.keys() - state.count(rangeBeforeData) - after;
+  }
+
+  /// Like [#keys], but without the product's own keys.
+  public static long userKeys(StateView state) {
+    KeyRange reserved = KeyRange.ofPrefix(EtcdKeys.reservedPrefix());
+    return keys(state) - state.count(KeySpace.MACHINE.in(KvLayout.data(reserved)));
   }
 
   @Override

@@ -40,12 +40,19 @@ final class KeyView {
   /// Estimated heap overhead per item, in bytes, in addition to its key and value.
   private static final int ITEM_BYTES = 160;
 
+  /// @param previous the item that the change replaced, or null if the key did not exist
+  private record Change(KvItem item, @Nullable KvItem previous) {
+    int bytes() {
+      return KeyView.bytes(item) + (previous == null ? 0 : previous.value().length);
+    }
+  }
+
   private final Executor callbacks;
   private final NavigableMap<byte[], KvItem> items = new TreeMap<>(Arrays::compareUnsigned);
 
   /// Maps each recent revision to its change. The revisions are consecutive, and end at
   /// [#revision].
-  private final NavigableMap<Long, KvItem> history = new TreeMap<>();
+  private final NavigableMap<Long, Change> history = new TreeMap<>();
 
   private final Set<Watcher> waiting = new LinkedHashSet<>();
   private long historyBytes;
@@ -73,21 +80,22 @@ final class KeyView {
     int version = old == null ? 1 : Math.clamp(old.version() + 1L, 1, Integer.MAX_VALUE);
     KvItem item = new KvItem(key, row.value(), created, revision, version, row.lease());
     items.put(key, item);
-    addToHistory(item);
+    addToHistory(new Change(item, old));
   }
 
   synchronized void remove(byte[] key) {
-    if (items.remove(key) != null) {
+    KvItem old = items.remove(key);
+    if (old != null) {
       // An item with version 0 represents a deletion.
-      addToHistory(new KvItem(key, new byte[0], 0, ++revision, 0, 0));
+      addToHistory(new Change(new KvItem(key, new byte[0], 0, ++revision, 0, 0), old));
     }
   }
 
-  private void addToHistory(KvItem change) {
+  private void addToHistory(Change change) {
     history.put(revision, change);
-    historyBytes += bytes(change);
+    historyBytes += change.bytes();
     while (historyBytes > HISTORY_BYTES_MAX) {
-      historyBytes -= bytes(history.pollFirstEntry().getValue());
+      historyBytes -= history.pollFirstEntry().getValue().bytes();
     }
   }
 
@@ -99,16 +107,31 @@ final class KeyView {
     return pastRevision <= revision && pastRevision >= revision - history.size();
   }
 
-  /// Reads a page of keys. Old values are not kept, so a read at an earlier revision fails if the
-  /// range has changed since.
+  /// Reads a page of keys. For an earlier revision, it undoes the later changes while it reads.
   synchronized KvAnswer scan(KvQuery.Scan scan) {
     // Revision 0 asks for the latest state.
     long at = scan.at() == 0 ? revision : scan.at();
-    if (!hasHistorySince(at)
-        || history.tailMap(at, false).values().stream()
-            .anyMatch(change -> scan.range().contains(change.key()))) {
-      return new KvAnswer.Failed(revision, KvFailure.COMPACTED, revision);
+    if (!hasHistorySince(at)) {
+      return new KvAnswer.Failed(revision, KvFailure.COMPACTED, revision - history.size());
     }
+    NavigableMap<Long, Change> later = history.tailMap(at, false);
+    later.descendingMap().values().forEach(each -> set(each.item.key(), each.previous));
+    try {
+      return page(scan, at);
+    } finally {
+      later.values().forEach(each -> set(each.item.key(), each.item));
+    }
+  }
+
+  private void set(byte[] key, @Nullable KvItem item) {
+    if (item == null || item.version() == 0) {
+      items.remove(key);
+    } else {
+      items.put(key, item);
+    }
+  }
+
+  private KvAnswer.Found page(KvQuery.Scan scan, long at) {
     NavigableMap<byte[], KvItem> range = within(items, scan.range());
     List<KvItem> page = new ArrayList<>();
     int bytes = 0;
@@ -232,7 +255,8 @@ final class KeyView {
       }
       List<WatchNotice> notices = new ArrayList<>();
       int bytes = 0;
-      for (KvItem change : history.tailMap(delivered, false).values()) {
+      for (Change each : history.tailMap(delivered, false).values()) {
+        KvItem change = each.item;
         if (bytes >= PAGE_BYTES) {
           break;
         }

@@ -7,6 +7,7 @@ import dev.dcore.kernel.access.Kind;
 import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.configuration.ConfigurationKeys;
 import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.etcd.EtcdKeys;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.queue.QueueMachine;
 import dev.dcore.kernel.queue.QueueMessages;
@@ -153,6 +154,7 @@ record CallRights(Pass pass, Function<byte[], KvAnswer> readKey) {
     boolean allowed =
         pass.rights().allows(READ, range)
             || !pass.rights().readable(Kind.KEYS, range).isEmpty()
+            || EtcdKeys.bordersReserved(range) // Half of a list that skips the reserved keys.
             || ALWAYS_LISTABLE_RANGES.stream().anyMatch(each -> isSameRange(each, range));
     return allowed ? Refusal.NONE : pass.lacksAny(range);
   }

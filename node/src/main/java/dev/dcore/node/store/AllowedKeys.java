@@ -7,6 +7,7 @@ import dev.dcore.kernel.access.Rights;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.etcd.EtcdKeys;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvChange;
@@ -39,8 +40,8 @@ public record AllowedKeys(KvStore store, Rights rights) {
               + " it: let it expire and grant a new lease");
 
   /// Scans only the parts of the range that the caller may read, so that neither the size of a page
-  /// nor its `more` flag reveals other keys. If the store is linearizable, all parts are read at
-  /// the same revision.
+  /// nor its `more` flag reveals other keys. All parts are read at the same revision, except the
+  /// product's own keys in a store without a history.
   public CompletableFuture<KvAnswer> scan(KvQuery.Scan scan, ReadLevel level) {
     List<KeyRange> parts = rights.readable(Kind.KEYS, scan.range());
     if (parts.isEmpty()) {
@@ -55,12 +56,12 @@ public record AllowedKeys(KvStore store, Rights rights) {
       ReadLevel level,
       KvAnswer.@Nullable Found pageSoFar) {
     List<KvItem> items = new ArrayList<>(pageSoFar == null ? List.of() : pageSoFar.items());
-    boolean linearizable = store.guarantees().reads() == Guarantees.Reads.LINEARIZABLE;
+    boolean pinned =
+        store.guarantees().reads() == Guarantees.Reads.LINEARIZABLE
+            || !EtcdKeys.isReserved(parts.getFirst().from());
     // Revision 0 means the latest. Pin later parts to the revision of the first part.
     long at =
-        pageSoFar != null && fullScan.at() == 0 && linearizable
-            ? pageSoFar.revision()
-            : fullScan.at();
+        pageSoFar != null && fullScan.at() == 0 && pinned ? pageSoFar.revision() : fullScan.at();
     int limit = fullScan.limit() - items.size();
     return store
         .ask(new KvQuery.Scan(parts.getFirst(), limit, fullScan.descending(), at), level)

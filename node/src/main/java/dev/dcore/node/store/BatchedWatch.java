@@ -2,6 +2,7 @@ package dev.dcore.node.store;
 
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.retry.Backoff;
+import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvUpdate;
 import dev.dcore.node.TooManyRequests;
 import dev.dcore.node.UpdateWatch;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// one update at a time. The next batch is requested only when a poll finds the buffer empty, so at
 /// most one batch is buffered, however slow the caller is. Thread-safe.
 public final class BatchedWatch extends UpdateWatch {
+  private final KeyRange range;
   private final KvStore.Batches<KvUpdate> updates;
   private final Scheduler scheduler;
   private final Object lock = new Object();
@@ -40,7 +42,8 @@ public final class BatchedWatch extends UpdateWatch {
   /// The failure that closed the watch, or null if there was none.
   private volatile @Nullable Throwable closedBy;
 
-  BatchedWatch(KvStore.Batches<KvUpdate> updates, Scheduler scheduler) {
+  BatchedWatch(KeyRange range, KvStore.Batches<KvUpdate> updates, Scheduler scheduler) {
+    this.range = range;
     this.updates = updates;
     this.scheduler = scheduler;
     this.backoff = scheduler.backoff(Duration.ofMillis(20), Duration.ofMillis(500));
@@ -133,7 +136,12 @@ public final class BatchedWatch extends UpdateWatch {
     synchronized (lock) {
       requestInFlight = false;
       if (batch != null) {
-        buffered.addAll(batch.items());
+        for (KvUpdate each : batch.items()) {
+          KvUpdate watched = UserKeys.watched(range, each);
+          if (watched != null) {
+            buffered.add(watched);
+          }
+        }
         neededBytes = batch.neededBytes();
         backoff.reset();
       }

@@ -12,6 +12,7 @@ import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.WatchOptions;
 import dev.dcore.node.admin.Role;
 import dev.dcore.node.base.Field;
+import dev.dcore.node.context.Pass;
 import dev.dcore.node.endpoints.Endpoint;
 import dev.dcore.node.endpoints.Events;
 import dev.dcore.node.endpoints.Need;
@@ -87,8 +88,7 @@ public final class KvApi {
               Need.of(
                   Action.WRITE,
                   Kind.KEYS,
-                  (caller, request) ->
-                      caller.refusal(Action.WRITE, KeyRange.ofPrefix(request.prefix()))));
+                  (caller, request) -> deleteRefusal(caller, KeyRange.ofPrefix(request.prefix()))));
 
   public static final Endpoint<WatchKeys, Events<Notice>> WATCH =
       Endpoint.get("/v1/kv/watch", "Streams changes to keys in order, and reports any gap.")
@@ -149,6 +149,13 @@ public final class KvApi {
             caller.rights().readable(Kind.KEYS, range(prefix.apply(request))).isEmpty()
                 ? caller.lacksAny(range(prefix.apply(request)))
                 : Refusal.NONE);
+  }
+
+  private static Refusal deleteRefusal(Pass caller, KeyRange range) {
+    return UserKeys.parts(range).stream()
+            .allMatch(part -> caller.rights().allows(Action.WRITE, part))
+        ? Refusal.NONE
+        : caller.refusal(Action.WRITE, range);
   }
 
   static KeyRange range(byte @Nullable [] prefix) {

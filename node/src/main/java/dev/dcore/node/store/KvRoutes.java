@@ -187,8 +187,13 @@ record KvRoutes(StoreFeature store) {
     byte[] after = params.after();
     var scan =
         new KvQuery.Scan(after == null ? range : range.after(after), params.limit(), false, 0);
+    AllowedKeys allowed = allowed();
     KvAnswer.Found found =
-        await(StoredKeyValues.read(allowed().scan(scan, params.read()), KvAnswer.Found.class));
+        await(
+            UserKeys.scan(
+                scan,
+                part ->
+                    StoredKeyValues.read(allowed.scan(part, params.read()), KvAnswer.Found.class)));
     return new KvApi.Page(
         store.origin(),
         found.items().stream().map(Item::of).toList(),
@@ -204,7 +209,9 @@ record KvRoutes(StoreFeature store) {
 
   private UpdateWatch watch(KvApi.WatchKeys params, Request request) throws RequestRefused {
     AllowedKeys allowed = allowed();
-    KvWatch watch = allowed.narrowed(new KvWatch(KvApi.range(params.prefix()), params.from()));
+    KvWatch asked = new KvWatch(KvApi.range(params.prefix()), params.from());
+    // Narrowing a range that surrounds the product's own keys might leave only those.
+    KvWatch watch = UserKeys.parts(asked.range()).size() > 1 ? asked : allowed.narrowed(asked);
     UpdateWatch opened = await(keys().watch(watch, params.reports().options()));
     return allowed.filtered(store.paced(opened, request), keys().scheduler());
   }

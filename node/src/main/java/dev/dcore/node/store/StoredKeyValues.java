@@ -9,6 +9,7 @@ import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
+import dev.dcore.kernel.store.KvEra;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvMutation;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Implements the API's [KeyValues] on any [KvStore]: the local replica, a remote agent or an
 /// external coordinator. It turns each call into commands and queries, and each failed answer into
-/// a [GroupFailed]. Thread-safe.
+/// a [GroupFailed]. Its ranges skip the product's own keys; see [UserKeys]. Thread-safe.
 public final class StoredKeyValues extends KeyValues {
   private static final int PAGE = 1_000;
 
@@ -96,19 +97,21 @@ public final class StoredKeyValues extends KeyValues {
 
   @Override
   public CompletableFuture<KvAnswer.Deleted> deleteAll(byte[] prefix, int keysMax) {
-    return handedOut(deleteParts(KeyRange.ofPrefix(prefix.clone()), keysMax, 0));
+    return handedOut(deleteParts(UserKeys.parts(KeyRange.ofPrefix(prefix.clone())), keysMax, 0));
   }
 
-  private CompletableFuture<KvAnswer.Deleted> deleteParts(KeyRange range, int keysMax, int before) {
+  private CompletableFuture<KvAnswer.Deleted> deleteParts(
+      List<KeyRange> ranges, int keysMax, int before) {
     int part = Math.min(KvMutation.PART_KEYS, keysMax - before);
-    return part(new KvMutation.DeletePart(range, part), KvAnswer.Deleted.class, before)
+    return part(new KvMutation.DeletePart(ranges.getFirst(), part), KvAnswer.Deleted.class, before)
         .thenCompose(
             deleted -> {
               int keys = before + deleted.keys();
-              return deleted.keys() < part || keys == keysMax
+              List<KeyRange> left = ranges.subList(deleted.keys() < part ? 1 : 0, ranges.size());
+              return left.isEmpty() || keys == keysMax
                   ? CompletableFuture.completedFuture(
                       new KvAnswer.Deleted(deleted.revision(), keys))
-                  : deleteParts(range, keysMax, keys);
+                  : deleteParts(left, keysMax, keys);
             });
   }
 
@@ -221,7 +224,9 @@ public final class StoredKeyValues extends KeyValues {
 
   @Override
   public CompletableFuture<KvAnswer.Decided> transact(KvMutation.Txn transaction) {
-    return mutate(transaction, KvAnswer.Decided.class);
+    return handedOut(
+        mutate(UserKeys.split(transaction), KvAnswer.Decided.class)
+            .thenApply(decided -> UserKeys.joined(transaction, decided)));
   }
 
   @Override
@@ -234,14 +239,35 @@ public final class StoredKeyValues extends KeyValues {
   @Override
   public CompletableFuture<KvAnswer.Found> list(
       byte[] prefix, byte @Nullable [] after, int limit, ReadLevel level) {
-    return query(new KvQuery.Scan(range(prefix, after), limit, false, 0), level);
+    return scan(new KvQuery.Scan(range(prefix, after), limit, false, 0), level);
   }
 
   @Override
   public CompletableFuture<KvAnswer.Found> listAt(
       byte[] prefix, byte @Nullable [] after, int limit, long revision) {
-    KvQuery scan = new KvQuery.Scan(range(prefix, after), limit, false, revision);
-    return query(scan, ReadLevel.LINEARIZABLE);
+    var page = new KvQuery.Scan(range(prefix, after), limit, false, revision);
+    return scan(page, ReadLevel.LINEARIZABLE);
+  }
+
+  private CompletableFuture<KvAnswer.Found> scan(KvQuery.Scan scan, ReadLevel level) {
+    boolean splitByClient = replica == null && UserKeys.parts(scan.range()).size() > 1;
+    return handedOut(
+        UserKeys.scan(
+            scan,
+            part -> splitByClient ? scanPart(part, scan.range(), level) : query(part, level)));
+  }
+
+  /// An agent of release 0.7 refuses a part in which the client may read nothing. Such a part is
+  /// empty if the client may list the whole range.
+  private CompletableFuture<KvAnswer.Found> scanPart(
+      KvQuery.Scan part, KeyRange whole, ReadLevel level) {
+    return query(part, level)
+        .exceptionallyCompose(
+            failure ->
+                ErrorCode.of(failure) == ErrorCode.PERMISSION_DENIED
+                    ? query(new KvQuery.Scan(whole, 1, false, part.at()), level)
+                        .thenApply(found -> new KvAnswer.Found(found.revision(), List.of(), false))
+                    : CompletableFuture.failedFuture(failure));
   }
 
   private static KeyRange range(byte[] prefix, byte @Nullable [] after) {
@@ -255,7 +281,7 @@ public final class StoredKeyValues extends KeyValues {
     KeyRange all = KeyRange.ofPrefix(prefix.clone());
     KeyRange range =
         before != null && all.contains(before) ? new KeyRange(all.from(), before.clone()) : all;
-    return query(new KvQuery.Scan(range, limit, true, 0), level);
+    return scan(new KvQuery.Scan(range, limit, true, 0), level);
   }
 
   @Override
@@ -264,25 +290,22 @@ public final class StoredKeyValues extends KeyValues {
       return countAll();
     }
     try (StateView state = replica.snapshot()) {
-      return KvMachine.keys(state);
+      return KvMachine.userKeys(state);
     }
   }
 
   private long countAll() throws IOException, InterruptedException {
-    long keys = 0;
-    byte @Nullable [] after = null;
-    while (true) {
-      KvAnswer.Found page;
-      try {
-        page = list(new byte[0], after, PAGE, ReadLevel.LOCAL).get();
-      } catch (ExecutionException e) {
-        throw new IOException(Failures.causeOf(e).getMessage(), e);
+    try {
+      KvAnswer.Found page = list(new byte[0], null, PAGE, ReadLevel.LOCAL).get();
+      long revision = page.revision();
+      long keys = page.items().size();
+      while (page.more()) {
+        page = listAt(new byte[0], page.items().getLast().key(), PAGE, revision).get();
+        keys += page.items().size();
       }
-      keys += page.items().size();
-      if (!page.more()) {
-        return keys;
-      }
-      after = page.items().getLast().key();
+      return keys;
+    } catch (ExecutionException e) {
+      throw new IOException(Failures.causeOf(e).getMessage(), e);
     }
   }
 
@@ -323,7 +346,16 @@ public final class StoredKeyValues extends KeyValues {
   public CompletableFuture<UpdateWatch> watch(KvWatch watch, WatchOptions options) {
     return store
         .watch(watch, options)
-        .handle((updates, failure) -> new BatchedWatch(valueOrThrow(updates, failure), scheduler));
+        .exceptionallyCompose(
+            failure ->
+                // A replica refuses a watch until its store has begun. A read waits for that.
+                replica != null && ErrorCode.of(failure) == ErrorCode.UNAVAILABLE
+                    ? query(KvEra.query(), ReadLevel.LINEARIZABLE)
+                        .thenCompose(_ -> store.watch(watch, options))
+                    : CompletableFuture.failedFuture(failure))
+        .handle(
+            (updates, failure) ->
+                new BatchedWatch(watch.range(), valueOrThrow(updates, failure), scheduler));
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.dcore.node.store;
 
 import dev.dcore.io.retry.Backoff;
 import dev.dcore.kernel.errors.Coded;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvChange;
 import dev.dcore.kernel.store.KvItem;
@@ -19,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -50,9 +50,8 @@ public final class TextWatch implements Watch<KeyChange> {
   private final Backoff backoff;
   private final Deque<KeyChange> ready = new ArrayDeque<>();
 
-  /// The last snapshot with only its revisions retained, or null while a new snapshot is being
-  /// read.
-  private @Nullable Listing lastSnapshot;
+  /// The revision of the last snapshot, or null while a new snapshot is being read.
+  private @Nullable Long snapshotRevision;
 
   /// Starts reading the first snapshot in the background.
   ///
@@ -87,9 +86,9 @@ public final class TextWatch implements Watch<KeyChange> {
     try {
       while (ready.isEmpty()) {
         long remainingNanos = Math.max(0, nanos - (scheduler.nanoTime() - startNanos));
-        if (!(lastSnapshot == null
+        if (!(snapshotRevision == null
             ? awaitListing(remainingNanos)
-            : awaitUpdate(lastSnapshot, remainingNanos))) {
+            : awaitUpdate(snapshotRevision, remainingNanos))) {
           return null;
         }
       }
@@ -115,7 +114,7 @@ public final class TextWatch implements Watch<KeyChange> {
   /// snapshot if changes were missed.
   ///
   /// @return false on timeout, or if the watch has ended
-  private boolean awaitUpdate(Listing snapshot, long nanos) throws InterruptedException {
+  private boolean awaitUpdate(long listed, long nanos) throws InterruptedException {
     switch (updates.poll(Duration.ofNanos(nanos))) {
       case null -> {
         if (closed || !updates.isClosed()) {
@@ -125,12 +124,12 @@ public final class TextWatch implements Watch<KeyChange> {
       }
       case KvUpdate.Changes(long _, List<KvChange> changes) ->
           changes.stream()
-              .filter(each -> !snapshot.contains(each.item()))
+              .filter(each -> each.item().revision() > listed)
               .map(TextWatch::change)
               .forEach(ready::add);
       case KvUpdate.Progress _ -> {}
       case KvUpdate.Resync(long revision) -> {
-        if (!snapshot.containsAllUpTo(revision)) {
+        if (revision > listed) {
           reloadSnapshotAfter(Duration.ZERO);
         }
       }
@@ -146,15 +145,16 @@ public final class TextWatch implements Watch<KeyChange> {
     try {
       Listing listing = snapshotFuture.get(nanos, TimeUnit.NANOSECONDS);
       ready.add(new KeyChange.Snapshot(listing.keys()));
-      lastSnapshot =
-          new Listing(new TreeMap<>(), listing.revisions()); // The values are not needed again.
+      snapshotRevision = listing.revision();
       backoff.reset();
       return true;
     } catch (TimeoutException | CancellationException _) {
       return false;
     } catch (ExecutionException e) {
       if (Failures.causeOf(e) instanceof Coded failed
-          && (failed.code().retryable() || failed.code().indeterminate())) {
+          && (failed.code().retryable()
+              || failed.code().indeterminate()
+              || failed.code() == ErrorCode.COMPACTED)) {
         reloadSnapshotAfter(backoff.next());
         return true;
       }
@@ -168,7 +168,7 @@ public final class TextWatch implements Watch<KeyChange> {
   }
 
   private void reloadSnapshotAfter(Duration pause) {
-    lastSnapshot = null;
+    snapshotRevision = null;
     snapshotFuture =
         scheduler.supply(
             () -> {

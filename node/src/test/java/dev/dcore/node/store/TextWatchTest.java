@@ -78,26 +78,31 @@ class TextWatchTest {
   }
 
   @Test
-  void aWriteBetweenTwoPagesIsSeenOnceWhenTheHistoryIsTooShort() throws Exception {
+  void aListFailsAndAWatchKeepsTryingWhileTheHistoryIsTooShort() throws Exception {
     Map<String, String> expected = putTwoPages();
-    for (int attempt = 0; attempt < 3; attempt++) {
+    compactBetweenPages(3);
+    assertEquals(ErrorCode.COMPACTED, assertThrows(GroupFailed.class, () -> keys.list("k")).code());
+
+    try (Watch<KeyChange> watch = keys.watch("k")) {
+      assertEquals(snapshot(expected), watch.poll(PATIENCE));
+      compactBetweenPages(4);
+      store.losesNotices = true;
+      put("k2000", "new");
+      expected.put("k2000", "new");
+      assertEquals(snapshot(expected), watch.poll(PATIENCE));
+    }
+  }
+
+  private void compactBetweenPages(int attempts) {
+    for (int attempt = 0; attempt < attempts; attempt++) {
       store.beforeReads.add(() -> {});
       store.beforeReads.add(() -> keys.bytes().compact(put("other", "")).join());
-    }
-    store.beforeReads.add(() -> {});
-    store.beforeReads.add(() -> List.of("k2000", "k1000").forEach(key -> put(key, "new")));
-    expected.put("k2000", "new");
-    try (Watch<KeyChange> watch = keys.watch("k")) {
-      long last = put("k1500", "last");
-      assertEquals(snapshot(expected), watch.poll(PATIENCE));
-      assertEquals(new KeyChange.Put("k1000", "new", last - 1), watch.poll(PATIENCE));
-      assertEquals(new KeyChange.Put("k1500", "last", last), watch.poll(PATIENCE));
     }
   }
 
   @Test
   void lostChangesBecomeASnapshotAlsoWhenTheFirstReadOfItFails() throws Exception {
-    try (Watch<KeyChange> watch = keys.watch("")) {
+    try (Watch<KeyChange> watch = keys.watch("a")) {
       assertEquals(snapshot(Map.of()), watch.poll(PATIENCE));
       store.losesNotices = true;
       store.failures.add(ErrorCode.UNAVAILABLE);
@@ -111,7 +116,7 @@ class TextWatchTest {
 
   @Test
   void aBrokenWatchResumesWithASnapshotAndEndsWithItsStore() throws Exception {
-    try (Watch<KeyChange> watch = keys.watch("")) {
+    try (Watch<KeyChange> watch = keys.watch("a")) {
       assertEquals(snapshot(Map.of()), watch.poll(PATIENCE));
       store.brokenWatches.addAll(List.of(ErrorCode.INDETERMINATE, ErrorCode.UNAVAILABLE));
       put("a", "1");
@@ -129,8 +134,8 @@ class TextWatchTest {
   void aWatchThatMayNotReadTheKeysFailsOrEnds() throws Exception {
     store.failures.add(ErrorCode.PERMISSION_DENIED);
     assertEquals(
-        ErrorCode.PERMISSION_DENIED, assertThrows(GroupFailed.class, () -> keys.watch("")).code());
-    try (Watch<KeyChange> watch = keys.watch("")) {
+        ErrorCode.PERMISSION_DENIED, assertThrows(GroupFailed.class, () -> keys.watch("a")).code());
+    try (Watch<KeyChange> watch = keys.watch("a")) {
       assertEquals(snapshot(Map.of()), watch.poll(PATIENCE));
       store.losesNotices = true;
       store.failures.add(ErrorCode.PERMISSION_DENIED);

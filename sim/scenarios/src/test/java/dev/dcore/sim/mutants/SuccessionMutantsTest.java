@@ -25,7 +25,7 @@ final class SuccessionMutantsTest extends ScenarioMutantsTest {
               "node/src/main/java/dev/dcore/node/store/TextWatch.java",
               "ready.add(new KeyChange.Snapshot(listing.keys()));",
               "ready.add(new KeyChange.Snapshot(listing.keys()));"
-                  + " ready.add(new KeyChange.Snapshot(new TreeMap<>()));"
+                  + " ready.add(new KeyChange.Snapshot(new java.util.TreeMap<>()));"
                   + " ready.add(new KeyChange.Snapshot(listing.keys()));",
               3));
 
