@@ -38,6 +38,7 @@ class Boot {
     Thread.currentThread().setContextClassLoader(Boot.class.getClassLoader());
     try (var context =
         new SpringApplicationBuilder(Boot.class)
+            .properties("spring.application.name=boot")
             .properties("spring.main.banner-mode=off", "logging.level.root=error")
             .run(
                 "--dcore.expect=1", "--dcore.codec=jackson", "--spring.main.lazy-initialization=true")) {

@@ -36,8 +36,7 @@ import java.lang.annotation.Target;
 public @interface OnOneInstance {
   /// The name of the election that decides which instance runs the method. All applications on the
   /// cluster share one namespace for these names. The name may contain `${…}` placeholders. The
-  /// default is `APPLICATION/BEAN.METHOD`, or `BEAN.METHOD` if `spring.application.name` is not
-  /// set.
+  /// default is `APPLICATION/BEAN.METHOD`, which requires `spring.application.name`.
   ///
   /// Renaming the application, bean or method changes the default. In that case, set this attribute
   /// to the old name. Otherwise old and new instances hold separate elections during an upgrade,

@@ -89,7 +89,7 @@ final class ScheduledJobs implements SmartLifecycle, ApplicationListener<Context
             subject,
             () ->
                 explicitName == null
-                    ? ScheduledName.byDefault(application(), bean, annotatedMethod)
+                    ? ScheduledName.byDefault(application(subject), bean, annotatedMethod)
                     : new ScheduledName(explicitName, explicitName));
     Entry entry = entries.get(name.text());
     if (entry == null) {
@@ -113,8 +113,16 @@ final class ScheduledJobs implements SmartLifecycle, ApplicationListener<Context
     return entry.job;
   }
 
-  private String application() {
-    return context.getEnvironment().getProperty("spring.application.name", "");
+  /// The name is required, because applications without one could not be told apart. Only one of
+  /// them would run a method that they all have.
+  private String application(String subject) {
+    String name = context.getEnvironment().getProperty("spring.application.name", "").strip();
+    if (name.isEmpty()) {
+      throw new Misconfigured(
+          subject + " needs the application's name, or other applications would share the method",
+          "set spring.application.name");
+    }
+    return name;
   }
 
   /// Unregisters the methods of a bean that is being destroyed, so that another instance takes

@@ -16,9 +16,9 @@ import org.springframework.core.KotlinDetector;
 
 /// The name of the election that decides which application instance runs an [OnOneInstance] method.
 ///
-/// The default name is `application/bean.method`. Release 0.3 uses the *unqualified* name
-/// `bean.method`. During a rolling upgrade, old and new instances therefore join different
-/// elections, and both winners could run the method at once.
+/// The default name is `application/bean.method`. Up to release 0.7, an application without a name
+/// uses the *unqualified* name `bean.method`. During a rolling upgrade, old and new instances
+/// therefore join different elections, and both winners could run the method at once.
 ///
 /// To prevent that, a new leader also acquires the old election's *vacancy lock*. While that lock
 /// is held, nobody can win the old election. The lock is shared, so applications with the same
@@ -30,7 +30,7 @@ import org.springframework.core.KotlinDetector;
 /// permission, because it would let the team block other teams' methods.
 ///
 /// @param text the full name
-/// @param unqualified the name that release 0.3 gives the same method
+/// @param unqualified the method's name in an application that has none
 record ScheduledName(String text, String unqualified) {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledName.class);
 
@@ -42,16 +42,13 @@ record ScheduledName(String text, String unqualified) {
   }
 
   /// Returns the default name, `application/bean.method`.
-  ///
-  /// @param application the application's name, or blank if it has none
   static ScheduledName byDefault(String application, String bean, Method method) {
     String unqualified = bean + "." + method.getName();
     // Kotlin appends $MODULE to the name of an internal function.
     int suffix = unqualified.indexOf('$', bean.length() + 2);
     boolean mangled = suffix > 0 && KotlinDetector.isKotlinType(method.getDeclaringClass());
     String declared = mangled ? unqualified.substring(0, suffix) : unqualified;
-    return new ScheduledName(
-        application.isBlank() ? declared : application.strip() + "/" + declared, unqualified);
+    return new ScheduledName(application + "/" + declared, unqualified);
   }
 
   boolean isQualified() {
@@ -100,7 +97,7 @@ record ScheduledName(String text, String unqualified) {
       // (`text` without the ELECTION prefix), only to obtain a new token.
       Grant substitute = store.vacancy(text).acquire(timeout);
       LOG.info(
-          "{} may also run on instances that use release 0.3 or have no application name:"
+          "{} may also run on instances that have no application name:"
               + " if there are any, add --write locks:{} to the token's grant",
           text,
           unqualified);
@@ -114,7 +111,7 @@ record ScheduledName(String text, String unqualified) {
       return vacancy.acquire(Duration.ZERO);
     } catch (NotGranted e) {
       LOG.warn(
-          "{} is waiting for all instances to leave the election {}, which release 0.3 uses: {}",
+          "{} is waiting for all instances to leave the election {}, which those without an application name use: {}",
           text,
           unqualified,
           e.getMessage());

@@ -74,7 +74,9 @@ final class Apps implements AfterEachCallback {
   AnnotationConfigApplicationContext start(Beans beans, String... properties) {
     var context = new AnnotationConfigApplicationContext();
     context.setAllowBeanDefinitionOverriding(false); // As Spring Boot does.
-    TestPropertyValues.of("dcore.start-timeout=" + PATIENCE).and(properties).applyTo(context);
+    TestPropertyValues.of("dcore.start-timeout=" + PATIENCE, "spring.application.name=app")
+        .and(properties)
+        .applyTo(context);
     context.getBeanFactory().registerSingleton(TestContexts.MARK, new Object());
     beans.accept(context);
     context.register(STARTER);

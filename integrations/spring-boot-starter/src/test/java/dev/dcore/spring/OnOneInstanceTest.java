@@ -284,7 +284,7 @@ class OnOneInstanceTest {
     var ends = app.getBean(Transactions.class).ends;
     assertThat(List.of(ends.take(), ends.take(), ends.take()))
         .containsExactly("rollback, held: true", "rollback, held: true", "commit, held: true");
-    assertThat(candidates("shop.bill")).containsExactly("n1");
+    assertThat(candidates("app/shop.bill")).containsExactly("n1");
     assertThatIllegalStateException()
         .as("a direct call is no scheduled run")
         .isThrownBy(app.getBean(Billing.class)::bill);
@@ -346,6 +346,8 @@ class OnOneInstanceTest {
     assertThat(apps.refusal(on(1, Unscheduled.class))).contains("Add @Scheduled");
     assertThat(apps.refusal(on(1, Deferred.class))).contains("returns the type CompletableFuture");
     assertThat(apps.refusal(on(1, Asynchronous.class))).contains("Remove @Async");
+    assertThat(apps.refusal(on(1, Billing.class), "spring.application.name="))
+        .contains("Set spring.application.name");
     assertThat(apps.refusal(on(1, Unresolved.class))).contains("unresolved placeholder ${unset}");
     assertThat(apps.refusal(on(1, Yearly.class, Slow.class), "job=slow"))
         .contains("Give each method its own name");
