@@ -148,7 +148,9 @@ class BackupCommandTest {
   @Test
   void theRouteKeepsItsFormatWhichSaysWhatItLacks() throws Exception {
     Path old = directory.resolve("old");
-    try (InputStream in = get(agent, "/v1/store/backup", token).getInputStream()) {
+    try (InputStream in =
+        get(agent, "/v1/store/backup", Files.readString(home.resolve("token")).strip())
+            .getInputStream()) {
       Files.copy(in, old);
     }
     assertEquals(BackupFormat.STORE_ONLY, BackupFormat.version(old));

@@ -67,18 +67,15 @@ final class Demands {
   /// that etcd's API cannot otherwise reach. etcd's `root` role alone is not enough for that,
   /// because a client may be able to grant itself that role.
   void snapshot() throws EtcdFailed {
-    // This caller's rights come from `dcore access grant`, not from etcd's roles.
-    if (identity.source() == Identity.Source.GRANT) {
-      require(identity.pass().rights().allowsAll(Action.READ));
-      return;
-    }
     require(identity.isRoot());
-    if (!call.options().allowsSnapshot(call.caller())) {
+    // A grant's rights come from `dcore access grant`, not from etcd's roles.
+    if (identity.source() != Identity.Source.GRANT
+        && !call.options().allowsSnapshot(call.caller())) {
       throw new EtcdFailed(
           identity.denial(),
           identity.denial().code(),
           "dcore: a snapshot holds the whole store, so the agent must name this client in"
-              + " --etcd-snapshot-client, or its password must be a token with a role");
+              + " --etcd-snapshot-client, or its password must be a token with the role administer");
     }
   }
 }

@@ -208,6 +208,7 @@ class GrantsTest {
       owner.post("/v1/access", "name", "grafana", "role", "read");
       assertEquals("OK ", outcome(client, "", "KV/Range", "a"));
       assertEquals(DENIED, outcome(client, "", "KV/Put", "a"));
+      assertEquals(DENIED, outcome(client, "", "Maintenance/Snapshot", "a"));
 
       owner.delete("/v1/access", "name", "grafana");
       assertEquals(DENIED, outcome(client, "", "KV/Range", "a"));

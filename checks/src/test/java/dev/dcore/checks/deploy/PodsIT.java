@@ -135,7 +135,7 @@ class PodsIT {
 
   /// Grants the backup job a token as the manual describes, runs it, and returns the backup file.
   private Path backUp() throws Exception {
-    String token = dcore("dcore-0", "access", "grant", "backup", "read");
+    String token = dcore("dcore-0", "access", "grant", "backup", "administer");
     Files.writeString(volumes.secret("dcore-backup").resolve("token"), token);
     kubelet.run(
         "dcore-backup", Spec.of(Manifest.ofKind("CronJob")).at("spec.jobTemplate.spec.template"));

@@ -56,6 +56,13 @@ class ReleasedManualIT {
   private static final List<Step> STEPS =
       List.of(
           new Step(
+              "spring",
+              "set `spring.application.name`",
+              "dcore.seeds=127.0.0.1:7000",
+              "spring.application.name=shop\ndcore.seeds=127.0.0.1:7000"),
+          new Step(
+              "install", "the role `administer`", "grant backup read", "grant backup administer"),
+          new Step(
               "reconcile",
               "add `--shared-keys=false`",
               "--coordinator gossip",

@@ -45,7 +45,7 @@ public final class DashboardCommand extends AskingCommand {
   @Option(
       names = "--role",
       description =
-          "The dashboard's role: ${COMPLETION-CANDIDATES} (default: the role of this "
+          "The dashboard's role: read, operate, administer (default: the role of this "
               + "command's token).")
   private @Nullable Role role;
 

@@ -39,8 +39,9 @@ public final class AccessCommand extends CommandGroup {
       name = "grant",
       description = {
         "Creates a token with a role or per-prefix rights, and prints it.",
-        "The read role can view everything. The operate role can also change data and "
-            + "members. The administer role can also manage voters, keys, certificates and "
+        "The metrics role can read only metrics. The read role can view all data. The operate "
+            + "role can also change data and members. The administer role can also take "
+            + "backups, and manage voters, keys, certificates and "
             + "access. Alternatively, --read and --write limit access to the keys, locks, "
             + "queues, topics and other objects whose names start with a given prefix. The "
             + "token is shown only once, and replaces any earlier token of NAME. Client "

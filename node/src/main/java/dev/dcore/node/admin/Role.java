@@ -7,13 +7,17 @@ import java.util.Locale;
 /// it.
 @Internal
 public enum Role {
-  /// Can read everything, but change nothing.
+  /// Can read only the metrics.
+  METRICS,
+
+  /// Can read all data, but change nothing.
   READ,
 
   /// Can also change data and members.
   OPERATE,
 
-  /// Can also change voters, encryption keys, certificates and other users' access.
+  /// Can also take backups, and change voters, encryption keys, certificates and other users'
+  /// access.
   ADMINISTER;
 
   /// Returns the name in lower case, as users type it.

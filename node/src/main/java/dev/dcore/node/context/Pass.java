@@ -71,7 +71,7 @@ public final class Pass {
   /// named objects, such as queues.
   public static Rights.Builder rightsOf(@Nullable Role role) {
     Rights.Builder rights = new Rights.Builder();
-    if (role == null) {
+    if (role == null || role == Role.METRICS) {
       return rights;
     }
     return role == Role.READ ? rights.all(Action.READ) : rights.all(Action.READ).all(Action.WRITE);

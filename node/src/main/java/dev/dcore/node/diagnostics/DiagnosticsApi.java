@@ -44,7 +44,7 @@ public final class DiagnosticsApi {
                   + "accepts it.")
           .returnsMedia("text/plain")
           .openLocally()
-          .needs(Role.READ);
+          .needs(Role.METRICS);
 
   public static final Endpoint<None, HealthInfo> LIVE =
       probe("/health/live", "Checks that the agent's event loop is responsive.");

@@ -67,7 +67,8 @@ record Grant(
       throw new IllegalArgumentException(
           "the role "
               + role
-              + " applies to all names, so it cannot be combined with these prefixes");
+              + (role == Role.METRICS ? " applies to no names" : " applies to all names")
+              + ", so it cannot be combined with these prefixes");
     }
   }
 

@@ -13,6 +13,7 @@ import dev.dcore.kernel.etcd.LeaseUsage;
 import dev.dcore.kernel.store.Quota;
 import dev.dcore.kernel.store.QuotaMachine;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.node.admin.Role;
 import dev.dcore.node.audit.AuditEntry;
 import dev.dcore.node.context.Pass;
 import dev.dcore.node.endpoints.Server;
@@ -87,7 +88,7 @@ public record QuotaRoutes(StoreFeature store) {
     for (LeaseUsage.Owner each : usage.owners()) {
       String holder = each.etcd() ? each.name() : names.getOrDefault(each.name(), each.name());
       String callerName = each.etcd() ? LeaseUsage.etcdOwner(caller.name()) : caller.name();
-      if (caller.role() != null || holder.equals(callerName)) {
+      if (caller.refusal(Role.READ).isEmpty() || holder.equals(callerName)) {
         visible.add(new Allowance(holder, each.etcd(), usage.limitBytes(), each.usedBytes()));
       }
     }

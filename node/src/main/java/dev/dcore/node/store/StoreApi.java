@@ -39,14 +39,14 @@ public final class StoreApi {
           .returnsMedia("application/octet-stream")
           .refuses(503, "Two backups are already in progress, or the replica has stopped.")
           .audited(true)
-          .needs(Role.READ);
+          .needs(Role.ADMINISTER); // A backup holds the hashes of passwords.
 
   public static final Endpoint<None, Origin> RECORD_BACKUP =
       Endpoint.post(
               "/v1/store/backup",
               "Records that a backup was saved, which resets the backup age metric.")
           .returns(Origin.class)
-          .needs(Role.READ)
+          .needs(Role.ADMINISTER)
           .idempotent();
 
   private StoreApi() {}

@@ -247,7 +247,7 @@ final class DeclaredRoutesTest {
         "a?key=k&count=10|count must be a number from 1 to 9",
         "a?key=k&pause=-1|pause must be a number of milliseconds, 0 or more",
         "a?key=k&pause=9223372036855|pause must be a number of milliseconds, 0 or more",
-        "a?key=k&role=boss|role must be read, operate or administer",
+        "a?key=k&role=boss|role must be metrics, read, operate or administer",
         "a?key=k&loud=yes|loud must be true or false",
         "a?text=t|unknown parameter \"text\": /echo/a takes key, count, pause, role, loud, tag"
       })

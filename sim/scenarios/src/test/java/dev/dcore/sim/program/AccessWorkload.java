@@ -277,7 +277,7 @@ public final class AccessWorkload implements LongFunction<List<String>> {
 
     private Terms anyTerms() {
       if (random.nextInt(3) == 0) {
-        return Terms.of(pick(List.of(Role.values())));
+        return Terms.of(pick(List.of(Role.READ, Role.OPERATE, Role.ADMINISTER)));
       }
       Role role = random.nextInt(4) == 0 ? Role.READ : null;
       return new Terms(

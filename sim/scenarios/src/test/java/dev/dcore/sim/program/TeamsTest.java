@@ -53,10 +53,12 @@ import dev.dcore.node.security.Passes;
 import dev.dcore.node.security.SecurityFeature;
 import dev.dcore.node.store.StoreFeature;
 import dev.dcore.node.store.StorePort;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -276,6 +278,21 @@ final class TeamsTest {
   }
 
   /// Only the store learns of the revocation, as if the agent were partitioned.
+  @Test
+  void theRoleMetricsReadsNothingElseAndOnlyAnAdministratorGetsHashes() throws Exception {
+    AdminClient scraper = client(owner.post("/v1/access", "name", "scraper", "role", "metrics"));
+    ByteArrayOutputStream metrics = new ByteArrayOutputStream();
+    scraper.copy("/metrics", metrics);
+    assertTrue(metrics.toString(StandardCharsets.UTF_8).contains("dcore_members"));
+    assertForbidden(() -> scraper.get("/v1/kv/list"));
+    assertForbidden(() -> scraper.get("/v1/kv", "key", "shop"));
+    assertForbidden(() -> scraper.get("/v1/log"));
+
+    AdminClient operator = client(owner.post("/v1/access", "name", "ops", "role", "operate"));
+    assertForbidden(() -> operator.copy("/v1/store/backup", new ByteArrayOutputStream()));
+    assertForbidden(() -> operator.post("/v1/store/backup"));
+  }
+
   @Test
   void theStoreRefusesAWithdrawnTokenThatTheAgentStillAccepts() throws Exception {
     AdminClient team = granted("late", "late");
