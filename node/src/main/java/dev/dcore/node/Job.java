@@ -60,10 +60,13 @@ public abstract class Job<T> {
   /// and maximum number of attempts. Use this method for a recurring job. A plain `put` would not
   /// work, because the queue treats the ID of a completed job as a duplicate.
   ///
+  /// The successor keeps those fields of this job that the program's class lacks.
+  ///
   /// Do not call [#ackIn] before this method. Calling it afterwards has no effect.
   ///
   /// @param delay how long until a worker may take the successor
-  /// @throws GroupFailed if the successor cannot be encoded or is too large
+  /// @throws GroupFailed if the successor cannot be encoded, is too large, or would lose such a
+  ///   field
   public void continueIn(TextTransaction transaction, T successor, Duration delay)
       throws GroupFailed {
     throw new UnsupportedOperationException("continueIn");

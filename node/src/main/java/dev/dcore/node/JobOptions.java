@@ -7,8 +7,9 @@ import java.time.Duration;
 /// Options for adding a job to a [JobQueue].
 ///
 /// @param id a deduplication ID, or an empty string for none. The queue ignores a job whose ID it
-///   has already seen, so retrying a put does not add a duplicate. An ID is remembered as long as
-///   its job exists, and afterwards until another 32,768 jobs with IDs have completed.
+///   has already seen, so retrying a put does not add a duplicate. If the job with that ID is dead,
+///   the put revives it. An ID is remembered as long as its job exists, and for at least five
+///   minutes after it has completed.
 /// @param delay how long until a worker may take the job
 /// @param attempts how many times workers may take the job before it is dead-lettered
 @Api

@@ -35,6 +35,9 @@ public abstract class KeptTopic<T> {
   /// Appends a message, timestamped with this program's clock. Messages published through one
   /// `KeptTopic` are stored in order, so you can publish many without waiting for each.
   ///
+  /// The future fails with [dev.dcore.kernel.errors.ErrorCode#STORE_FULL] if the store or a quota
+  /// has no room. The error names the subscriber whose unhandled messages take that room.
+  ///
   /// @return the message's number, available once the message is durable on a majority
   public abstract CompletableFuture<Long> publish(T message);
 
@@ -140,9 +143,9 @@ public abstract class KeptTopic<T> {
     throw new UnsupportedOperationException("skip");
   }
 
-  /// Sets the retention limits, which default to one week and 16 MiB. The oldest messages beyond
-  /// either limit are removed, even if a subscriber has not read them. [KeptMessage#lost] reports
-  /// the gap to that subscriber.
+  /// Sets limits beyond which the oldest messages are removed, even if a subscriber has not read
+  /// them. [KeptMessage#lost] reports the gap to that subscriber. The default limits, one week and
+  /// 16 MiB, remove only messages that every subscriber has handled.
   ///
   /// @param time the maximum age of a message; 0 keeps the current limit
   /// @param bytes the maximum space for all messages in the store, at least 1 MiB; 0 keeps the
@@ -154,7 +157,8 @@ public abstract class KeptTopic<T> {
   /// @return false if the topic does not exist
   public abstract CompletableFuture<Boolean> delete();
 
-  /// Deletes a subscriber and its saved progress.
+  /// Deletes a subscriber and its saved progress, so that the topic no longer keeps messages for
+  /// it.
   ///
   /// @return false if the subscriber does not exist
   public abstract CompletableFuture<Boolean> deleteSubscriber(String subscriber);

@@ -98,7 +98,7 @@ public final class TopicCommand extends CommandGroup {
       aliases = "keep",
       description = {
         "Sets how long a topic retains its messages.",
-        "The topic removes its oldest messages, even if a subscriber has not read them."
+        "A limit that you set also removes unread messages. The defaults remove only what every subscriber has handled."
       })
   static final class SetRetention extends AskingCommand {
     @Parameters(index = "0", paramLabel = "TOPIC", description = "Name of the topic.")

@@ -79,7 +79,8 @@ public final class QueueCommand extends CommandGroup {
     @Option(
         names = "--id",
         paramLabel = "ID",
-        description = "Deduplication ID: skips the job if the queue already knows this ID.")
+        description =
+            "Deduplication ID: skips the job if the queue already knows this ID, and revives it if it is dead.")
     private @Nullable String id;
 
     @Option(
@@ -144,7 +145,9 @@ public final class QueueCommand extends CommandGroup {
     private static String text(QueueApi.Added put) {
       return put.added()
           ? "added job " + put.job()
-          : "job " + put.job() + " already has this ID; nothing was added";
+          : "job "
+              + put.job()
+              + " already has this ID, and is retried if it was dead; nothing was added";
     }
   }
 
@@ -422,12 +425,11 @@ public final class QueueCommand extends CommandGroup {
     /// Prints the result, and returns the exit code.
     ///
     /// @param jobs the number of jobs that were changed
-    int print(Record answer, String verb, long jobs) throws CommandFailed {
+    /// @param missing the error if the user named a job, and it was not changed
+    int print(Record answer, String verb, long jobs, String missing) throws CommandFailed {
       if (jobs == 0 && !output.json()) {
         throw new CommandFailed(
-            dead
-                ? "no job is dead"
-                : job == null ? "the queue has no jobs" : "there is no such job");
+            dead ? "no job is dead" : job == null ? "the queue has no jobs" : missing);
       }
       return output.line(answer, _ -> verb + " " + Output.count(jobs, "job")) + (jobs == 0 ? 1 : 0);
     }
@@ -442,7 +444,7 @@ public final class QueueCommand extends CommandGroup {
     public Integer call() throws CommandFailed, InterruptedException {
       requireOneChoice(false, "");
       QueueApi.Retried answer = agents.callStore(QueueApi.RETRY, new QueueApi.Retry(queue, job));
-      return print(answer, "retried", answer.retried());
+      return print(answer, "retried", answer.retried(), "no dead job has this number");
     }
   }
 
@@ -462,7 +464,7 @@ public final class QueueCommand extends CommandGroup {
       requireOneChoice(all, ", or --all");
       QueueApi.Deleted answer =
           agents.callStore(QueueApi.DELETE, new QueueApi.Delete(queue, job, all));
-      return print(answer, "deleted", answer.deleted());
+      return print(answer, "deleted", answer.deleted(), "there is no such job");
     }
   }
 }

@@ -10,7 +10,8 @@ public sealed interface QueueAnswer {
   /// The result of adding a job.
   ///
   /// @param number the job's number
-  /// @param added false if the id was a duplicate; `number` is then that of the original job
+  /// @param added false if the id was a duplicate; `number` is then that of the original job, which
+  ///   is retried if it was dead
   record Added(long number, boolean added) implements QueueAnswer {}
 
   /// The jobs that a worker has taken.

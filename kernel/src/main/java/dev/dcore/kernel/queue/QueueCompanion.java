@@ -6,6 +6,9 @@ import dev.dcore.kernel.store.NamedRules;
 import dev.dcore.kernel.store.StateHistory;
 import dev.dcore.kernel.store.UnknownQuery;
 import dev.dcore.kernel.store.WakingCompanion;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Wakes waiting workers and answers the leader's queries for the [QueueMachine]. This work is
 /// local to one replica, and is not replicated. Workers watch a queue through this replica, and are
@@ -14,7 +17,18 @@ import dev.dcore.kernel.store.WakingCompanion;
 /// The replicated clock advances only when a log entry is applied. When the leader answers a query,
 /// this class therefore adds the time elapsed since the last entry. Otherwise a job whose
 /// visibility timeout has expired would still appear to be held by its worker until the next write.
+///
+/// The leader also proposes the sweeps of [OlderIds], as long as there are any.
 final class QueueCompanion extends WakingCompanion {
+  /// The pause between two rounds of sweeps, and before a lost sweep is proposed again.
+  private static final long ROUND_PAUSE_NANOS = 30_000_000_000L;
+
+  /// The pause between the sweeps of one round, which leaves the log to other commands.
+  private static final long SWEEP_PAUSE_NANOS = 100_000_000;
+
+  private boolean isLeader;
+  private long nextSweepNanos = NEVER;
+
   /// This node's time when the last entry was applied.
   private long appliedNanos;
 
@@ -35,12 +49,50 @@ final class QueueCompanion extends WakingCompanion {
   @Override
   public void lead(long nowNanos, StateHistory state) {
     appliedNanos = nowNanos;
+    isLeader = true;
+    scheduleSweep(nowNanos, state.entry(OlderIds.HEADER));
+  }
+
+  @Override
+  public void follow() {
+    isLeader = false;
+    nextSweepNanos = NEVER;
   }
 
   @Override
   public void applied(long nowNanos, Applied applied) {
     appliedNanos = nowNanos;
     super.applied(nowNanos, applied);
+    if (isLeader && applied instanceof Applied.Executed executed) {
+      for (Entry each : executed.written()) {
+        if (Arrays.equals(each.key(), OlderIds.HEADER)) {
+          scheduleSweep(nowNanos, each);
+        }
+      }
+    }
+  }
+
+  private void scheduleSweep(long nowNanos, @Nullable Entry header) {
+    if (header == null || header.tombstone()) {
+      nextSweepNanos = NEVER;
+    } else {
+      boolean inRound = OlderIds.isSweeping(header.value());
+      nextSweepNanos = nowNanos + (inRound ? SWEEP_PAUSE_NANOS : ROUND_PAUSE_NANOS);
+    }
+  }
+
+  @Override
+  public long deadlineNanos() {
+    return nextSweepNanos;
+  }
+
+  @Override
+  public List<byte[]> due(long nowNanos, int max) {
+    if (max < 1 || nowNanos < nextSweepNanos) {
+      return List.of();
+    }
+    nextSweepNanos = nowNanos + ROUND_PAUSE_NANOS;
+    return List.of(OlderIds.SWEEP.clone());
   }
 
   /// Returns when the next job becomes due, by the replicated clock.

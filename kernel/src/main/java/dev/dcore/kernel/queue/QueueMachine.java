@@ -20,13 +20,14 @@ import dev.dcore.kernel.store.UnknownCommand;
 import dev.dcore.kernel.store.UnknownQuery;
 import dev.dcore.kernel.transport.MalformedFrame;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The state machine of job queues. A worker takes a job and must finish it within a visibility
 /// timeout, or another worker gets it. After its last attempt a job is *dead*, and stays until a
-/// user retries or deletes it.
+/// user retries it, deletes it or puts its id again.
 ///
 /// It applies [QueueCommand]s and [QueueCancellation]s, answers [QueueQuestion]s, and returns
 /// [QueueAnswer]s. [QueueMessages] encodes them all.
@@ -83,7 +84,7 @@ public final class QueueMachine implements StateMachine, Metered {
 
   /// Returns how many bytes a stored record counts towards the storage quota. A job is charged for
   /// its body, its index entry and its deduplication id. The ids of finished jobs are not charged,
-  /// because the store limits their number and users cannot delete them.
+  /// because the store forgets them by itself and users cannot delete them.
   @Override
   public long meteredBytes(Entry record) {
     if (record.key()[0] != QueueState.JOB) {
@@ -115,6 +116,10 @@ public final class QueueMachine implements StateMachine, Metered {
 
   @Override
   public byte[] apply(byte[] command, StateWriter state) throws UnknownCommand {
+    if (Arrays.equals(command, OlderIds.SWEEP)) {
+      OlderIds.sweep(state);
+      return new byte[0];
+    }
     QueueState queues = new QueueState(state);
     if (isCancellation(command)) {
       return QueueMessages.ANSWERS.encode(
@@ -245,6 +250,9 @@ public final class QueueMachine implements StateMachine, Metered {
 
   @Override
   public Refusal codedRefusal(byte[] command, StateReader state) {
+    if (Arrays.equals(command, OlderIds.SWEEP)) {
+      return NamedMachines.replicasAreAfter07(state) ? Refusal.NONE : NOT_UPGRADED;
+    }
     try {
       return isCancellation(command)
           ? refusalOf(QueueMessages.CANCELLATIONS.decode(command), state)

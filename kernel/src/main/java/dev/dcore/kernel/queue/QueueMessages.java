@@ -72,6 +72,7 @@ public final class QueueMessages {
           .plain(6, "retry", QueueCommand.Retry.class)
           .plain(7, "delete", QueueCommand.Delete.class)
           .plain(10, "fail", QueueCommand.Fail.class)
+          // Type code 127 is reserved for OlderIds.SWEEP.
           .typed();
 
   /// The type codes here must not collide with those in [#COMMANDS].

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -42,12 +43,11 @@ import org.jspecify.annotations.Nullable;
 /// l                             number:8 of the last job whose number is not its log position
 /// ```
 ///
-/// The ids of finished jobs are kept in a ring of [#FINISHED_IDS] slots, which bounds their memory.
+/// The ids of finished jobs are kept in a ring of [#FINISHED_IDS] slots, and then in [OlderIds].
 ///
 /// The limits below affect the results of commands, so they must be the same on all replicas.
 final class QueueState {
-  /// How many ids of finished jobs are kept for deduplication. Only recent ids are needed, because
-  /// a client retries a put within seconds. This many ids take on the order of 10 MiB.
+  /// How many ids of finished jobs are kept regardless of their age. They take about 10 MiB.
   static final int FINISHED_IDS = 1 << 15;
 
   /// The maximum number of jobs that one command changes. Changing this many takes a few
@@ -145,7 +145,17 @@ final class QueueState {
 
   /// Whether the put is a duplicate, and so adds nothing.
   static boolean isDuplicate(StateReader state, QueueCommand.Put put) {
-    return !put.id().isEmpty() && state.get(id(put.queue(), put.id())) != null;
+    return original(state, put).isPresent();
+  }
+
+  /// Returns the number of the job, finished or not, that already has the put's id.
+  private static OptionalLong original(StateReader state, QueueCommand.Put put) {
+    if (put.id().isEmpty()) {
+      return OptionalLong.empty();
+    }
+    byte[] key = id(put.queue(), put.id());
+    byte[] number = state.get(key);
+    return number == null ? OlderIds.find(state, key) : OptionalLong.of(Bytes.getLong(number, 0));
   }
 
   static @Nullable QueuedJob find(StateReader state, String queue, long number) {
@@ -242,14 +252,14 @@ final class QueueState {
   }
 
   QueueAnswer put(QueueCommand.Put put) {
+    OptionalLong original = original(state, put);
+    if (original.isPresent()) {
+      reviveIfDead(put, original.getAsLong());
+      return new QueueAnswer.Added(original.getAsLong(), false);
+    }
     long number = nextNumber();
     if (!put.id().isEmpty()) {
-      byte[] key = id(put.queue(), put.id());
-      byte[] existingNumber = state.get(key);
-      if (existingNumber != null) {
-        return new QueueAnswer.Added(Bytes.getLong(existingNumber, 0), false);
-      }
-      var _ = state.overwrite(key, Bytes.ofLong(number));
+      var _ = state.overwrite(id(put.queue(), put.id()), Bytes.ofLong(number));
     }
     if (number > state.position()) {
       var _ = state.overwrite(LAST_NUMBER, Bytes.ofLong(number));
@@ -267,6 +277,22 @@ final class QueueState {
             after(now, put.delayNanos()),
             0));
     return new QueueAnswer.Added(number, true);
+  }
+
+  /// Retries the job that a put duplicates, if it is dead. As with any duplicate, the job keeps its
+  /// body, which may hold the progress of a recurring job. A put that the client's library repeats
+  /// does not get here, because its session answers it.
+  private void reviveIfDead(QueueCommand.Put put, long number) {
+    QueuedJob job =
+        NamedMachines.replicasAreAfter07(state) ? find(state, put.queue(), number) : null;
+    if (job != null && job.state(state.nowNanos()) == QueuedJob.State.DEAD) {
+      revive(put.queue(), job, after(state.nowNanos(), put.delayNanos()));
+    }
+  }
+
+  private void revive(String queue, QueuedJob job, long dueNanos) {
+    replace(queue, job, job.retried(dueNanos));
+    boolean _ = state.erase(failure(queue, job.number()));
   }
 
   QueueAnswer.Taken take(QueueCommand.Take take) {
@@ -337,10 +363,7 @@ final class QueueState {
   QueueAnswer retry(QueueCommand.Retry retry) {
     List<QueuedJob> dead = selectJobs(retry.queue(), retry.number());
     dead.removeIf(job -> job.state(state.nowNanos()) != QueuedJob.State.DEAD);
-    for (QueuedJob job : dead) {
-      replace(retry.queue(), job, job.retried(state.nowNanos()));
-      boolean _ = state.erase(failure(retry.queue(), job.number()));
-    }
+    dead.forEach(job -> revive(retry.queue(), job, state.nowNanos()));
     return new QueueAnswer.Changed(dead.size());
   }
 
@@ -438,7 +461,11 @@ final class QueueState {
     int slot = next == null ? 0 : Bytes.getInt(next, 0);
     byte[] oldest = state.get(slot(slot));
     if (oldest != null) {
-      Invariant.check(state.erase(oldest), "the id key of a finished job is missing");
+      byte[] number = Invariant.present(state.get(oldest), "the id of a finished job is missing");
+      boolean _ = state.erase(oldest);
+      if (NamedMachines.replicasAreAfter07(state)) {
+        OlderIds.add(state, oldest, Bytes.getLong(number, 0));
+      }
     }
     var _ = state.overwrite(slot(slot), id);
     int following = (slot + 1) % FINISHED_IDS;

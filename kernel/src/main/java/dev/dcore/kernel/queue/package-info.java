@@ -21,6 +21,9 @@ import org.jspecify.annotations.NullMarked;
 // A node follows a take beyond its timeout, and gives its jobs back if it commits late. A command
 // that cancels a take would need an id in every stored job, and new replicas.
 //
+// The ids of finished jobs pass through a ring before they are hashed, because the ring keeps them
+// for long in a quiet store, where it needs no sweeps.
+//
 // A job's last failure has a key of its own, so a take or an extension does not rewrite it.
 //
 // Topics are a state machine too, because checkpoints truncate the Raft log. A publisher's

@@ -281,6 +281,12 @@ public final class NamedMachines implements StateMachine {
     return applied instanceof StateHistory history && history.storeVersion() >= 7;
   }
 
+  /// Like [#replicasAreAfter05], for release 0.7 and command version 8.
+  public static boolean replicasAreAfter07(StateReader state) {
+    StateReader applied = state instanceof StateWriter writer ? writer.before() : state;
+    return applied instanceof StateHistory history && history.storeVersion() >= 8;
+  }
+
   private static String feature(String name, int version) {
     return name + "/" + version;
   }

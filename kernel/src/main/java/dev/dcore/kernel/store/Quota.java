@@ -21,6 +21,16 @@ public record Quota(String prefix, long limitBytes, long usedBytes, byte[] uncou
     return uncounted.length > 0;
   }
 
+  public long roomBytes() {
+    return Math.max(0, limitBytes - usedBytes);
+  }
+
+  /// Returns the error for a write that does not fit. Sessions store it, so it must never change.
+  public String refusal() {
+    return "the quota of %s bytes for \"%s\" has no room for this write; delete data under that prefix, or have the quota raised"
+        .formatted(limitBytes, prefix);
+  }
+
   boolean hasCounted(byte[] key) {
     return !counting() || Arrays.compareUnsigned(key, uncounted) < 0;
   }

@@ -155,8 +155,7 @@ final class QuotaLedger {
     for (Charge charge : charges(state)) {
       Quota quota = charge.quota;
       if (enforces && charge.growth > 0 && charge.growth > quota.limitBytes() - quota.usedBytes()) {
-        return "the quota of %s bytes for \"%s\" has no room for this write; delete data under that prefix, or have the quota raised"
-            .formatted(quota.limitBytes(), quota.prefix());
+        return quota.refusal();
       }
       add(quota, charge.countedGrowth, state);
     }

@@ -11,7 +11,10 @@ import dev.dcore.kernel.persistence.state.OrderedView.Order;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.MessageTable;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -177,6 +180,32 @@ public final class QuotaMachine implements StateMachine {
       quotas.add(Quota.decode(each.value()));
     }
     return quotas;
+  }
+
+  /// Returns the quota with the least room among those that cover a name, as it was before the
+  /// current command.
+  ///
+  /// @param state the state that is passed to a built-in state machine
+  public static Optional<Quota> tightest(StateReader state, String name) {
+    StateHistory own = state instanceof StateWriter writer ? writer.before() : (StateHistory) state;
+    StateHistory quotas = own.whole().of(NamedMachines.Request.keys(NAME));
+    List<Quota> covering = new ArrayList<>();
+    byte[] key = Quota.key(name);
+    // Each step finds the last quota up to a prefix of the name, and then shortens that prefix.
+    for (int length = key.length; length >= 0; ) {
+      byte[] end = Bytes.joined(Arrays.copyOf(key, length), new byte[1]);
+      List<Entry> found = quotas.list(new KeyRange(new byte[0], end), 1, Order.DESCENDING);
+      if (found.isEmpty()) {
+        break;
+      }
+      byte[] prefix = found.getFirst().key();
+      length = Arrays.mismatch(prefix, key);
+      if (length < 0 || length == prefix.length) {
+        covering.add(Quota.decode(found.getFirst().value()));
+        length = prefix.length - 1;
+      }
+    }
+    return covering.stream().min(Comparator.comparingLong(Quota::roomBytes));
   }
 
   @Override

@@ -47,7 +47,7 @@ public sealed interface TopicCommand {
   /// support this command.
   record Skip(String topic, String subscriber, long number) implements TopicCommand {}
 
-  /// Sets a topic's retention limits.
+  /// Sets a topic's retention limits, which also remove unread messages.
   ///
   /// @param nanos the maximum age of a message, or 0 to keep the current limit
   /// @param bytes the maximum total size of the messages in the store, or 0 to keep the current

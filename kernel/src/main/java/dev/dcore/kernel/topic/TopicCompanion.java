@@ -90,13 +90,16 @@ final class TopicCompanion extends WakingCompanion {
   }
 
   private long trimTime(long nowNanos, TopicRecord topic) {
-    if (!topic.hasMessages()) {
-      return NEVER;
+    TopicRecord.Retention limits = topic.retention();
+    // While a laggard holds the messages back, only the owner's limits can remove any.
+    boolean free = topic.laggard().isEmpty();
+    if (topic.isTooLarge() && (free || limits.dropsUnreadBySize())) {
+      return nowNanos;
     }
-    long trimAgeNanos = topic.keepNanos() + topic.keepNanos() / TRIM_DELAY_DIVISOR;
-    return topic.bytes() > topic.keepBytes()
-        ? nowNanos
-        : topic.oldestNanos() + trimAgeNanos - clockOffsetNanos;
+    long trimAgeNanos = limits.nanos() + limits.nanos() / TRIM_DELAY_DIVISOR;
+    return topic.hasMessages() && (free || limits.dropsUnreadByAge())
+        ? topic.oldestNanos() + trimAgeNanos - clockOffsetNanos
+        : NEVER;
   }
 
   private void scheduleTrim(String topic, long atNanos) {

@@ -23,8 +23,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The state machine of durable topics. Messages are numbered consecutively and retained for a
-/// limited time.
+/// The state machine of durable topics. Messages are numbered consecutively, and retained until
+/// every subscriber has handled them, unless the owner sets a [limit][TopicRecord.Retention].
 ///
 /// A *subscriber* ([TopicSubscriber]) is a named position in a topic: the number of the next
 /// message to read. One consumer at a time, the *reader*, holds a lease on a subscriber. The reader
@@ -352,21 +352,11 @@ public final class TopicMachine implements StateMachine, Metered {
       return new Refusal(
           ErrorCode.LIMIT_EXCEEDED, "1 to " + BODIES_MAX + " messages can be published at once");
     }
-    return publish.atMillis() < 0
-        ? invalid("a message's time must not be before 1970")
-        : capacityRefusal(bytes, 2, state);
-  }
-
-  /// Returns a refusal if the store has no room for this data, and otherwise an empty refusal.
-  private static Refusal capacityRefusal(long bytes, int keys, StateReader state) {
-    return new Refusal(
-        ErrorCode.STORE_FULL,
-        NamedRules.room(
-            "messages of topics",
-            bytes,
-            keys,
-            state,
-            "reduce the topics' retention, or delete topics"));
+    if (publish.atMillis() < 0) {
+      return invalid("a message's time must not be before 1970");
+    }
+    Refusal full = TopicRoom.capacityRefusal(publish.topic(), bytes, 2, state);
+    return full.isEmpty() ? TopicRoom.quotaRefusal(publish, state) : full;
   }
 
   private static Refusal subscriberRefusal(String topic, String subscriber, StateReader state) {
@@ -412,7 +402,7 @@ public final class TopicMachine implements StateMachine, Metered {
     }
     Refusal refusal = invalid(NamedRules.time("a topic's retention time", 0, keep.nanos()));
     return refusal.isEmpty() && TopicState.find(state, keep.topic()) == null
-        ? capacityRefusal(0, 1, state)
+        ? TopicRoom.capacityRefusal(keep.topic(), 0, 1, state)
         : refusal;
   }
 

@@ -28,8 +28,11 @@ public final class TopicMessages {
           .number(4, TopicRecord::bytes)
           .number(5, TopicRecord::oldestNanos)
           .number(6, TopicRecord::newestMillis)
-          .number(7, TopicRecord::keepNanos)
-          .number(8, TopicRecord::keepBytes)
+          .number(7, topic -> topic.retention().nanos())
+          .number(8, topic -> topic.retention().bytes())
+          .flag(9, topic -> topic.retention().nanosSet())
+          .flag(10, topic -> topic.retention().bytesSet())
+          .text(11, TopicRecord::laggard)
           .build(
               in ->
                   new TopicRecord(
@@ -39,8 +42,9 @@ public final class TopicMessages {
                       in.number(4),
                       in.number(5),
                       in.number(6),
-                      in.number(7),
-                      in.number(8)));
+                      new TopicRecord.Retention(
+                          in.number(7), in.number(8), in.flag(9), in.flag(10)),
+                      in.text(11)));
 
   static final RecordCodec<TopicSubscriber> SUBSCRIBER =
       RecordCodec.plain("subscriber", TopicSubscriber.class);

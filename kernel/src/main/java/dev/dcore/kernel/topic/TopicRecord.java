@@ -10,8 +10,8 @@ import dev.dcore.kernel.annotations.Internal;
 /// @param bytes the size of the retained messages in the store
 /// @param oldestNanos when the oldest message was stored, in the replicated store's logical time
 /// @param newestMillis the wall-clock time of the newest message
-/// @param keepNanos how long messages are retained
-/// @param keepBytes the maximum size of the retained messages
+/// @param laggard the slowest subscriber, if the topic exceeds its retention because that
+///   subscriber has not handled the oldest message; otherwise empty
 @Internal
 public record TopicRecord(
     long born,
@@ -20,30 +20,51 @@ public record TopicRecord(
     long bytes,
     long oldestNanos,
     long newestMillis,
-    long keepNanos,
-    long keepBytes) {
-  /// The default retention time: a week, which covers an outage over a long weekend.
-  public static final long KEEP_NANOS = 7L * 24 * 3_600 * 1_000_000_000L;
+    Retention retention,
+    String laggard) {
+  /// The limits on the age and the total size of a topic's messages. A limit that the topic's owner
+  /// has set removes any message. A default limit removes only what every subscriber has handled.
+  ///
+  /// Before command version 8, the store did not record who chose a limit. A limit that differs
+  /// from the default is therefore the owner's even without its flag.
+  ///
+  /// @param nanosSet whether the owner has set `nanos`
+  /// @param bytesSet whether the owner has set `bytes`
+  public record Retention(long nanos, long bytes, boolean nanosSet, boolean bytesSet) {
+    /// A week, and a size of which several fit in the smallest store.
+    static final Retention DEFAULT =
+        new Retention(7L * 24 * 3_600 * 1_000_000_000L, 16L << 20, false, false);
 
-  /// The default size limit. Several such topics fit in the smallest store.
-  public static final long KEEP_BYTES = 16L << 20;
+    /// Returns a copy with the limits of a command.
+    ///
+    /// @param flags whether to record that the owner has set them
+    Retention with(TopicCommand.Keep keep, boolean flags) {
+      return new Retention(
+          keep.nanos() == 0 ? nanos : keep.nanos(),
+          keep.bytes() == 0 ? bytes : keep.bytes(),
+          nanosSet || (flags && keep.nanos() != 0),
+          bytesSet || (flags && keep.bytes() != 0));
+    }
+
+    boolean dropsUnreadByAge() {
+      return nanosSet || nanos != DEFAULT.nanos;
+    }
+
+    boolean dropsUnreadBySize() {
+      return bytesSet || bytes != DEFAULT.bytes;
+    }
+  }
 
   /// Returns the record of a new, empty topic with the default retention.
   static TopicRecord createdAt(long position) {
-    return new TopicRecord(position, 1, 1, 0, 0, 0, KEEP_NANOS, KEEP_BYTES);
+    return new TopicRecord(position, 1, 1, 0, 0, 0, Retention.DEFAULT, "");
   }
 
   /// Returns a copy that reflects a newly published batch of `size` bytes.
   TopicRecord withBatch(TopicBatch batch, long size) {
+    long oldest = hasMessages() ? oldestNanos : batch.keptNanos();
     return new TopicRecord(
-        born,
-        first,
-        batch.next(),
-        bytes + size,
-        hasMessages() ? oldestNanos : batch.keptNanos(),
-        batch.atMillis(),
-        keepNanos,
-        keepBytes);
+        born, first, batch.next(), bytes + size, oldest, batch.atMillis(), retention, laggard);
   }
 
   /// Returns a copy that reflects the removal of the oldest batch of messages.
@@ -52,27 +73,21 @@ public record TopicRecord(
   /// @param nextNanos when the following batch was stored
   TopicRecord withoutBatch(TopicBatch oldest, long size, long nextNanos) {
     return new TopicRecord(
-        born, oldest.next(), next, bytes - size, nextNanos, newestMillis, keepNanos, keepBytes);
+        born, oldest.next(), next, bytes - size, nextNanos, newestMillis, retention, laggard);
   }
 
-  /// Returns a copy with a new retention time and size limit. Pass 0 for either one to leave it
-  /// unchanged.
-  TopicRecord withRetention(long nanos, long bytesMax) {
-    return new TopicRecord(
-        born,
-        first,
-        next,
-        bytes,
-        oldestNanos,
-        newestMillis,
-        nanos == 0 ? keepNanos : nanos,
-        bytesMax == 0 ? keepBytes : bytesMax);
+  TopicRecord withRetention(Retention limits) {
+    return new TopicRecord(born, first, next, bytes, oldestNanos, newestMillis, limits, laggard);
+  }
+
+  TopicRecord withLaggard(String name) {
+    return new TopicRecord(born, first, next, bytes, oldestNanos, newestMillis, retention, name);
   }
 
   /// Returns a copy in which the oldest retained message has the given number.
   TopicRecord withFirst(long number) {
     return new TopicRecord(
-        born, number, next, bytes, oldestNanos, newestMillis, keepNanos, keepBytes);
+        born, number, next, bytes, oldestNanos, newestMillis, retention, laggard);
   }
 
   boolean hasMessages() {
@@ -81,6 +96,25 @@ public record TopicRecord(
 
   /// Whether the topic exceeds its retention, by age or by size.
   boolean exceedsRetention(long nowNanos) {
-    return hasMessages() && (bytes > keepBytes || nowNanos - oldestNanos >= keepNanos);
+    return isTooOld(nowNanos) || isTooLarge();
+  }
+
+  /// Whether the topic exceeds a limit that its owner has set.
+  boolean exceedsOwnersLimit(long nowNanos) {
+    return (retention.dropsUnreadByAge() && isTooOld(nowNanos))
+        || (retention.dropsUnreadBySize() && isTooLarge());
+  }
+
+  /// Whether a trim would remove messages, or find a laggard.
+  boolean needsTrim(long nowNanos) {
+    return laggard.isEmpty() ? exceedsRetention(nowNanos) : exceedsOwnersLimit(nowNanos);
+  }
+
+  private boolean isTooOld(long nowNanos) {
+    return hasMessages() && nowNanos - oldestNanos >= retention.nanos();
+  }
+
+  boolean isTooLarge() {
+    return hasMessages() && bytes > retention.bytes();
   }
 }

@@ -12,6 +12,7 @@ import dev.dcore.kernel.store.StateWriter;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.transport.RecordCodec;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
@@ -105,7 +106,7 @@ final class TopicState {
   }
 
   /// Returns the memory that an entry uses.
-  private static long size(Entry entry) {
+  static long size(Entry entry) {
     return entry.key().length + entry.value().length + (long) StoreLimits.KEY_OVERHEAD_BYTES;
   }
 
@@ -148,6 +149,22 @@ final class TopicState {
         .findFirst();
   }
 
+  /// Returns the subscriber that is furthest behind, or null if the topic has none.
+  static @Nullable TopicSubscriber slowest(StateReader state, String topic) {
+    byte[] own = NamedRules.keys(TOPIC, topic);
+    return state
+        .list(KeyRange.ofPrefix(own).after(own), Integer.MAX_VALUE, Order.ASCENDING)
+        .stream()
+        .map(each -> read(TopicMessages.SUBSCRIBER, each.value()))
+        .min(Comparator.comparingLong(TopicSubscriber::next))
+        .orElse(null);
+  }
+
+  /// Whether a stored batch has a message that the subscriber has not handled.
+  static boolean isUnhandled(Entry batch, TopicSubscriber subscriber) {
+    return subscriber.next() < Bytes.getLong(batch.key(), batch.key().length - Long.BYTES);
+  }
+
   static boolean isUpgraded(StateReader state) {
     return state.get(UPGRADED) != null;
   }
@@ -171,7 +188,7 @@ final class TopicState {
 
   TopicAnswer publish(TopicCommand.Publish publish) {
     String name = publish.topic();
-    TopicRecord topic = findOrCreate(name);
+    TopicRecord topic = withRoomFor(publish, findOrCreate(name));
     long at = Math.max(topic.newestMillis(), publish.atMillis());
     long first = Math.max(topic.next(), era() + 1);
     if (first > topic.next()) {
@@ -183,27 +200,94 @@ final class TopicState {
     return new TopicAnswer.Published(batch.first());
   }
 
+  /// Removes handled messages if a quota has no room for a publish. A quota below the default
+  /// retention would otherwise stay full after the subscribers have caught up.
+  private TopicRecord withRoomFor(TopicCommand.Publish publish, TopicRecord topic) {
+    String name = publish.topic();
+    // A transaction may have published other messages before this one.
+    long charge =
+        TopicRoom.chargeOf(publish) + state.written().stream().mapToLong(TopicState::size).sum();
+    long shortfall = TopicRoom.quotaShortfall(name, topic, charge, state);
+    TopicSubscriber slowest = shortfall == 0 ? null : slowest(state, name);
+    return slowest == null
+        ? topic
+        : removeBatchesWhile(
+            name,
+            topic,
+            rest ->
+                topic.bytes() - rest.bytes() < shortfall && hasHandledOldest(name, rest, slowest));
+  }
+
   /// Sets the topic's retention time and size limit.
   TopicAnswer keep(TopicCommand.Keep keep) {
-    TopicRecord topic = findOrCreate(keep.topic()).withRetention(keep.nanos(), keep.bytes());
-    write(keep.topic(), trimmed(keep.topic(), topic));
+    TopicRecord topic = findOrCreate(keep.topic());
+    var limits = topic.retention().with(keep, NamedMachines.replicasAreAfter07(state));
+    write(keep.topic(), trimmed(keep.topic(), topic.withRetention(limits)));
     return new TopicAnswer.Changed(true, false);
   }
 
   TopicAnswer trim(String name) {
     TopicRecord topic = find(state, name);
-    if (topic == null || !topic.exceedsRetention(state.nowNanos())) {
+    if (topic == null || !topic.needsTrim(state.nowNanos())) {
       return new TopicAnswer.Changed(false, false);
     }
     TopicRecord trimmed = trimmed(name, topic);
     write(name, trimmed);
-    return new TopicAnswer.Changed(true, trimmed.exceedsRetention(state.nowNanos()));
+    return new TopicAnswer.Changed(
+        trimmed.first() != topic.first(), trimmed.needsTrim(state.nowNanos()));
   }
 
-  /// Removes the messages that exceed the topic's retention.
+  /// Removes the messages that exceed the topic's retention, and records which subscriber, if any,
+  /// keeps the rest from being removed. Before command version 8, no subscriber does.
   private TopicRecord trimmed(String name, TopicRecord topic) {
-    return removeBatchesWhile(
-        name, topic, remaining -> remaining.exceedsRetention(state.nowNanos()));
+    long now = state.nowNanos();
+    TopicSubscriber slowest =
+        topic.exceedsRetention(now) && NamedMachines.replicasAreAfter07(state)
+            ? laggardOrSlowest(name, topic)
+            : null;
+    Predicate<TopicRecord> isHeldBack =
+        rest -> slowest != null && !hasHandledOldest(name, rest, slowest);
+    TopicRecord left =
+        removeBatchesWhile(
+            name,
+            topic,
+            rest ->
+                rest.exceedsOwnersLimit(now)
+                    || (rest.exceedsRetention(now) && !isHeldBack.test(rest)));
+    return left.withLaggard(
+        slowest != null && left.exceedsRetention(now) && isHeldBack.test(left)
+            ? slowest.name()
+            : "");
+  }
+
+  /// Like [#slowest], but reads only the known laggard as long as no message can be removed.
+  private @Nullable TopicSubscriber laggardOrSlowest(String name, TopicRecord topic) {
+    TopicSubscriber laggard = topic.laggard().isEmpty() ? null : find(state, name, topic.laggard());
+    return laggard == null
+            || topic.needsTrim(state.nowNanos())
+            || hasHandledOldest(name, topic, laggard)
+        ? slowest(state, name)
+        : laggard;
+  }
+
+  /// Whether the topic has messages, and the subscriber has handled the oldest batch of them.
+  private boolean hasHandledOldest(String name, TopicRecord topic, TopicSubscriber subscriber) {
+    if (subscriber.next() <= topic.first()) {
+      return false;
+    }
+    List<Entry> oldest = state.list(batchesFrom(name, topic.first()), 1, Order.ASCENDING);
+    return !oldest.isEmpty() && !isUnhandled(oldest.getFirst(), subscriber);
+  }
+
+  /// Removes the messages that were kept only for a subscriber that has just changed.
+  private void onSubscriberChanged(String name, String subscriber) {
+    TopicRecord topic = find(state, name);
+    if (topic != null && topic.laggard().equals(subscriber)) {
+      TopicRecord trimmed = trimmed(name, topic);
+      if (!trimmed.equals(topic)) {
+        write(name, trimmed);
+      }
+    }
   }
 
   /// Removes the oldest batches while `condition` holds, up to the limits per command.
@@ -396,7 +480,9 @@ final class TopicState {
       if (found != null) {
         recordOrphanedReader(name, found);
       }
-      return new TopicAnswer.Changed(state.erase(subscriberKey(name, delete.subscriber())), false);
+      boolean existed = state.erase(subscriberKey(name, delete.subscriber()));
+      onSubscriberChanged(name, delete.subscriber());
+      return new TopicAnswer.Changed(existed, false);
     }
     TopicRecord topic = find(state, name);
     if (topic == null) {
@@ -419,7 +505,7 @@ final class TopicState {
         return new TopicAnswer.Changed(true, false);
       }
     }
-    write(name, topic);
+    write(name, topic.withLaggard(""));
     // The deletion is incomplete, so tell the caller to repeat the command.
     return new TopicAnswer.Changed(true, true);
   }
@@ -431,5 +517,6 @@ final class TopicState {
   private void write(String topic, TopicSubscriber subscriber) {
     byte[] key = subscriberKey(topic, subscriber.name());
     var _ = state.overwrite(key, TopicMessages.SUBSCRIBER.encode(subscriber));
+    onSubscriberChanged(topic, subscriber.name());
   }
 }

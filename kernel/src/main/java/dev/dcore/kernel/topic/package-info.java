@@ -1,8 +1,8 @@
 /// Durable topics, implemented as a state machine that every replicated store runs alongside its
 /// keys and values. Start with [TopicMachine].
 ///
-/// Invariant: this package never advances a subscriber past an unprocessed message, unless the
-/// message has been deleted or a client explicitly moves the subscriber or skips the message.
+/// Invariant: this package never advances a subscriber past an unprocessed message, unless a limit
+/// that the owner set has removed the message, or a client moves the subscriber or skips it.
 @NullMarked
 package dev.dcore.kernel.topic;
 

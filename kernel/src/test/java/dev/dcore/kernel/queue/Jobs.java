@@ -67,9 +67,16 @@ final class Jobs {
     return (Applied.Executed) machine.state().apply(machine.state().position() + 1, entry);
   }
 
-  void allow(int storeVersion) throws Exception {
-    byte[] entry = new ReplicatedEntry(0, new Operation.AllowVersion(storeVersion)).encode();
-    var _ = machine.state().apply(machine.state().position() + 1, entry);
+  void allow(int storeVersion) {
+    machine.allow(storeVersion);
+  }
+
+  Companion leader() {
+    return machine.leader();
+  }
+
+  long heldBytes() {
+    return machine.state().reader().heldBytes();
   }
 
   /// @param storeVersion the store version that the leader enables before the command is checked

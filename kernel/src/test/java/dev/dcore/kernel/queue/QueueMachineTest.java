@@ -198,7 +198,7 @@ class QueueMachineTest {
   }
 
   @Test
-  void idIsKnownUntilEnoughLaterOnesAreDone() {
+  void beforeVersion8AnIdIsKnownUntilEnoughLaterOnesAreDone() {
     QueueCommand put = new QueueCommand.Put("q", "order", NOTHING, 0, 5);
     assertEquals(new QueueAnswer.Added(1, true), jobs.apply(1, put));
     assertEquals(new QueueAnswer.Added(1, false), jobs.apply(1, put));

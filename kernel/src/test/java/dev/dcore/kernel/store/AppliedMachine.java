@@ -21,6 +21,7 @@ public final class AppliedMachine<C, Q, A> {
   private final MessageTable.Typed<C> commands;
   private final MessageTable.Typed<Q> questions;
   private final MessageTable.Typed<A> answers;
+  private final NamedMachines machines;
   private final ReplicatedState state;
 
   public AppliedMachine(
@@ -33,12 +34,27 @@ public final class AppliedMachine<C, Q, A> {
     this.commands = commands;
     this.questions = questions;
     this.answers = answers;
+    this.machines =
+        new NamedMachines(new KvMachine(StoreLimits.DEFAULT), new TreeMap<>(Map.of(name, machine)));
     this.state =
         new ReplicatedState(
-            new StateStore(new MemoryBytes()),
-            new NamedMachines(
-                new KvMachine(StoreLimits.DEFAULT), new TreeMap<>(Map.of(name, machine))),
-            ReplicatedState.Config.DEFAULT);
+            new StateStore(new MemoryBytes()), machines, ReplicatedState.Config.DEFAULT);
+  }
+
+  public void allow(int storeVersion) {
+    byte[] entry = new ReplicatedEntry(0, new Operation.AllowVersion(storeVersion)).encode();
+    try {
+      var _ = state.apply(state.position() + 1, entry);
+    } catch (UnknownCommand e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /// Returns the companion of a new leader, whose clock shows the time of the log.
+  public Companion leader() {
+    Companion companion = machines.companion();
+    companion.lead(state.nowNanos(), state.reader());
+    return companion;
   }
 
   private Operation operation(C command) {

@@ -11,12 +11,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Compares the topic machine with a list-based model under random commands, including commands
 /// from readers whose lease has expired.
 class TopicModelTest {
-  private static final int RUNS = 10;
+  private static final int RUNS = 5;
   private static final int COMMANDS = 2_000;
   private static final long SECOND = 1_000_000_000;
 
@@ -29,8 +30,15 @@ class TopicModelTest {
   private long now;
   private long position;
 
-  @Test
-  void topicDoesWhatTheModelDoes() {
+  /// Whether the default limits spare unread messages, and whether the owner has set an age limit.
+  private boolean sparesUnread;
+
+  private boolean hasAgeLimit;
+
+  @ParameterizedTest
+  @ValueSource(ints = {7, 8})
+  void topicDoesWhatTheModelDoes(int storeVersion) {
+    sparesUnread = storeVersion >= 8;
     for (int seed = 1; seed <= RUNS; seed++) {
       Choice choice = Choices.seeded(seed, "topic").choice("commands");
       AppliedMachine<TopicCommand, TopicQuestion, TopicAnswer> topics =
@@ -42,10 +50,12 @@ class TopicModelTest {
               TopicMessages.ANSWERS);
       forget();
       now = 0;
-      position = 0;
+      topics.allow(storeVersion);
+      position = 1;
       List<Long> readers = new ArrayList<>(List.of(0L));
       for (int i = 0; i < COMMANDS; i++) {
-        now += choice.below(3) * SECOND;
+        now += (choice.chance(0.1) ? 3 * 86_400 : choice.below(3)) * SECOND;
+        trimBoth(topics);
         position++;
         TopicCommand command = command(choice, readers.get(choice.below(readers.size())));
         TopicAnswer expected = expected(command);
@@ -55,11 +65,22 @@ class TopicModelTest {
         if (answer instanceof TopicAnswer.Place place) {
           readers.add(place.reader());
         }
+        trimBoth(topics);
         var found = topics.ask(new TopicQuestion.Messages("t", 0), TopicAnswer.Messages.class);
         assertEquals(numbers(kept), numbers(found.batches()), when);
         assertEquals(first(), found.first(), when);
         assertEquals(next, found.next(), when);
       }
+    }
+  }
+
+  /// The model does not say which command removes what a subscriber held back, so it is compared
+  /// after a trim.
+  private void trimBoth(AppliedMachine<TopicCommand, TopicQuestion, TopicAnswer> topics) {
+    if (sparesUnread) {
+      position++;
+      boolean _ = trim();
+      var _ = topics.apply(now / (double) SECOND, new TopicCommand.Trim("t"));
     }
   }
 
@@ -71,7 +92,9 @@ class TopicModelTest {
     String subscriber = "s" + choice.below(2);
     long number = choice.below(100);
     return switch (choice.below(20)) {
-      case 0 -> new TopicCommand.Keep("t", choice.below(40) * SECOND, choice.below(9) * 1_000L);
+      case 0 ->
+          new TopicCommand.Keep(
+              "t", choice.chance(0.2) ? choice.below(40) * SECOND : 0, choice.below(9) * 1_000L);
       case 1 -> new TopicCommand.Move("t", subscriber, number);
       case 2 -> new TopicCommand.Trim("t");
       case 3 -> new TopicCommand.Delete("t", choice.chance(0.2) ? "" : subscriber);
@@ -88,8 +111,9 @@ class TopicModelTest {
     kept.clear();
     subscribers.clear();
     next = 1;
-    keepNanos = TopicRecord.KEEP_NANOS;
-    keepBytes = TopicRecord.KEEP_BYTES;
+    hasAgeLimit = false;
+    keepNanos = TopicRecord.Retention.DEFAULT.nanos();
+    keepBytes = TopicRecord.Retention.DEFAULT.bytes();
   }
 
   private long first() {
@@ -102,7 +126,14 @@ class TopicModelTest {
       int key = "mt".length() + 1 + Long.BYTES;
       bytes += key + TopicMessages.BATCH.encode(batch).length + StoreLimits.KEY_OVERHEAD_BYTES;
     }
-    return !kept.isEmpty() && (bytes > keepBytes || now - kept.getFirst().keptNanos() >= keepNanos);
+    if (kept.isEmpty()) {
+      return false;
+    }
+    TopicBatch oldest = kept.getFirst();
+    boolean unread = subscribers.values().stream().anyMatch(each -> each.next() < oldest.next());
+    boolean spared = sparesUnread && unread && !hasAgeLimit;
+    // The messages are too small to reach the default size.
+    return bytes > keepBytes || (now - oldest.keptNanos() >= keepNanos && !spared);
   }
 
   private boolean trim() {
@@ -134,6 +165,7 @@ class TopicModelTest {
           throw new AssertionError("this is a model of version 1");
       case TopicCommand.Keep(String _, long nanos, long bytes) -> {
         exists = true;
+        hasAgeLimit |= nanos != 0;
         keepNanos = nanos == 0 ? keepNanos : nanos;
         keepBytes = bytes == 0 ? keepBytes : bytes;
         boolean _ = trim();

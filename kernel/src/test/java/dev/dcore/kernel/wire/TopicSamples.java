@@ -41,7 +41,8 @@ public final class TopicSamples {
 
   public static Map<String, TopicAnswer> answers() {
     TopicBatch batch = new TopicBatch(17, MILLIS, SECOND, BODIES);
-    TopicRecord topic = new TopicRecord(300, 17, 21, 500, SECOND, MILLIS, SECOND, 1 << 20);
+    var limits = new TopicRecord.Retention(SECOND, 1 << 20, false, false);
+    TopicRecord topic = new TopicRecord(300, 17, 21, 500, SECOND, MILLIS, limits, "");
     TopicSubscriber subscriber = new TopicSubscriber("reports", 18, 305, 2 * SECOND);
     Map<String, TopicAnswer> all = new LinkedHashMap<>();
     all.put("published", new TopicAnswer.Published(17));

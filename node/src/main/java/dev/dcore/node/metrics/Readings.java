@@ -39,6 +39,7 @@ import dev.dcore.node.security.CredentialExpiries;
 import dev.dcore.node.security.SecurityFeature;
 import dev.dcore.node.store.LastBackup;
 import dev.dcore.node.store.StoreFeature;
+import dev.dcore.node.topics.TopicsFeature;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -258,7 +259,15 @@ final class Readings {
       if (feature instanceof StoreFeature store) {
         quotas(awaitOrNull(store.localQuotas()));
         awaitTables(store.replicaOccupancy());
+      } else if (feature instanceof TopicsFeature topics) {
+        backlogs(awaitOrNull(topics.localBacklogs()));
       }
+    }
+  }
+
+  private void backlogs(@Nullable List<TopicsFeature.Backlog> backlogs) {
+    if (backlogs != null) {
+      backlogs.forEach(it -> add(Metric.TOPIC_BACKLOG, it.bytes(), it.topic(), it.subscriber()));
     }
   }
 

@@ -123,6 +123,19 @@ public enum Alert {
       of(Metric.STORE_QUOTA_USED).per(Metric.STORE_QUOTA_LIMIT).above(0.9),
       "a quota is more than 90 % full, and a full quota refuses new data",
       "find it with `dcore quota list`, then delete data under its prefix, or raise the quota"),
+  SUBSCRIBER_LAGS(
+      WARNING,
+      300,
+      of(Metric.TOPIC_BACKLOG).above(0),
+      "the topic {topic} keeps messages beyond its retention for the subscriber {subscriber}, and"
+          + " will fill the store",
+      "run that subscriber, or delete it with `dcore topic delete TOPIC --subscriber NAME`"),
+  JOBS_DEAD(
+      WARNING,
+      0,
+      of(Metric.QUEUE_JOBS, "dead").above(0),
+      "queues hold dead jobs ({value}), which have used up their attempts",
+      "find them with `dcore queue list`, then run `dcore queue retry` or `dcore queue delete`"),
   STORE_STOPPED(
       CRITICAL,
       0,

@@ -158,6 +158,14 @@ public enum Metric {
       "Jobs in all queues, by state: `waiting`, `delayed`, `taken` (in flight) or `dead` (out of"
           + " attempts).",
       "state"),
+  TOPIC_BACKLOG(
+      GAUGE,
+      "dcore.topic.backlog",
+      "bytes",
+      "Size of a durable topic that exceeds its retention because of this subscriber. Only the 50"
+          + " largest are reported.",
+      "topic",
+      "subscriber"),
   RESOURCES(GAUGE, "dcore.resources", "", "Resources that this agent owns."),
   DISK_SYNC(TIMER, "dcore.disk.sync", "", "Latency of disk syncs."),
   DISK_FREE(GAUGE, "dcore.disk.free", "bytes", "Free space on the data directory's file system."),

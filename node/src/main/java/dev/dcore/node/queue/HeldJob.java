@@ -89,7 +89,11 @@ public final class HeldJob<T> extends Job<T> {
   public void continueIn(TextTransaction transaction, T successor, Duration delay)
       throws GroupFailed {
     String name = queue.name();
-    var put = Queues.put(name, queue.encode(successor), new JobOptions(id(), delay, attempts()));
+    var put =
+        Queues.put(
+            name,
+            queue.encodeSuccessor(job.body(), successor),
+            new JobOptions(id(), delay, attempts()));
     endIn(transaction, immediateReleaseCommand());
     for (QueueCommand step : List.of(new QueueCommand.Delete(name, number()), put)) {
       OptimisticTransaction.stepsOf(transaction)

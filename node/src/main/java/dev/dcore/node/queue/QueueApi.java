@@ -85,7 +85,8 @@ public final class QueueApi {
 
   public record Put(
       String queue,
-      @Param("Deduplication ID: the job is skipped if the queue already knows this ID.")
+      @Param(
+              "Deduplication ID: the job is skipped if the queue already knows this ID, and revived if it is dead.")
           @Nullable String id,
       @Param(value = "The delay before a worker can take the job.", orElse = "0") Duration delay,
       @Param(value = "The maximum number of attempts.", min = 1, orElse = "5") int attempts,

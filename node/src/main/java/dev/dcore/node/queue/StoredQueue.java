@@ -15,6 +15,7 @@ import dev.dcore.node.Subscription;
 import dev.dcore.node.TextTransaction;
 import dev.dcore.node.base.Names;
 import dev.dcore.node.base.Texts;
+import dev.dcore.node.evolution.UnknownFields;
 import dev.dcore.node.messaging.Payloads;
 import dev.dcore.node.store.OptimisticTransaction;
 import java.io.IOException;
@@ -235,6 +236,21 @@ public final class StoredQueue<T> extends JobQueue<T> {
     } catch (IOException e) {
       throw new GroupFailed(ErrorCode.INVALID_ARGUMENT, "cannot encode the job: " + e.getMessage());
     }
+    return requireFits(body);
+  }
+
+  /// Encodes a job's successor, with those fields of the job that this program's class lacks.
+  byte[] encodeSuccessor(byte[] job, T successor) throws GroupFailed {
+    try {
+      return requireFits(
+          UnknownFields.carry(List.of(job), encode(successor), payloads.reencoding(type)));
+    } catch (UnknownFields.WouldBeLost e) {
+      throw new GroupFailed(
+          ErrorCode.FAILED_PRECONDITION, "cannot continue the job: " + e.getMessage());
+    }
+  }
+
+  private static byte[] requireFits(byte[] body) throws GroupFailed {
     if (body.length > QueueMachine.BODY_BYTES_MAX) {
       throw new GroupFailed(
           ErrorCode.LIMIT_EXCEEDED,

@@ -74,7 +74,8 @@ public final class TopicApi {
           .needs(Need.read(Kind.TOPICS, Scan::topic));
 
   public static final Endpoint<Retention, Changed> RETENTION =
-      Endpoint.post("/v1/topic/keep", "Sets how long a topic retains its messages.")
+      Endpoint.post(
+              "/v1/topic/keep", "Sets how long a topic retains its messages, even unread ones.")
           .takes(Retention.class)
           .returns(Changed.class)
           .needs(Need.write(Kind.TOPICS, Retention::topic));

@@ -175,8 +175,8 @@ record TopicRoutes(TopicsFeature feature, Topics topics, StoreFeature store) {
         topic.next() - topic.first(),
         topic.next(),
         topic.bytes(),
-        topic.keepNanos() / 1_000_000,
-        topic.keepBytes(),
+        topic.retention().nanos() / 1_000_000,
+        topic.retention().bytes(),
         listed.subscribers().stream().map(each -> subscriber(topic, each)).toList());
   }
 

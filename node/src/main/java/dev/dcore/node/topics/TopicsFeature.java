@@ -14,10 +14,19 @@ import dev.dcore.node.members.Reports;
 import dev.dcore.node.messaging.Payloads;
 import dev.dcore.node.store.StoreFeature;
 import dev.dcore.node.store.StoreWaiter;
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /// The feature that provides a node's durable topics, which live in its store.
 public final class TopicsFeature implements Feature, Served {
+  /// The most backlogs that the metrics report.
+  private static final int BACKLOGS_MAX = 50;
+
+  /// A topic that exceeds its retention, because a subscriber has not handled its oldest message.
+  public record Backlog(String topic, String subscriber, long bytes) {}
+
   private final StoreFeature store;
   private final Payloads payloads;
   private final Topics topics;
@@ -57,6 +66,33 @@ public final class TopicsFeature implements Feature, Served {
         .calls()
         .machine()
         .ask(new TopicQuestion.Topics(after), ReadLevel.LINEARIZABLE, TopicAnswer.Topics.class);
+  }
+
+  /// Returns the largest backlogs, read from this node's replica.
+  public CompletableFuture<List<Backlog>> localBacklogs() {
+    return localBacklogs("", List.of());
+  }
+
+  private CompletableFuture<List<Backlog>> localBacklogs(String after, List<Backlog> soFar) {
+    return topics
+        .calls()
+        .machine()
+        .ask(new TopicQuestion.Topics(after), ReadLevel.LOCAL, TopicAnswer.Topics.class)
+        .thenCompose(
+            page -> {
+              Stream<Backlog> found =
+                  page.topics().stream()
+                      .map(it -> new Backlog(it.name(), it.topic().laggard(), it.topic().bytes()))
+                      .filter(it -> !it.subscriber().isEmpty());
+              List<Backlog> largest =
+                  Stream.concat(soFar.stream(), found)
+                      .sorted(Comparator.comparingLong(Backlog::bytes).reversed())
+                      .limit(BACKLOGS_MAX)
+                      .toList();
+              return page.more()
+                  ? localBacklogs(page.topics().getLast().name(), largest)
+                  : CompletableFuture.completedFuture(largest);
+            });
   }
 
   @Override

@@ -148,6 +148,11 @@ class MonitoringTest {
         AdminClient.of(first.facts(), directory.resolve("n1"))
             .post("/v1/access", "name", "alice", "role", "read", "expires", "864000000");
     long _ = first.node().crdts().counter("visits").add(1);
+    var orders = first.node().durableTopic("orders", byte[].class);
+    orders.seek("absent", 1).join();
+    for (int i = 0; i < 34; i++) {
+      long _ = orders.publish(new byte[500 << 10]).join();
+    }
     var _ = first.node().aggregates().publish("load", () -> 1);
     long until = System.nanoTime() + PATIENCE.toNanos();
     // Wait for the first probes, the leader's first replies and the first log entry.
