@@ -107,6 +107,7 @@ final class Candidacy {
   /// Waits to be elected, and serves one term. Returns false after a failure.
   private boolean campaignOnce() throws InterruptedException {
     try (Grant grant = lookup.election().lead(ChronoUnit.FOREVER.getDuration())) {
+      grant.disown(); // Only the term's work needs the leadership, and not the cleanup after it.
       warned = false;
       forbidden = false;
       Term newTerm = new Term(grant);

@@ -162,6 +162,17 @@ record ScheduledName(String text, String unqualified) {
     }
 
     @Override
+    public void disown() {
+      leadership.disown();
+      vacancy.disown();
+    }
+
+    @Override
+    public void runAsHolder(Runnable work) {
+      leadership.runAsHolder(() -> vacancy.runAsHolder(work));
+    }
+
+    @Override
     public void close() {
       vacancy.close();
       leadership.close();

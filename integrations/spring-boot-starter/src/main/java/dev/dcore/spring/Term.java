@@ -41,7 +41,7 @@ final class Term {
       worker = Thread.currentThread();
     }
     try {
-      work.run();
+      grant.runAsHolder(work);
     } finally {
       finish();
     }

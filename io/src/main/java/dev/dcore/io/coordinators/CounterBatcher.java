@@ -2,6 +2,7 @@ package dev.dcore.io.coordinators;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvItem;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Batches this program's additions to counters in the store. Each counter has at most one command
@@ -33,11 +35,13 @@ final class CounterBatcher {
 
   private static final class Call {
     private final long amount;
+    private final Fence fence;
 
     /// The counter's value after this addition; empty if it would overflow.
     private final CompletableFuture<OptionalLong> sum = new CompletableFuture<>();
 
-    Call(long amount) {
+    Call(long amount, Fence fence) {
+      this.fence = fence;
       this.amount = amount;
     }
   }
@@ -47,24 +51,23 @@ final class CounterBatcher {
   }
 
   /// Implements [Counter#add].
-  long add(String key, long amount) throws KvStoreFailed, InterruptedException {
-    Call call = new Call(amount);
-    Set<Call> calls;
-    synchronized (this) {
-      if (!waiting.containsKey(key)) {
-        Thread.ofVirtual().name("dcore-counter").start(() -> sendAll(key));
-      }
-      calls = waiting.computeIfAbsent(key, _ -> new LinkedHashSet<>());
-      calls.add(call);
-    }
+  long add(String key, long amount, Holders holders) throws KvStoreFailed, InterruptedException {
+    CompletableFuture<OptionalLong> sum =
+        holders.write(fence -> enqueue(key, new Call(amount, fence)), KvStoreFailed::new);
     try {
-      return StoreCalls.await(call.sum).orElseThrow(() -> new ArithmeticException("long overflow"));
+      return StoreCalls.await(sum).orElseThrow(() -> new ArithmeticException("long overflow"));
     } catch (InterruptedException e) {
-      synchronized (this) {
-        calls.remove(call);
-      }
+      sum.cancel(false);
       throw e;
     }
+  }
+
+  private synchronized CompletableFuture<OptionalLong> enqueue(String key, Call call) {
+    if (!waiting.containsKey(key)) {
+      Thread.ofVirtual().name("dcore-counter").start(() -> sendAll(key));
+    }
+    waiting.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(call);
+    return call.sum;
   }
 
   private void sendAll(String key) {
@@ -79,14 +82,18 @@ final class CounterBatcher {
 
   /// Dequeues the next batch. All amounts in a batch have the same sign, and their total fits in a
   /// `long`. Each caller's result then lies between the counter's old and new values, so it cannot
-  /// overflow unless the new value does.
+  /// overflow unless the new value does. All calls in a batch also have the same fence.
   private synchronized List<Call> take(String key) {
     List<Call> batch = new ArrayList<>();
     long total = 0;
     for (Iterator<Call> queued = waiting.getOrDefault(key, Set.of()).iterator();
         queued.hasNext(); ) {
       Call call = queued.next();
-      if (total == 0 || ((total < 0) == (call.amount < 0) && sumFitsInLong(total, call.amount))) {
+      if (call.sum.isCancelled()) {
+        queued.remove();
+      } else if ((batch.isEmpty() || batch.getFirst().fence.equals(call.fence))
+          && (total == 0
+              || ((total < 0) == (call.amount < 0) && sumFitsInLong(total, call.amount)))) {
         total += call.amount;
         batch.add(call);
         queued.remove();
@@ -100,7 +107,7 @@ final class CounterBatcher {
 
   private void send(byte[] key, List<Call> batch) throws KvStoreFailed, InterruptedException {
     long total = batch.stream().mapToLong(call -> call.amount).sum();
-    OptionalLong newValue = StoreCalls.await(store.add(key, total));
+    OptionalLong newValue = StoreCalls.await(store.add(key, total, batch.getFirst().fence));
     long currentValue =
         newValue.isPresent() ? newValue.getAsLong() - total : compareAndSet(key, batch);
     for (Call call : batch) {
@@ -135,7 +142,7 @@ final class CounterBatcher {
       for (Call call : batch) {
         sum += sumFitsInLong(sum, call.amount) ? call.amount : 0;
       }
-      if (replace(key, item, sum)) {
+      if (replace(change -> store.execute(change, batch.getFirst().fence), key, item, sum)) {
         return currentValue;
       }
     }
@@ -143,14 +150,18 @@ final class CounterBatcher {
 
   /// Sets a counter, unless its key has been written since `item` was read. Returns whether it was
   /// set.
-  boolean replace(byte[] key, @Nullable KvItem item, long number)
+  static boolean replace(
+      Function<KvMutation, CompletableFuture<KvAnswer>> execute,
+      byte[] key,
+      @Nullable KvItem item,
+      long number)
       throws KvStoreFailed, InterruptedException {
     KvCompare unchanged =
         item == null ? KvCompare.absent(key) : KvCompare.revisionIs(key, item.revision());
     KvOp write =
         number == 0 ? KvOp.Delete.of(key) : new KvOp.Put(key, Bytes.utf8(Long.toString(number)));
     KvMutation change = new KvMutation.Txn(List.of(unchanged), List.of(write), List.of());
-    return StoreCalls.await(store.execute(change), KvAnswer.Decided.class).succeeded();
+    return StoreCalls.await(execute.apply(change), KvAnswer.Decided.class).succeeded();
   }
 
   private static boolean sumFitsInLong(long number, long amount) {

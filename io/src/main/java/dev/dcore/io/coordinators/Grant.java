@@ -1,6 +1,7 @@
 package dev.dcore.io.coordinators;
 
 import dev.dcore.kernel.annotations.Api;
+import dev.dcore.kernel.annotations.Internal;
 import java.time.Duration;
 
 /// Represents the ownership of a lock, a semaphore permit or a leadership. The program holds the
@@ -9,9 +10,12 @@ import java.time.Duration;
 /// deleted or its store is closed, the next holder may be admitted before the notification.
 /// Thread-safe.
 ///
-/// A program cannot be notified in time if it is paused, for example by garbage collection or
-/// because its machine is suspended. So pass the [#fencingToken] to the resource that you change,
-/// and have the resource reject older tokens (see [FencedResource]).
+/// Until the grant is closed, the thread that acquired it writes as its holder. That thread's
+/// writes through the same node or client take effect only while the store has the grant. Otherwise
+/// they fail with [dev.dcore.kernel.errors.ErrorCode#LOCK_LOST].
+///
+/// No other system knows of the grant, and a paused program cannot be notified in time. So pass the
+/// [#fencingToken] to such a system, and have it reject older tokens (see [FencedResource]).
 @Api
 public abstract class Grant implements AutoCloseable {
   /// Constructor for subclasses: the library's implementation, and fakes in tests.
@@ -34,7 +38,23 @@ public abstract class Grant implements AutoCloseable {
   /// thread, and its exceptions are logged.
   public abstract void onLoss(Runnable listener);
 
-  /// Releases the grant. Never fails: if the store does not respond, the grant is released later.
+  /// Frees the calling thread, which has acquired the grant only for other threads.
+  ///
+  /// @hidden
+  @Internal
+  public void disown() {}
+
+  /// Runs a callback on the calling thread, whose writes meanwhile count as the holder's.
+  ///
+  /// @hidden
+  @Internal
+  public void runAsHolder(Runnable work) {
+    work.run();
+  }
+
+  /// Releases the grant, once the holder's writes in flight have ended. Any thread may call this,
+  /// and a lost grant must be closed too. Never fails: if the store does not respond, the grant is
+  /// released later.
   @Override
   public abstract void close();
 }

@@ -1,8 +1,10 @@
 package dev.dcore.io.coordinators;
 
 import dev.dcore.kernel.annotations.ExtensionPoint;
+import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvQuery;
@@ -39,13 +41,32 @@ public interface KvStore extends AutoCloseable {
   /// that could execute it twice.
   CompletableFuture<KvAnswer> execute(KvMutation command);
 
+  /// Like [#execute(KvMutation)], but a write fails with [ErrorCode#LOCK_LOST] unless the store
+  /// still has the fence's grants.
+  ///
+  /// @hidden
+  @Internal
+  default CompletableFuture<KvAnswer> execute(KvMutation command, Fence fence) {
+    return fence.isEmpty() ? execute(command) : new FenceComparisons(this, fence).execute(command);
+  }
+
   /// Atomically adds `amount` to the key's value, which must be a decimal number. As with
-  /// [#execute], the addition takes effect at most once.
+  /// [#execute(KvMutation)], the addition takes effect at most once.
   ///
   /// @return the sum, or empty if nothing was changed. That happens if the store has no command for
   ///   addition, the key holds no number, or the sum overflows a `long`.
   default CompletableFuture<OptionalLong> add(byte[] key, long amount) {
     return CompletableFuture.completedFuture(OptionalLong.empty());
+  }
+
+  /// Like [#add(byte\[\], long)], for a holder; see [#execute(KvMutation, Fence)].
+  ///
+  /// @hidden
+  @Internal
+  default CompletableFuture<OptionalLong> add(byte[] key, long amount, Fence fence) {
+    return fence.isEmpty()
+        ? add(key, amount)
+        : CompletableFuture.completedFuture(OptionalLong.empty());
   }
 
   /// Reads without changing anything, so a failed query is safe to retry.

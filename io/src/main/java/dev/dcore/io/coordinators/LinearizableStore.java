@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```java
 /// try (Grant grant = store.lock("backup").acquire(Duration.ofSeconds(5))) {
-///   storage.write(data, grant.fencingToken());
+///   keys.put("last-backup", name); // Takes effect only while the lock is held.
 /// }
 /// ```
 ///
@@ -64,7 +64,7 @@ public class LinearizableStore implements Registry, AutoCloseable {
     SessionLoop loop = new SessionLoop(store, lease);
     Registry programs =
         new StoreRegistry(loop, Names.prefix("group", "programs"), name, announcers);
-    program = new Program(loop, new CounterBatcher(store), name, programs);
+    program = new Program(loop, new CounterBatcher(loop.store()), name, programs);
   }
 
   /// Uses the default session lease, [#LEASE].
@@ -87,7 +87,7 @@ public class LinearizableStore implements Registry, AutoCloseable {
 
   /// Returns the underlying key-value store, with its transactions, leases and watches.
   public KvStore store() {
-    return program().loop.store();
+    return new FencedStore(program().loop.store(), program().loop.holders());
   }
 
   /// Returns an exclusive lock, which excludes both other holders and readers.
@@ -183,7 +183,7 @@ public class LinearizableStore implements Registry, AutoCloseable {
   public Counter counter(String name) {
     String key = Names.prefix("counter", name);
     return new StoreCounter(
-        program().loop.store(), program().additions, key.substring(0, key.length() - 1));
+        FencedStore.of(store()), program().additions, key.substring(0, key.length() - 1));
   }
 
   /// Returns the registry of a named group of programs, such as the workers of one kind.

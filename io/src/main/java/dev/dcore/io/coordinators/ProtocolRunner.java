@@ -7,6 +7,7 @@ import dev.dcore.kernel.coordinators.Claim;
 import dev.dcore.kernel.coordinators.HolderEffect;
 import dev.dcore.kernel.coordinators.HolderInput;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvFailure;
 import dev.dcore.kernel.store.KvWatch;
@@ -77,6 +78,13 @@ final class ProtocolRunner {
   /// The time at which the session expires unless it is renewed. It is 0 until the session is open.
   volatile long endNanos;
 
+  /// What the store must have for a holder's writes. Set before [#held] completes.
+  volatile Fence fence = Fence.NONE;
+
+  /// Whether a local successor may begin before the store has deleted this holder's key. It may not
+  /// if one of this holder's writes can still arrive.
+  volatile boolean mayHandOver = true;
+
   /// The last error from the store, if there was one.
   volatile @Nullable String lastError;
 
@@ -105,6 +113,9 @@ final class ProtocolRunner {
   /// Asks the protocol to end. It releases its lease or lock, or stops waiting for one.
   void leave() {
     step(new HolderInput.End());
+    if (!mayHandOver) {
+      return;
+    }
     if (held.state() == Future.State.SUCCESS && !ended.isDone()) {
       released.complete(true);
     }
@@ -129,6 +140,9 @@ final class ProtocolRunner {
       }
       case HolderEffect.WakeAt(long nanos) -> loop.wakeAt(nanos, this);
       case HolderEffect.Held(long number) -> {
+        if (protocol instanceof Claim claim) {
+          fence = claim.fence();
+        }
         held.complete(number);
         grantedAtOnce.complete(true);
       }

@@ -4,6 +4,7 @@ import dev.dcore.io.platform.Platform;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +21,8 @@ final class SessionGrant extends Grant {
   private final SessionLoop.ClientSession session;
   private final byte[] key;
   private final long token;
+  private final String name;
+  private final Holding holding;
 
   /// Completes with the reason if the grant is lost, or with an empty value if it is released.
   private final CompletableFuture<Optional<String>> ended = new CompletableFuture<>();
@@ -34,12 +37,15 @@ final class SessionGrant extends Grant {
       SessionLoop.ClientSession session,
       ProtocolRunner claim,
       byte[] key,
-      long token) {
+      long token,
+      StoreLock lock) {
     this.loop = loop;
     this.session = session;
     this.claim = claim;
     this.key = key;
     this.token = token;
+    this.name = lock.name();
+    this.holding = new Holding(loop.holders(), lock.id(), claim.fence, this::loss);
     endWith(claim);
   }
 
@@ -67,6 +73,44 @@ final class SessionGrant extends Grant {
   @Override
   public Duration remaining() {
     return isOver() ? Duration.ZERO : session.remaining();
+  }
+
+  /// Returns whether the grant is lost. A lost grant is also released, because a late lease renewal
+  /// could otherwise make it appear held again.
+  boolean isLost() {
+    if (held()) {
+      return false;
+    }
+    if (!closed) {
+      Optional<String> loss = session.runner.ended.getNow(Optional.empty());
+      forfeit(loss.orElse("the store did not answer in time"));
+    }
+    return true;
+  }
+
+  private @Nullable String loss() {
+    return isLost()
+        ? "this thread has lost the lock " + name + " and has not released it: " + whyEnded()
+        : null;
+  }
+
+  Holding holding() {
+    return holding;
+  }
+
+  @Override
+  public void disown() {
+    holding.exit();
+  }
+
+  @Override
+  public void runAsHolder(Runnable work) {
+    boolean _ =
+        holding.call(
+            () -> {
+              work.run();
+              return true;
+            });
   }
 
   private boolean isOver() {
@@ -125,8 +169,9 @@ final class SessionGrant extends Grant {
   void moveTo(ProtocolRunner next) {
     ProtocolRunner oldClaim = claim;
     claim = next;
+    holding.moveTo(next.fence);
     endWith(next);
-    loop.leave(oldClaim);
+    loop.leave(checked(oldClaim));
     if (isOver()) {
       loop.leave(next); // A concurrent close may have released only the old claim.
     }
@@ -135,13 +180,25 @@ final class SessionGrant extends Grant {
   /// Marks the grant as lost and starts to release it, without waiting for the store.
   void forfeit(String reason) {
     if (ended.complete(Optional.of(reason))) {
-      boolean _ = loop.beginToLeave(claim);
+      boolean _ = loop.beginToLeave(checked(claim));
     }
   }
 
   @Override
   public void close() {
     closed = true;
-    loop.leave(claim);
+    holding.close();
+    if (holding.isSettled() || ended.isDone()) {
+      loop.leave(checked(claim));
+    } else {
+      var _ = holding.writesEnded().thenRun(() -> loop.beginToLeave(checked(claim)));
+      SessionLoop.await(claim.ended);
+    }
+  }
+
+  /// Decides whether a claim that is about to leave may hand the lock over locally.
+  private ProtocolRunner checked(ProtocolRunner leaving) {
+    leaving.mayHandOver = holding.isSettled();
+    return leaving;
   }
 }

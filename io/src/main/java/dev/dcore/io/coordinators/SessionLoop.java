@@ -52,6 +52,7 @@ final class SessionLoop implements AutoCloseable {
 
   private final Platform platform = Platform.current();
   private final KvStore store;
+  private final Holders holders;
   private final long leaseNanos;
   private final ScheduledThreadPoolExecutor loop =
       new ScheduledThreadPoolExecutor(
@@ -101,8 +102,10 @@ final class SessionLoop implements AutoCloseable {
   private final CompletableFuture<Boolean> closing = new CompletableFuture<>();
 
   SessionLoop(KvStore store, Duration lease) {
-    this.store = store;
-    this.watches = new SharedWatches(store);
+    FencedStore fenced = FencedStore.of(store);
+    this.store = fenced.plain();
+    this.holders = fenced.holders();
+    this.watches = new SharedWatches(this.store);
     this.leaseNanos = lease.toNanos();
     loop.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
@@ -144,8 +147,13 @@ final class SessionLoop implements AutoCloseable {
     }
   }
 
+  /// Returns the store for the protocols' own writes, which have no fence.
   KvStore store() {
     return store;
+  }
+
+  Holders holders() {
+    return holders;
   }
 
   SharedWatches watches() {
@@ -455,7 +463,7 @@ final class SessionLoop implements AutoCloseable {
 
   /// Waits for the future, but only briefly. Giving up is safe because the store deletes the
   /// session's keys anyway when the lease expires.
-  private static void await(CompletableFuture<?> future) {
+  static void await(CompletableFuture<?> future) {
     boolean _ = Uninterruptibly.await(future, LEAVE_TIMEOUT);
   }
 }

@@ -8,11 +8,11 @@ import dev.dcore.kernel.store.KvOp;
 /// A [Counter] whose value is stored as decimal text in one key. Concurrent updates are never lost,
 /// because each is either a single command or a compare-and-set on the key's revision.
 final class StoreCounter extends Counter {
-  private final KvStore store;
+  private final FencedStore store;
   private final CounterBatcher batcher;
   private final String key;
 
-  StoreCounter(KvStore store, CounterBatcher batcher, String key) {
+  StoreCounter(FencedStore store, CounterBatcher batcher, String key) {
     this.store = store;
     this.batcher = batcher;
     this.key = key;
@@ -25,7 +25,7 @@ final class StoreCounter extends Counter {
 
   @Override
   public long add(long amount) throws KvStoreFailed, InterruptedException {
-    return batcher.add(key, amount);
+    return batcher.add(key, amount, store.holders());
   }
 
   @Override
@@ -36,7 +36,7 @@ final class StoreCounter extends Counter {
       if (CounterBatcher.number(found) != expected) {
         return false;
       }
-      if (batcher.replace(Bytes.utf8(key), found, value)) {
+      if (CounterBatcher.replace(store::execute, Bytes.utf8(key), found, value)) {
         return true;
       }
     }

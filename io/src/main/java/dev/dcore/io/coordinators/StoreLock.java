@@ -150,6 +150,7 @@ final class StoreLock extends Lock {
       awaitAdmission(turn, deadline);
       SessionGrant grant = acquire(turn, deadline);
       turn.granted();
+      grant.holding().enter();
       return grant;
     }
   }
@@ -157,7 +158,7 @@ final class StoreLock extends Lock {
   /// Downgrades a write lock to a read lock: enqueues a reader's key, and then deletes the writer's
   /// key. The grant stays exclusive if another writer is already waiting, because that writer would
   /// be ahead of the new reader and would acquire the lock. It also stays exclusive if the store
-  /// does not respond.
+  /// does not respond, or the holder's writes in flight do not end.
   void downgrade(SessionGrant grant) throws InterruptedException {
     long deadline = System.nanoTime() + SessionLoop.ANSWER_NANOS;
     Claim.Place place =
@@ -167,6 +168,7 @@ final class StoreLock extends Lock {
     try {
       if (SessionLoop.isDoneBy(reader.grantedAtOnce, deadline)
           && reader.grantedAtOnce.join()
+          && SessionLoop.isDoneBy(grant.holding().writesEnded(), deadline)
           && isStillQueued(grant, deadline)) {
         moved = true;
         grant.moveTo(reader);
@@ -370,7 +372,7 @@ final class StoreLock extends Lock {
         throw heldByOthers();
       }
       SessionGrant grant =
-          new SessionGrant(loop, session, claim, place.key(), StoreCalls.await(claim.held));
+          new SessionGrant(loop, session, claim, place.key(), StoreCalls.await(claim.held), this);
       granted = grant.held();
       if (!granted) {
         throw new KvStoreFailed(ErrorCode.UNAVAILABLE, "the session has ended");

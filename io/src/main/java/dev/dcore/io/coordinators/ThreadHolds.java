@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,9 +18,9 @@ final class ThreadHolds {
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
   /// Number of sweeps for which a lost lock's entry is retained after the loss has been reported to
-  /// the thread. The entry is then dropped, because it would leak if the thread never called
-  /// `unlock`. A later `unlock` still throws, but cannot say why the lock was lost.
-  private static final int REPORTED_SWEEPS_MAX = 600;
+  /// the thread. The entry is then dropped, because a pooled thread that never calls `unlock` could
+  /// never write again. A later `unlock` still throws, but cannot say why the lock was lost.
+  private static final int REPORTED_SWEEPS_MAX = 60;
 
   private record Key(Thread thread, String lock) {}
 
@@ -77,15 +76,8 @@ final class ThreadHolds {
       return reads == 0 && writes == 0;
     }
 
-    /// Returns whether the grant is lost. A lost grant is also released, because a late lease
-    /// renewal could otherwise make the lock appear held again.
     boolean isLost() {
-      if (grant.held()) {
-        return false;
-      }
-      Optional<String> loss = grant.session().runner.ended.getNow(Optional.empty());
-      grant.forfeit(loss.orElse("the store did not answer in time"));
-      return true;
+      return grant.isLost();
     }
 
     /// Like [#isLost], but also records that the owning thread has been notified of the loss.
@@ -119,7 +111,9 @@ final class ThreadHolds {
     return hold;
   }
 
+  /// Forgets a hold. Its thread's writes are no longer a holder's.
   synchronized void remove(Hold hold) {
+    hold.grant.holding().close();
     holds.remove(hold.key, hold);
   }
 

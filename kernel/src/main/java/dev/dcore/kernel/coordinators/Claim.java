@@ -5,6 +5,7 @@ import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.resilience.BackoffPolicy;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvEvent;
@@ -192,6 +193,11 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   public void learnFrom(Claim earlier) {
     guardRevision = earlier.guardRevision;
     tokenBase = earlier.tokenBase;
+  }
+
+  /// Returns what the store must have for this holder's writes to take effect.
+  public Fence fence() {
+    return new Fence(List.of(new Fence.Key(place.key(), createRevision)));
   }
 
   /// Whether the other claim is this claim's predecessor. It compares revisions, because a delayed

@@ -55,7 +55,11 @@ public enum ErrorCode {
 
   /// The outcome is unknown: the call may have taken effect, or may still take effect. Its response
   /// was lost or came too late, or its handler failed.
-  INDETERMINATE(14);
+  INDETERMINATE(14),
+
+  /// The write was made under a lock, a leadership or the ownership of a resource that is lost. It
+  /// had no effect, and what the holder has read may be outdated.
+  LOCK_LOST(15);
 
   private final int number;
 

@@ -459,8 +459,8 @@ final class GroupPart
       case Command.Guarded guarded -> onCommand(guarded.request(), guarded.guard(), isUpkeep);
       case Command.UseGroup(long ticket, GroupRequest request) ->
           toReplica(request, answer -> loop.deliver(new Delivery.GroupAnswered(ticket, answer)));
-      case Command.Submit(long ticket, byte[] body, long timeout) ->
-          submit(ticket, guard, isUpkeep, new ClientInput.Submit(ticket, body, timeout));
+      case Command.Submit(long ticket, byte[] body, long timeout, var fence) ->
+          submit(ticket, guard, isUpkeep, new ClientInput.Submit(ticket, body, timeout, fence));
       case Command.Ask(long ticket, byte[] query, ReadLevel level, long timeout) ->
           submit(ticket, guard, isUpkeep, new ClientInput.Ask(ticket, query, level, timeout));
       case Command.AskLeader(long ticket, byte[] question, long timeout) ->

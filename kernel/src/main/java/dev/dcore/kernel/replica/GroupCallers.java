@@ -14,6 +14,7 @@ import dev.dcore.kernel.store.Applied;
 import dev.dcore.kernel.store.Client;
 import dev.dcore.kernel.store.ClientReply;
 import dev.dcore.kernel.store.Companion;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.Operation;
 import dev.dcore.kernel.store.ReplicatedEntry;
 import dev.dcore.kernel.store.ReplicatedState;
@@ -451,6 +452,10 @@ final class GroupCallers {
     if (!delay.isEmpty()) {
       valid = null;
       refusal = delay;
+    }
+    if (valid != null) {
+      valid = state.withSupportedFence(valid, companionLeads);
+      refusal = Fence.LOST;
     }
     if (valid == null) {
       proposal.caller.answer(new ClientReply.Rejected(refusal.code(), refusal.sentence()));

@@ -4,6 +4,7 @@ import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.transport.RecordCodec;
 import dev.dcore.kernel.transport.TagCodec;
 import java.util.List;
@@ -104,6 +105,27 @@ public final class ResourceKeys {
 
   public static byte[] resource(String name) {
     return Bytes.utf8(AT + name);
+  }
+
+  /// Returns what the store has for as long as the resource keeps this owner and epoch, and the
+  /// owner keeps its session. Other fields change during that time, but they are encoded later.
+  public static Fence fence(String name, Resource owned) {
+    byte[] ownership =
+        RESOURCES.encode(
+            new Resource(
+                owned.spec(),
+                owned.owner(),
+                owned.epoch(),
+                "",
+                false,
+                false,
+                false,
+                "",
+                List.of()));
+    return new Fence(
+        List.of(
+            new Fence.Key(resource(name), 0, ownership),
+            new Fence.Key(host(owned.spec().type(), owned.owner()), 0)));
   }
 
   public static byte[] type(String name) {

@@ -4,6 +4,7 @@ import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.cluster.topology.PeerReport;
 import dev.dcore.kernel.identity.Metadata;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.transport.Address;
 import java.util.List;
@@ -85,7 +86,11 @@ public sealed interface Command {
 
   /// Executes a state machine command at most once, through whichever node is the leader. Answered
   /// once, by [Delivery.Completed].
-  record Submit(long ticket, byte[] command, long timeoutNanos) implements OfGroup {}
+  record Submit(long ticket, byte[] command, long timeoutNanos, Fence fence) implements OfGroup {
+    public Submit(long ticket, byte[] command, long timeoutNanos) {
+      this(ticket, command, timeoutNanos, Fence.NONE);
+    }
+  }
 
   /// Queries the group's state machine. Answered once, by [Delivery.Completed].
   record Ask(long ticket, byte[] query, ReadLevel level, long timeoutNanos) implements OfGroup {}

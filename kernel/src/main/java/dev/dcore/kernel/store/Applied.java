@@ -61,6 +61,8 @@ public sealed interface Applied {
     RESULT_FORGOTTEN,
     /// The command would have exceeded the storage quota of a key prefix, or the store's size
     /// limit. A command without a session can be rejected for this reason too.
-    OVER_QUOTA
+    OVER_QUOTA,
+    /// The command was made under a lock or another grant that the store no longer has.
+    LOCK_LOST
   }
 }

@@ -241,11 +241,12 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
           }
         }
       }
-      case ClientInput.Submit(long ticket, byte[] command, long timeout) ->
-          onNew(
-              operation(ticket, Kind.COMMAND, ReadLevel.LINEARIZABLE, command, timeout),
-              guard,
-              effects);
+      case ClientInput.Submit(long ticket, byte[] command, long timeout, Fence fence) -> {
+        ClientOperation operation =
+            operation(ticket, Kind.COMMAND, ReadLevel.LINEARIZABLE, command, timeout);
+        operation.fence = fence;
+        onNew(operation, guard, effects);
+      }
       case ClientInput.Ask(long ticket, byte[] query, ReadLevel level, long timeout) ->
           onNew(operation(ticket, Kind.QUERY, level, query, timeout), guard, effects);
       case ClientInput.AskLeader(long ticket, byte[] question, long timeout) ->
@@ -472,7 +473,11 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
       case COMMAND -> {
         Operation.Execute execute =
             new Operation.Execute(
-                operation.session, operation.sequence, firstIncomplete(), operation.body);
+                operation.session,
+                operation.sequence,
+                firstIncomplete(),
+                operation.body,
+                operation.fence);
         yield sent.isEmpty()
             ? new ClientCall.Write(execute)
             : new ClientCall.WriteAfter(execute, sent.getLast().sequence);
@@ -663,6 +668,8 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
               Outcome.failed(
                   new Refusal(ErrorCode.STORE_FULL, "a quota has no room for this write")),
               effects);
+      // The session has no result of an earlier attempt, and every later one fails too.
+      case LOCK_LOST -> complete(operation, Outcome.failed(Fence.LOST), effects);
       case STALE_SEQUENCE -> completeIndeterminate(operation, "the session has expired", effects);
       case RESULT_FORGOTTEN ->
           completeIndeterminate(

@@ -19,7 +19,12 @@ public sealed interface ClientInput {
   record Leader(NodeId leader) implements ClientInput {}
 
   /// Executes a command at most once. Ends with one [ClientEffect.Completed].
-  record Submit(long ticket, byte[] command, long timeoutNanos) implements ClientInput {}
+  record Submit(long ticket, byte[] command, long timeoutNanos, Fence fence)
+      implements ClientInput {
+    public Submit(long ticket, byte[] command, long timeoutNanos) {
+      this(ticket, command, timeoutNanos, Fence.NONE);
+    }
+  }
 
   /// Runs a query. Ends with one [ClientEffect.Completed].
   record Ask(long ticket, byte[] query, ReadLevel level, long timeoutNanos)

@@ -21,7 +21,8 @@ public final class ClientMessages {
           Applied.Rejection.STALE_SEQUENCE,
           Applied.Rejection.WINDOW_FULL,
           Applied.Rejection.RESULT_FORGOTTEN,
-          Applied.Rejection.OVER_QUOTA);
+          Applied.Rejection.OVER_QUOTA,
+          Applied.Rejection.LOCK_LOST);
 
   private static final MessageTable<Applied> APPLIED =
       new MessageTable.Builder<Applied>()

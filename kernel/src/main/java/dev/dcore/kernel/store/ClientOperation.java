@@ -42,6 +42,8 @@ final class ClientOperation {
   /// none. See [ClientCall.Guarded].
   byte @Nullable [] guard;
 
+  Fence fence = Fence.NONE;
+
   /// The session to which a command belongs. It is [SessionId#NONE] until the command gets its
   /// sequence number.
   SessionId session = SessionId.NONE;

@@ -15,7 +15,9 @@ public sealed interface Operation {
   /// @param firstIncomplete the lowest sequence number for which the client has no result yet. The
   ///   stored results of earlier commands are dropped
   /// @param command the encoded command. The array must not be modified
-  record Execute(SessionId session, long sequence, long firstIncomplete, byte[] command)
+  /// @param fence the grants without which the command is rejected
+  record Execute(
+      SessionId session, long sequence, long firstIncomplete, byte[] command, Fence fence)
       implements Operation {
     public Execute {
       boolean sessionless = session.opened() == 0;
@@ -26,6 +28,10 @@ public sealed interface Operation {
       if (sequence < firstIncomplete) {
         throw new IllegalArgumentException("sequence must not be less than firstIncomplete");
       }
+    }
+
+    public Execute(SessionId session, long sequence, long firstIncomplete, byte[] command) {
+      this(session, sequence, firstIncomplete, command, Fence.NONE);
     }
 
     /// Returns a command without a session.

@@ -17,8 +17,8 @@ import dev.dcore.kernel.transport.RecordCodec;
 /// ```
 ///
 /// An unknown version or type stops the replica that applies the entry. An unknown field would be
-/// skipped silently and let replicas diverge, so fields are never added: new behaviour needs a new
-/// type.
+/// skipped silently and let replicas diverge, so a new field may be used only from a command
+/// version that all replicas have.
 ///
 /// @param nowNanos the logical time: the leader's timestamp, which is the only clock that a state
 ///   machine sees
@@ -40,10 +40,15 @@ public record ReplicatedEntry(long nowNanos, Operation operation) {
           .number(2, Operation.Execute::sequence)
           .number(3, Operation.Execute::firstIncomplete)
           .bytes(4, Operation.Execute::command)
+          .list(5, Fence.KEY, execute -> execute.fence().keys())
           .build(
               in ->
                   new Operation.Execute(
-                      in.record(1, SESSION), in.number(2), in.number(3), in.bytes(4)));
+                      in.record(1, SESSION),
+                      in.number(2),
+                      in.number(3),
+                      in.bytes(4),
+                      Fence.of(in.list(5, Fence.KEY))));
 
   private static final RecordCodec<Operation.OpenSession> OPEN =
       RecordCodec.<Operation.OpenSession>of("open session")

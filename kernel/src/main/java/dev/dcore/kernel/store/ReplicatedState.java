@@ -255,6 +255,23 @@ public final class ReplicatedState {
     return refusal.isEmpty() || isRepeated(execute) ? Refusal.NONE : refusal;
   }
 
+  /// Returns the operation as the log's command version allows it. Below [Fence#VERSION], some
+  /// replica would ignore a fence, so the leader checks it against the applied state and drops it.
+  ///
+  /// @param isCurrent whether the state has every committed entry of earlier leaders
+  /// @return null if the fence has failed
+  public @Nullable Operation withSupportedFence(Operation operation, boolean isCurrent) {
+    if (version >= Fence.VERSION
+        || !(operation instanceof Operation.Execute execute)
+        || execute.fence().isEmpty()) {
+      return operation;
+    }
+    return isCurrent && !execute.fence().holds(reader()) && !isRepeated(execute)
+        ? null
+        : new Operation.Execute(
+            execute.session(), execute.sequence(), execute.firstIncomplete(), execute.command());
+  }
+
   private boolean hasJournal() {
     return store.journalPrefix().length > 0;
   }
@@ -517,7 +534,7 @@ public final class ReplicatedState {
 
   private static Operation.Execute withCommand(Operation.Execute execute, byte[] command) {
     return new Operation.Execute(
-        execute.session(), execute.sequence(), execute.firstIncomplete(), command);
+        execute.session(), execute.sequence(), execute.firstIncomplete(), command, execute.fence());
   }
 
   /// Returns whether the operation is a [KvSwap] that the log's command version would only read.
@@ -614,6 +631,10 @@ public final class ReplicatedState {
   private Applied onNewCommand(
       long position, long now, Operation.Execute execute, boolean inSession, boolean enforceQuotas)
       throws UnknownCommand {
+    if (!execute.fence().isEmpty() && !execute.fence().holds(reader())) {
+      write(position, now, 0, List.of());
+      return new Applied.Rejected(position, Applied.Rejection.LOCK_LOST);
+    }
     if (hasKeyValues() && RefusedSwap.isIn(execute.command())) {
       RefusedSwap swap = RefusedSwap.decode(execute.command());
       return swap.matches(reader())

@@ -10,6 +10,7 @@ import dev.dcore.node.ApplicationContext;
 import dev.dcore.node.OwnedResource;
 import dev.dcore.node.Setting;
 import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.resources.HeldResource;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -56,7 +57,12 @@ public final class RunScope {
                 () -> {
                   Platform.current().enterProgram();
                   try {
-                    work.run();
+                    boolean _ =
+                        asOwner(
+                            () -> {
+                              work.run();
+                              return true;
+                            });
                   } catch (Throwable e) {
                     fail(e);
                   } finally {
@@ -75,11 +81,17 @@ public final class RunScope {
     Platform.current().enterProgram();
     threads.add(Thread.currentThread());
     try {
-      return application.call();
+      return asOwner(application);
     } finally {
       onThreadEnd();
       boolean _ = Thread.interrupted();
     }
+  }
+
+  private <T> T asOwner(Callable<T> application) throws Exception {
+    return ownedShare != null && ownedShare.resource() instanceof HeldResource share
+        ? share.asOwner(application)
+        : application.call();
   }
 
   /// Waits for the threads of a run that has ended.

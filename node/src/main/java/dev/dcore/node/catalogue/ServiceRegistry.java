@@ -1,6 +1,7 @@
 package dev.dcore.node.catalogue;
 
 import dev.dcore.io.coordinators.Control;
+import dev.dcore.io.coordinators.FencedStore;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
@@ -106,7 +107,7 @@ public final class ServiceRegistry {
       boolean selective) {
     this.name = name;
     this.host = host;
-    this.store = session.store();
+    this.store = FencedStore.of(session.store()).plain();
     this.scheduler = scheduler;
     this.duty = new CatalogueDuty(name, numericOrEmpty(host), this::onChange);
     this.checks =

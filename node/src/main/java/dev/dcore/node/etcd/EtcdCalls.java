@@ -568,6 +568,7 @@ final class EtcdCalls {
           CONFLICT,
           FAILED_PRECONDITION,
           COMPACTED,
+          LOCK_LOST,
           UNSUPPORTED ->
           refused(EtcdError.REFUSED.code(), message);
     };

@@ -17,6 +17,7 @@ import dev.dcore.node.store.StorePort;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /// A typed client of [QueueMachine], the replicated state machine that holds the job queues.
 ///
@@ -39,6 +40,13 @@ public record QueueCalls(
             AckAndTake.COMMANDS,
             QueueMessages.QUESTIONS,
             AckAndTake.ANSWERS));
+  }
+
+  /// Makes a user's write; see [StorePort#write].
+  <T> CompletableFuture<T> write(Function<QueueCalls, CompletableFuture<T>> commands) {
+    return machine
+        .store()
+        .write(port -> commands.apply(new QueueCalls(machine.through(port), takes)));
   }
 
   /// Submits a command, and returns the number of jobs that it changed.

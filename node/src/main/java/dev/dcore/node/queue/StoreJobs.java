@@ -86,8 +86,8 @@ final class StoreJobs implements JobPort {
 
   @Override
   public CompletableFuture<QueueAnswer.Added> put(String queue, byte[] body, JobOptions options) {
-    return handedOut(
-        calls.machine().submit(Queues.put(queue, body, options), QueueAnswer.Added.class));
+    QueueCommand put = Queues.put(queue, body, options);
+    return handedOut(calls.write(fenced -> fenced.machine().submit(put, QueueAnswer.Added.class)));
   }
 
   @Override
@@ -200,7 +200,8 @@ final class StoreJobs implements JobPort {
 
   @Override
   public CompletableFuture<Boolean> ack(String queue, Receipt receipt) {
-    return held(calls.change(new QueueCommand.Ack(queue, receipt.job(), receipt.taken())));
+    QueueCommand ack = new QueueCommand.Ack(queue, receipt.job(), receipt.taken());
+    return held(calls.write(fenced -> fenced.change(ack)));
   }
 
   @Override

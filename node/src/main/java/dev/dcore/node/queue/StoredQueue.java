@@ -170,35 +170,47 @@ public final class StoredQueue<T> extends JobQueue<T> {
 
   @Override
   public CompletableFuture<Boolean> retry(long job) {
-    return queues.calls().change(new QueueCommand.Retry(name, job)).thenApply(jobs -> jobs > 0);
+    return changeOne(new QueueCommand.Retry(name, job));
   }
 
   @Override
   public CompletableFuture<Long> retryDead() {
     // The job number 0 selects the dead jobs, which have no attempts left.
-    return repeatUntilDone(() -> queues.calls().change(new QueueCommand.Retry(name, 0)), 0);
+    return changeAll(new QueueCommand.Retry(name, 0));
   }
 
   @Override
   public CompletableFuture<Boolean> delete(long job) {
-    return queues.calls().change(new QueueCommand.Delete(name, job)).thenApply(jobs -> jobs > 0);
+    return changeOne(new QueueCommand.Delete(name, job));
   }
 
   @Override
   public CompletableFuture<Long> deleteDead() {
     // The job number 0 selects the dead jobs.
-    return repeatUntilDone(() -> queues.calls().change(new QueueCommand.Delete(name, 0)), 0);
+    return changeAll(new QueueCommand.Delete(name, 0));
+  }
+
+  private CompletableFuture<Boolean> changeOne(QueueCommand command) {
+    return queues.calls().write(calls -> calls.change(command)).thenApply(jobs -> jobs > 0);
+  }
+
+  private CompletableFuture<Long> changeAll(QueueCommand command) {
+    return queues.calls().write(calls -> repeatUntilDone(() -> calls.change(command), 0));
   }
 
   @Override
   public CompletableFuture<Long> deleteAll() {
     String upgradeRequired =
         "a queue can be emptied only when all agents of the store are upgraded";
-    return now()
-        .thenCompose(
-            now ->
-                repeatUntilDone(
-                    () -> queues.calls().cancel(new QueueCancellation.Clear(name, now)), 0))
+    return queues
+        .calls()
+        .write(
+            calls ->
+                now()
+                    .thenCompose(
+                        now ->
+                            repeatUntilDone(
+                                () -> calls.cancel(new QueueCancellation.Clear(name, now)), 0)))
         .exceptionallyCompose(
             failure ->
                 CompletableFuture.failedFuture(

@@ -1,5 +1,6 @@
 package dev.dcore.node.remote;
 
+import dev.dcore.io.coordinators.FenceComparisons;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.queue.AckAndTake;
 import dev.dcore.kernel.queue.QueueAnswer;
@@ -103,7 +104,11 @@ final class CallAudit {
       throws MalformedFrame {
     byte[] body = call.body();
     switch (call.kind()) {
-      case EXECUTE -> mutation(entry, KvMessages.MUTATIONS.decode(body), decodeKvAnswer(answer));
+      case EXECUTE ->
+          mutation(
+              entry,
+              FenceComparisons.original(KvMessages.MUTATIONS.decode(body), call.fence()),
+              decodeKvAnswer(answer));
       case ADD -> {
         entry.operation("kv.add").name(KvMessages.ADDITIONS.decode(body).key());
         if (answer != null && answer.length == 0) {
@@ -114,7 +119,7 @@ final class CallAudit {
       case NOTICE -> entry.operation("kv.watch").name(WatchMessages.WATCHES.decode(body).range());
       case SUBMIT -> describeCommand(entry, call.machine(), body, answer);
       case ASK, ASK_LEADER -> describeMachineQuery(entry, call.machine(), body);
-      case UNKNOWN -> {}
+      case FENCE, UNKNOWN -> {}
     }
   }
 

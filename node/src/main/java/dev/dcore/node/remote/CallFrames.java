@@ -1,8 +1,11 @@
 package dev.dcore.node.remote;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.LargePut;
 import dev.dcore.kernel.store.ReadLevel;
+import dev.dcore.kernel.transport.MalformedFrame;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,11 +26,17 @@ import org.jspecify.annotations.Nullable;
 ///          length:4 -1:4 0:1                  the end: the calls without a reply had no effect
 /// ```
 ///
+/// A holder's write follows a call of the kind [Kind#FENCE], which gets no reply. An agent of
+/// release 0.7 refuses that call, and executes the write all the same.
+///
 /// The agent submits calls in order, and replies as they complete. If the stream breaks before the
 /// end frame, the calls without a reply may or may not have taken effect.
 public final class CallFrames {
   static final int HEARTBEAT = 0;
   static final int END = -1;
+
+  /// The id of every [Kind#FENCE]. Other calls have lower ones.
+  static final int FENCE_ID = Integer.MAX_VALUE;
 
   /// The largest command that a client sends.
   static final int BODY_BYTES_MAX = LargePut.COMMAND_BYTES_MAX;
@@ -42,7 +51,14 @@ public final class CallFrames {
   /// Kinds and read levels are encoded as their indexes in these lists, so append new ones.
   private static final List<Kind> KINDS =
       List.of(
-          Kind.EXECUTE, Kind.ADD, Kind.QUERY, Kind.SUBMIT, Kind.ASK, Kind.ASK_LEADER, Kind.NOTICE);
+          Kind.EXECUTE,
+          Kind.ADD,
+          Kind.QUERY,
+          Kind.SUBMIT,
+          Kind.ASK,
+          Kind.ASK_LEADER,
+          Kind.NOTICE,
+          Kind.FENCE);
 
   private static final List<ReadLevel> LEVELS =
       List.of(ReadLevel.LINEARIZABLE, ReadLevel.FOLLOWER, ReadLevel.LOCAL);
@@ -66,6 +82,9 @@ public final class CallFrames {
     /// A long poll for the next update of a [BriefWatch].
     NOTICE,
 
+    /// The [Fence] of the next call.
+    FENCE,
+
     /// A kind that a later release has added.
     UNKNOWN;
 
@@ -78,9 +97,17 @@ public final class CallFrames {
   ///
   /// @param machine the name of the target state machine, or empty for the key-value store
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  public record Call(Kind kind, ReadLevel level, String machine, byte[] body) {
+  public record Call(Kind kind, ReadLevel level, String machine, byte[] body, Fence fence) {
+    public Call(Kind kind, ReadLevel level, String machine, byte[] body) {
+      this(kind, level, machine, body, Fence.NONE);
+    }
+
     Call(Kind kind, String machine, byte[] body) {
       this(kind, ReadLevel.LINEARIZABLE, machine, body);
+    }
+
+    Call under(Fence other) {
+      return other.isEmpty() ? this : new Call(kind, level, machine, body, other);
     }
   }
 
@@ -116,12 +143,36 @@ public final class CallFrames {
 
   private CallFrames() {}
 
-  /// Returns the size of a call's frame.
+  /// Returns the size of a call's frames.
   static int size(Call call) {
-    return Integer.BYTES + CALL_HEADER_BYTES + call.machine.length() + call.body.length;
+    int fenceBytes = call.fence.isEmpty() ? 0 : size(fenceOf(call));
+    return fenceBytes
+        + Integer.BYTES
+        + CALL_HEADER_BYTES
+        + call.machine.length()
+        + call.body.length;
   }
 
   static byte[] encode(int id, Call call) {
+    return call.fence.isEmpty()
+        ? frame(id, call)
+        : Bytes.joined(frame(FENCE_ID, fenceOf(call)), frame(id, call));
+  }
+
+  private static Call fenceOf(Call call) {
+    return new Call(Kind.FENCE, "", Fence.CODEC.encode(call.fence));
+  }
+
+  /// Decodes a call of the kind [Kind#FENCE].
+  static Fence fence(Call call) throws IOException {
+    try {
+      return Fence.CODEC.decode(call.body);
+    } catch (MalformedFrame e) {
+      throw new IOException("a fence is malformed: " + e.reason(), e);
+    }
+  }
+
+  private static byte[] frame(int id, Call call) {
     byte[] name = call.machine.getBytes(StandardCharsets.US_ASCII);
     return frame(CALL_HEADER_BYTES + name.length + call.body.length, id)
         .put((byte) KINDS.indexOf(call.kind))

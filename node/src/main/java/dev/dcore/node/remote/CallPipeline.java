@@ -479,7 +479,7 @@ final class CallPipeline implements AutoCloseable {
         requestBytes += CallFrames.size(next.call);
         next.sinceNanos = lastSendNanos;
         next.attempts++;
-        lastId = lastId % Integer.MAX_VALUE + 1;
+        lastId = lastId % (CallFrames.FENCE_ID - 1) + 1;
         inFlight.put(lastId, next);
         batch.writeBytes(CallFrames.encode(lastId, next.call));
         dropWithdrawn();

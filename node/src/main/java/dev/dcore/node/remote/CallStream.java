@@ -7,6 +7,7 @@ import dev.dcore.kernel.access.AccessMachine;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.errors.Coded;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.node.audit.Actor;
 import dev.dcore.node.audit.AuditEntry;
 import dev.dcore.node.audit.AuditLog;
@@ -90,6 +91,9 @@ final class CallStream {
 
   /// The bytes that the reader has received and not yet submitted. Confined to the reader.
   private int unsubmittedBytes;
+
+  /// The fence that has arrived for the next call.
+  private volatile Fence nextFence = Fence.NONE;
 
   /// The batch that the reader received last. Confined to the reader.
   private byte[] lastBatch = new byte[0];
@@ -255,12 +259,25 @@ final class CallStream {
     return taken;
   }
 
-  private boolean trySubmit(StoreCalls nonBlocking, Numbered next) {
+  /// Returns whether the call is a fence, and keeps that for the next call.
+  private boolean takeFence(Call call) throws IOException {
+    boolean isFence = call.kind() == CallFrames.Kind.FENCE;
+    if (isFence) {
+      nextFence = CallFrames.fence(call);
+    }
+    return isFence;
+  }
+
+  private boolean trySubmit(StoreCalls nonBlocking, Numbered next) throws IOException {
+    if (takeFence(next.call())) {
+      return true;
+    }
     if (mayHaveToWait(next.call()) || !admit()) {
       return false;
     }
     try {
-      loopCallbacks.run(() -> submit(nonBlocking, next.id(), next.call(), 0));
+      loopCallbacks.run(() -> submit(nonBlocking, next.id(), next.call().under(nextFence), 0));
+      nextFence = Fence.NONE;
       return true;
     } catch (StoreCalls.WouldBlock _) {
       undoAdmission();
@@ -295,6 +312,10 @@ final class CallStream {
     Numbered next = null;
     try {
       Numbered read = CallFrames.call(in, length);
+      if (takeFence(read.call())) {
+        unsubmittedBytes -= Integer.BYTES + length;
+        return true;
+      }
       next = admit() ? read : null;
     } finally {
       if (next == null) {
@@ -303,7 +324,8 @@ final class CallStream {
     }
     if (next != null) {
       unsubmittedBytes -= Integer.BYTES + length;
-      submit(calls, next.id(), next.call(), reservedBytes);
+      submit(calls, next.id(), next.call().under(nextFence), reservedBytes);
+      nextFence = Fence.NONE;
     }
     return next != null;
   }

@@ -1,6 +1,8 @@
 package dev.dcore.node.remote;
 
+import dev.dcore.io.coordinators.Holders;
 import dev.dcore.io.platform.OrderedSet;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.node.TooManyRequests;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.client.DcoreClient.Directory;
@@ -25,6 +27,7 @@ public final class Remote implements AutoCloseable {
   private final Failover failover;
   private final Scheduler scheduler;
   private final CallPipeline pipeline;
+  private final Holders holders = new Holders();
   private final Set<RemoteKvStore> stores = new OrderedSet<>();
 
   /// Creates the transport without connecting.
@@ -50,7 +53,7 @@ public final class Remote implements AutoCloseable {
   ///
   /// @param timeout how long to wait for each agent's response
   public StorePort store(Duration timeout) {
-    return new RemoteStorePort(pipeline, timeout);
+    return new RemoteStorePort(pipeline, timeout, holders, Fence.NONE);
   }
 
   /// Returns a caller for the store operations that are plain HTTP endpoints.
@@ -77,6 +80,10 @@ public final class Remote implements AutoCloseable {
   /// See [CallPipeline#send].
   public CompletableFuture<byte[]> send(CallFrames.Call call, Duration timeout) {
     return pipeline.send(call, timeout);
+  }
+
+  Holders holders() {
+    return holders;
   }
 
   void forget(RemoteKvStore closed) {

@@ -1,5 +1,7 @@
 package dev.dcore.node.remote;
 
+import dev.dcore.io.coordinators.FenceComparisons;
+import dev.dcore.io.coordinators.Holders;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.platform.InlineReplies;
@@ -7,6 +9,7 @@ import dev.dcore.io.platform.OrderedSet;
 import dev.dcore.io.platform.Upkeep;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvAddition;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMessages;
@@ -50,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 /// queries share one connection, the client's [CallPipeline]. So do short-lived watches
 /// ([BriefWatch]), which use long polling. Keep-alives and streaming watches use separate
 /// connections, so that a backlog of calls cannot delay them.
-public final class RemoteKvStore implements KvStore, InlineReplies {
+public final class RemoteKvStore implements KvStore, InlineReplies, Holders.Shared {
   /// The maximum number of [BriefWatch] polls in flight. A poll stays in flight even after its
   /// watcher gives up, so without a limit, abandoned polls could crowd out other calls.
   private static final int POLLS_MAX = CallPipeline.IN_FLIGHT_MAX / 8;
@@ -116,15 +119,35 @@ public final class RemoteKvStore implements KvStore, InlineReplies {
   }
 
   @Override
+  public Holders holders() {
+    return remote.holders();
+  }
+
+  @Override
   public CompletableFuture<KvAnswer> execute(KvMutation command) {
-    Call call = new Call(Kind.EXECUTE, "", KvMessages.MUTATIONS.encode(command));
+    return submit(command, Fence.NONE);
+  }
+
+  @Override
+  public CompletableFuture<KvAnswer> execute(KvMutation command, Fence fence) {
+    return FenceComparisons.withBlindWriteCompared(command, fence, each -> submit(each, fence));
+  }
+
+  private CompletableFuture<KvAnswer> submit(KvMutation command, Fence fence) {
+    Call call = new Call(Kind.EXECUTE, "", KvMessages.MUTATIONS.encode(command)).under(fence);
     return send(call, KvMessages.ANSWERS::decode);
   }
 
   @Override
   public CompletableFuture<OptionalLong> add(byte[] key, long amount) {
+    return add(key, amount, Fence.NONE);
+  }
+
+  @Override
+  public CompletableFuture<OptionalLong> add(byte[] key, long amount, Fence fence) {
     return send(
-        new Call(Kind.ADD, "", KvMessages.ADDITIONS.encode(new KvAddition(key, amount))),
+        new Call(Kind.ADD, "", KvMessages.ADDITIONS.encode(new KvAddition(key, amount)))
+            .under(fence),
         sum ->
             sum.length == 0
                 ? OptionalLong.empty()

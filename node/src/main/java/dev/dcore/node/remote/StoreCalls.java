@@ -1,5 +1,6 @@
 package dev.dcore.node.remote;
 
+import dev.dcore.io.coordinators.FencedStore;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.kernel.access.Action;
 import dev.dcore.kernel.access.Rights;
@@ -9,6 +10,7 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.queue.AckAndTake;
 import dev.dcore.kernel.queue.QueueMachine;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvAddition;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
@@ -116,17 +118,21 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
       CallRights rights, Call call, LeaseReader leases, RevocationListener listener)
       throws MalformedFrame, DcoreException {
     byte[] body = call.body();
+    Fence fence = call.fence().requireOnlyLocks();
     return switch (call.kind()) {
       case EXECUTE -> {
         KvMutation mutation = KvMessages.MUTATIONS.decode(body);
         Refusal refusal = refusal(mutation, leases, listener);
-        var answer = refusal.isEmpty() ? execute(mutation) : onDenied(mutation, refusal, rights);
+        var answer =
+            refusal.isEmpty()
+                ? execute(mutation, fence)
+                : onDenied(mutation, fence, refusal, rights);
         yield answer.thenApply(KvMessages.ANSWERS::encode);
       }
       case ADD -> {
         KvAddition addition = KvMessages.ADDITIONS.decode(body);
         require(rights.pass().refusal(Action.WRITE, addition.key()));
-        yield add(addition);
+        yield add(addition, fence);
       }
       case QUERY -> {
         KvQuery query = KvMessages.QUERIES.decode(body);
@@ -140,7 +146,9 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
                 : rights.commandRefusal(machine(call.machine()), body));
         // Mark a combined acknowledge-and-take command as audited by this agent.
         boolean toQueue = call.machine().equals(QueueMachine.NAME);
-        yield store.port().submit(call.machine(), toQueue ? AckAndTake.audited(body) : body);
+        yield store
+            .port()
+            .submitForClient(call.machine(), toQueue ? AckAndTake.audited(body) : body, fence);
       }
       case ASK -> {
         require(rights.questionRefusal(machine(call.machine()), body));
@@ -155,7 +163,7 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
         require(rights.listRefusal(watch.range()));
         yield BriefWatch.answer(keys(), rights.pass(), watch, scheduler);
       }
-      case UNKNOWN -> refuse(ErrorCode.UNSUPPORTED, "the agent is older than this client");
+      case FENCE, UNKNOWN -> refuse(ErrorCode.UNSUPPORTED, "the agent is older than this client");
     };
   }
 
@@ -165,7 +173,7 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
   /// @throws DcoreException with the denial, unless the command is a swap that does not match or
   ///   keeps its lease
   private CompletableFuture<KvAnswer> onDenied(
-      KvMutation command, Refusal denial, CallRights rights) throws DcoreException {
+      KvMutation command, Fence fence, Refusal denial, CallRights rights) throws DcoreException {
     KvMutation.Txn comparison = KvSwap.comparison(command);
     if (comparison == null
         || !rights.refusal(comparison).isEmpty()
@@ -187,7 +195,7 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
       if (unchanged.isEmpty() || !rights.refusal(byRevision).isEmpty()) {
         throw new DcoreException(denial.code(), denial.sentence());
       }
-      KvAnswer written = await(() -> execute(byRevision));
+      KvAnswer written = await(() -> execute(byRevision, fence));
       if (!(written instanceof KvAnswer.Decided decided) || decided.succeeded()) {
         return CompletableFuture.completedFuture(written);
       }
@@ -244,13 +252,17 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
   /// has restricted rights, this method chooses the id instead, because the id encodes who owns the
   /// lease.
   CompletableFuture<KvAnswer> execute(KvMutation mutation) {
+    return execute(mutation, Fence.NONE);
+  }
+
+  private CompletableFuture<KvAnswer> execute(KvMutation mutation, Fence fence) {
     if (mutation instanceof KvMutation.GrantLease(long lease, long ttlNanos) && lease == 0) {
       Rights rights = Pass.current().rights();
       long leaseId =
           rights.allowsAll(Action.WRITE) ? 0 : rights.newLease(scheduler.random().nextInt());
       return keys().execute(new KvMutation.GrantLease(leaseId, ttlNanos));
     }
-    return keys().execute(mutation);
+    return keys().execute(mutation, fence);
   }
 
   /// Runs a query that has already been authorized. Listings omit whatever the current caller
@@ -273,13 +285,13 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
 
   /// Returns the key-value store for clients, which may be the built-in store, etcd or ZooKeeper.
   KvStore keys() {
-    return store.clientKeys().store();
+    return FencedStore.of(store.clientKeys().store()).plain();
   }
 
   /// Returns the encoded sum, or an empty array if the store did not perform the addition.
-  private CompletableFuture<byte[]> add(KvAddition addition) {
+  private CompletableFuture<byte[]> add(KvAddition addition, Fence fence) {
     return keys()
-        .add(addition.key(), addition.amount())
+        .add(addition.key(), addition.amount(), fence)
         .thenApply(
             sum ->
                 sum.isEmpty()

@@ -3,6 +3,8 @@ package dev.dcore.node.resources;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.resources.ResourceSpec;
 import dev.dcore.node.OwnedResource;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 
 /// The [OwnedResource] that is passed to an application's resource handler. It exposes only the
 /// public operations of the node's internal [Ownership] state.
@@ -11,6 +13,11 @@ public final class HeldResource extends OwnedResource {
 
   HeldResource(Ownership ownership) {
     this.ownership = ownership;
+  }
+
+  /// Runs a user's code, whose writes on this thread take effect only during this ownership.
+  public <T extends @Nullable Object> T asOwner(Callable<T> work) throws Exception {
+    return ownership.asOwner(work);
   }
 
   @Override

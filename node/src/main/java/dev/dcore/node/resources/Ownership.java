@@ -1,12 +1,16 @@
 package dev.dcore.node.resources;
 
+import dev.dcore.io.coordinators.Holding;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.resources.ResourceSpec;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.node.OwnedResource;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.context.Scheduler;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +41,7 @@ public final class Ownership {
   private final String owner;
   private final long fencingToken;
 
+  private final Holding holding;
   private volatile boolean stopped;
 
   // The threads that are handling a request. Guarded by `this`.
@@ -64,13 +69,36 @@ public final class Ownership {
       String name,
       ResourceSpec spec,
       String owner,
-      long fencingToken) {
+      long fencingToken,
+      Fence fence) {
     this.scheduler = scheduler;
     this.host = host;
     this.name = name;
     this.spec = spec;
     this.owner = owner;
     this.fencingToken = fencingToken;
+    this.holding =
+        new Holding(
+            host.holders(),
+            name,
+            fence,
+            () -> held() ? null : "this node no longer owns the resource " + name);
+  }
+
+  /// Runs a user's code, whose writes on this thread take effect only during this ownership.
+  <T extends @Nullable Object> T asOwner(Callable<T> work) throws Exception {
+    return holding.call(work::call);
+  }
+
+  /// Waits for the owner's writes in flight, which the store would refuse after a handover.
+  void awaitWrites(OrderlyStop shutdown) {
+    CompletableFuture<?> ended = holding.writesEnded();
+    var _ = ended.thenRun(this::wake);
+    boolean _ = awaitWhileHeld(scheduler, handle, this, shutdown.timeoutNanos(), ended::isDone);
+  }
+
+  private synchronized void wake() {
+    notifyAll();
   }
 
   OwnedResource handle() {

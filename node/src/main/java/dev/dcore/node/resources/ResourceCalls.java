@@ -331,9 +331,9 @@ public final class ResourceCalls {
       return Answer.of(new byte[0]);
     }
     try {
+      var request = new EncodedRequest(call.name(), call.body(), payloads);
       Object answer =
-          runs.handlerOf(resource)
-              .handle(resource.handle(), new EncodedRequest(call.name(), call.body(), payloads));
+          resource.asOwner(() -> runs.handlerOf(resource).handle(resource.handle(), request));
       return Answer.of(payloads.encode(answer));
     } catch (Throwable e) {
       return Answer.failed(Failures.lineOf(e), e instanceof RequestUnhandled);

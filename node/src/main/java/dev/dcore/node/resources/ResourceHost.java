@@ -1,6 +1,8 @@
 package dev.dcore.node.resources;
 
 import dev.dcore.io.coordinators.Control;
+import dev.dcore.io.coordinators.FencedStore;
+import dev.dcore.io.coordinators.Holders;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
@@ -45,6 +47,7 @@ public final class ResourceHost {
   private final NodeContext context;
   private final Scheduler scheduler;
   private final KvStore store;
+  private final Holders holders;
   private final Runnable onFirstOffer;
   private final ResourceRuns runs;
   private final ResourceDirectory directory;
@@ -52,7 +55,9 @@ public final class ResourceHost {
   ResourceHost(NodeContext context, LinearizableStore session, Runnable onFirstOffer) {
     this.context = context;
     this.scheduler = context.scheduler();
-    this.store = session.store();
+    FencedStore keys = FencedStore.of(session.store());
+    this.store = keys.plain();
+    this.holders = keys.holders();
     this.onFirstOffer = onFirstOffer;
     this.runs = new ResourceRuns(context, this, store);
     this.directory = new ResourceDirectory(session, scheduler, runs::onEffect);
@@ -64,6 +69,10 @@ public final class ResourceHost {
 
   public ResourceDirectory directory() {
     return directory;
+  }
+
+  Holders holders() {
+    return holders;
   }
 
   ResourceRuns runs() {

@@ -11,6 +11,7 @@ import dev.dcore.kernel.resources.Resource;
 import dev.dcore.kernel.resources.ResourceEffect;
 import dev.dcore.kernel.resources.ResourceKeys;
 import dev.dcore.kernel.resources.ResourceSpec;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvQuery;
@@ -103,7 +104,7 @@ final class ResourceRuns {
               name,
               () -> {
                 // A resource that is only being prepared has no owner id and no fencing token yet.
-                Ownership ownership = put(name, resource.spec(), "", 0);
+                Ownership ownership = put(name, resource.spec(), "", 0, Fence.NONE);
                 warmUp(name);
                 handlerOf(ownership).prepare(ownership.handle());
                 return null;
@@ -115,11 +116,8 @@ final class ResourceRuns {
                 Ownership previous = owned.get(name);
                 boolean handedOver = previous != null && previous.isPreparing();
                 Ownership ownership = put(name, stored);
-                handlerOf(ownership)
-                    .start(
-                        ownership.handle(),
-                        state == null ? initialState(ownership, stored, handedOver) : state);
-                ownership.open();
+                start(
+                    ownership, state == null ? initialState(ownership, stored, handedOver) : state);
                 return null;
               });
       case ResourceEffect.Stop(String name) -> run(name, () -> stop(name));
@@ -136,6 +134,16 @@ final class ResourceRuns {
                 return null;
               });
     }
+  }
+
+  private void start(Ownership resource, byte[] state) throws Exception {
+    boolean _ =
+        resource.asOwner(
+            () -> {
+              handlerOf(resource).start(resource.handle(), state);
+              return true;
+            });
+    resource.open();
   }
 
   /// Returns the state with which a resource starts. This is normally the state in the store. But
@@ -182,11 +190,16 @@ final class ResourceRuns {
 
   private Ownership put(String name, Kept stored) {
     Resource resource = stored.resource();
-    return put(name, resource.spec(), resource.owner(), stored.fencingToken());
+    return put(
+        name,
+        resource.spec(),
+        resource.owner(),
+        stored.fencingToken(),
+        ResourceKeys.fence(name, resource));
   }
 
-  private Ownership put(String name, ResourceSpec spec, String owner, long token) {
-    Ownership ownership = new Ownership(scheduler, host, name, spec, owner, token);
+  private Ownership put(String name, ResourceSpec spec, String owner, long token, Fence fence) {
+    Ownership ownership = new Ownership(scheduler, host, name, spec, owner, token, fence);
     Ownership previous = owned.put(name, ownership);
     if (previous != null) {
       previous.end();
@@ -201,8 +214,12 @@ final class ResourceRuns {
     }
     byte[] state;
     try {
-      state = resource.drain(shutdown) ? handlerOf(resource).stop(resource.handle()) : null;
+      state =
+          resource.drain(shutdown)
+              ? resource.asOwner(() -> handlerOf(resource).stop(resource.handle()))
+              : null;
     } finally {
+      resource.awaitWrites(shutdown);
       resource.stopped();
     }
     int bytesMax = StoreLimits.DEFAULT.valueBytesMax();

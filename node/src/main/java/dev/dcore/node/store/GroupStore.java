@@ -1,5 +1,7 @@
 package dev.dcore.node.store;
 
+import dev.dcore.io.coordinators.FenceComparisons;
+import dev.dcore.io.coordinators.Holders;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.platform.OrderedSet;
@@ -7,6 +9,7 @@ import dev.dcore.io.platform.Upkeep;
 import dev.dcore.kernel.coordinators.Guarantees;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.AttachedKeys;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KeepAlive;
 import dev.dcore.kernel.store.KvAddition;
 import dev.dcore.kernel.store.KvAnswer;
@@ -33,7 +36,7 @@ import java.util.function.UnaryOperator;
 /// Implements [KvStore] on top of the built-in replicated store. It encodes each command and query,
 /// and sends it through this node's [ReplicaClient]. Once it is closed, its watches end and further
 /// calls fail. Thread-safe.
-public final class GroupStore implements KvStore {
+public final class GroupStore implements KvStore, Holders.Shared {
   private static final Guarantees GUARANTEES =
       new Guarantees(
           Guarantees.Reads.LINEARIZABLE,
@@ -57,15 +60,34 @@ public final class GroupStore implements KvStore {
   }
 
   @Override
+  public Holders holders() {
+    return replica.holders();
+  }
+
+  @Override
   public CompletableFuture<KvAnswer> execute(KvMutation command) {
+    return submit(command, Fence.NONE);
+  }
+
+  @Override
+  public CompletableFuture<KvAnswer> execute(KvMutation command, Fence fence) {
+    return FenceComparisons.withBlindWriteCompared(command, fence, each -> submit(each, fence));
+  }
+
+  private CompletableFuture<KvAnswer> submit(KvMutation command, Fence fence) {
     // In a standalone store, `recorded` delays the answer until the key ranges that the command
     // deleted have been written to disk.
-    return replica.recorded(command, submit(KvMessages.MUTATIONS.encode(command)));
+    return replica.recorded(command, submit(KvMessages.MUTATIONS.encode(command), fence));
   }
 
   @Override
   public CompletableFuture<OptionalLong> add(byte[] key, long amount) {
-    return submit(KvMessages.ADDITIONS.encode(new KvAddition(key, amount)))
+    return add(key, amount, Fence.NONE);
+  }
+
+  @Override
+  public CompletableFuture<OptionalLong> add(byte[] key, long amount, Fence fence) {
+    return submit(KvMessages.ADDITIONS.encode(new KvAddition(key, amount)), fence)
         .thenApply(KvAddition::sum)
         .exceptionallyCompose(
             failure ->
@@ -74,13 +96,14 @@ public final class GroupStore implements KvStore {
                     : CompletableFuture.failedFuture(failure));
   }
 
-  private CompletableFuture<KvAnswer> submit(byte[] body) {
+  private CompletableFuture<KvAnswer> submit(byte[] body, Fence fence) {
     if (closed) {
       return closedFailure();
     }
     LongConsumer onCommit = replica.beginWrite();
     return replica.submit(
         body,
+        fence,
         replica.timeout(),
         response -> reportCommit(decodeAnswer(response), onCommit),
         GroupStore::toStoreFailure);

@@ -1,9 +1,13 @@
 package dev.dcore.node.store;
 
+import dev.dcore.io.coordinators.FencedStore;
+import dev.dcore.io.coordinators.Holders;
+import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.GroupFailed;
@@ -14,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Gives a cluster member access to the store's state machines. This [StorePort] tags each request
 /// with the name of its state machine, and passes it to this node's [ReplicaClient].
@@ -42,6 +47,9 @@ public final class LocalStorePort implements StorePort {
 
   private volatile boolean frozen;
 
+  /// The holders of grants in a coordinator such as etcd, or null if the grants are in this store.
+  private volatile @Nullable Holders elsewhere;
+
   /// Creates the port.
   ///
   /// @param hasSharedReplica whether this node has a replica of a shared store
@@ -67,8 +75,55 @@ public final class LocalStorePort implements StorePort {
     undos.put(machine, undo);
   }
 
+  /// Says that a coordinator has the node's locks. This store cannot check those, so a holder's
+  /// command is refused only if its grant is known to be lost.
+  void useGrantsOf(KvStore coordinator) {
+    FencedStore keys = FencedStore.of(coordinator);
+    elsewhere = keys.plain() instanceof GroupStore ? null : keys.holders();
+  }
+
+  @Override
+  public <T extends @Nullable Object> CompletableFuture<T> write(
+      Function<StorePort, CompletableFuture<T>> commands) {
+    Supplier<CompletableFuture<T>> fenced =
+        () ->
+            replica
+                .holders()
+                .write(
+                    fence -> commands.apply(fence.isEmpty() ? this : new Fenced(this, fence)),
+                    GroupFailed::new);
+    Holders others = elsewhere;
+    return others == null ? fenced.get() : others.write(_ -> fenced.get(), GroupFailed::new);
+  }
+
+  /// Submits a command for a client, whose grants are where the node has its keys.
+  public CompletableFuture<byte[]> submitForClient(String machine, byte[] command, Fence fence) {
+    return submit(machine, command, elsewhere == null ? fence : Fence.NONE);
+  }
+
+  private record Fenced(LocalStorePort port, Fence fence) implements StorePort {
+    @Override
+    public CompletableFuture<byte[]> submit(String machine, byte[] command) {
+      return port.submit(machine, command, fence);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> ask(String machine, byte[] query, ReadLevel level) {
+      return port.ask(machine, query, level);
+    }
+
+    @Override
+    public CompletableFuture<byte[]> askLeader(String machine, byte[] question) {
+      return port.askLeader(machine, question);
+    }
+  }
+
   @Override
   public CompletableFuture<byte[]> submit(String machine, byte[] command) {
+    return submit(machine, command, Fence.NONE);
+  }
+
+  private CompletableFuture<byte[]> submit(String machine, byte[] command, Fence fence) {
     Refusal refusal = guards.getOrDefault(machine, _ -> Refusal.NONE).apply(command);
     if (!refusal.isEmpty()) {
       return CompletableFuture.failedFuture(new GroupFailed(refusal.code(), refusal.sentence()));
@@ -77,7 +132,7 @@ public final class LocalStorePort implements StorePort {
     return undoHandler != null && undoHandler.appliesTo(command)
         ? undoable.submit(
             tagWithMachine(machine, command), result -> undoHandler.undo(command, result))
-        : replica.submit(tagWithMachine(machine, command), replica.timeout());
+        : replica.submit(tagWithMachine(machine, command), fence, replica.timeout());
   }
 
   @Override

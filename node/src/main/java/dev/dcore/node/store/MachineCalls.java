@@ -37,6 +37,11 @@ public record MachineCalls<C, Q, A>(
     return decode(store.askLeader(machine, queries.encode(query)), type);
   }
 
+  /// Returns a copy that uses another port, such as the one of [StorePort#write].
+  public MachineCalls<C, Q, A> through(StorePort port) {
+    return port == store ? this : new MachineCalls<>(port, machine, commands, queries, answers);
+  }
+
   /// Returns a copy that calls the same state machine with another type of command.
   public <D> MachineCalls<D, Q, A> with(MessageTable.Typed<D> otherCommands) {
     return new MachineCalls<>(store, machine, otherCommands, queries, answers);

@@ -78,20 +78,19 @@ public final class MachineSteps {
   /// Commits the key-value transaction and all collected commands as one log entry.
   public CompletableFuture<KvAnswer.Decided> commit(KvMutation.Txn keys) {
     byte[] command = KvMessages.TRANSACTIONS.encode(new StoreTransaction(keys, steps));
-    Commit commit = () -> submit(command);
+    Commit commit = () -> store.write(port -> submit(port, command));
     for (UnaryOperator<Commit> wrapper : aroundCommit) {
       commit = wrapper.apply(commit);
     }
     return commit.get();
   }
 
-  private CompletableFuture<KvAnswer.Decided> submit(byte[] command) {
-    return store
-        .submit(StorePort.KEYS, command)
+  private CompletableFuture<KvAnswer.Decided> submit(StorePort port, byte[] command) {
+    return port.submit(StorePort.KEYS, command)
         .exceptionallyCompose(
             failure ->
                 ErrorCode.of(failure) == ErrorCode.UNSUPPORTED && !upgrades.isEmpty()
-                    ? upgrade().thenCompose(_ -> store.submit(StorePort.KEYS, command))
+                    ? upgrade().thenCompose(_ -> port.submit(StorePort.KEYS, command))
                     : CompletableFuture.failedFuture(failure))
         .thenCompose(MachineSteps::decodeAnswer);
   }

@@ -1,5 +1,6 @@
 package dev.dcore.node.store;
 
+import dev.dcore.io.coordinators.Holders;
 import dev.dcore.io.platform.Upkeep;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
@@ -11,6 +12,7 @@ import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.ClientReply;
 import dev.dcore.kernel.store.FeedMessages;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvUpdate;
@@ -75,6 +77,7 @@ public final class ReplicaClient {
   private final NodeContext context;
   private final Backups backups;
   private final QueuedBytes queued = new QueuedBytes();
+  private final Holders holders = new Holders();
 
   /// Supplies the error with which a request fails, or [Refusal#NONE] if requests are allowed.
   private final Supplier<Refusal> guard;
@@ -111,6 +114,11 @@ public final class ReplicaClient {
     return backups;
   }
 
+  /// Returns the threads that hold grants in this store.
+  Holders holders() {
+    return holders;
+  }
+
   public StoreTiming timing() {
     return timing;
   }
@@ -144,7 +152,12 @@ public final class ReplicaClient {
 
   /// Executes a command at most once, and returns the state machine's result.
   public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
-    return submit(command, timeout, body -> body, UnaryOperator.identity()).copy();
+    return submit(command, Fence.NONE, timeout);
+  }
+
+  /// Like [#submit(byte\[\], Duration)], for a holder's command.
+  CompletableFuture<byte[]> submit(byte[] command, Fence fence, Duration timeout) {
+    return submit(command, fence, timeout, body -> body, UnaryOperator.identity()).copy();
   }
 
   /// Runs a read-only query.
@@ -205,9 +218,18 @@ public final class ReplicaClient {
       Duration timeout,
       Reader<byte[], T> reader,
       UnaryOperator<Throwable> mapFailure) {
+    return submit(command, Fence.NONE, timeout, reader, mapFailure);
+  }
+
+  <T> CompletableFuture<T> submit(
+      byte[] command,
+      Fence fence,
+      Duration timeout,
+      Reader<byte[], T> reader,
+      UnaryOperator<Throwable> mapFailure) {
     return send(
         command.length,
-        guarded(requestId -> new Command.Submit(requestId, command, timeout.toNanos())),
+        guarded(requestId -> new Command.Submit(requestId, command, timeout.toNanos(), fence)),
         notifyingListeners(true, reader),
         cause ->
             mapFailure.apply(

@@ -71,7 +71,10 @@ public final class ReplicaGroup extends Group {
 
   @Override
   public CompletableFuture<byte[]> submit(byte[] command, Duration timeout) {
-    return handedOut(replica.submit(command.clone(), timeout));
+    return handedOut(
+        replica
+            .holders()
+            .write(fence -> replica.submit(command.clone(), fence, timeout), GroupFailed::new));
   }
 
   @Override

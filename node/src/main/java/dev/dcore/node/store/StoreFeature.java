@@ -314,6 +314,9 @@ public final class StoreFeature implements Feature, Served {
     coordinator = name;
     KvStore shared = gossipsKeys ? gossip : keys;
     externalKeys = shared == null ? null : new StoredKeyValues(shared, context.scheduler());
+    if (keys != null && !gossipsKeys) {
+      port.useGrantsOf(keys);
+    }
     connecting = false;
     if (gossip != null && gossips()) {
       gossip.prefetch();

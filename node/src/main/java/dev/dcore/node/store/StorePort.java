@@ -2,6 +2,8 @@ package dev.dcore.node.store;
 
 import dev.dcore.kernel.store.ReadLevel;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// The interface to the replicated store's state machines. Members and clients both implement it,
 /// so code that is written against it works for both. Thread-safe.
@@ -18,6 +20,14 @@ public interface StorePort {
   /// @return a future that completes with the state machine's answer once the command is durable on
   ///   a majority
   CompletableFuture<byte[]> submit(String machine, byte[] command);
+
+  /// Makes a user's write. The commands that go to the given port take effect only while the store
+  /// has the calling thread's grants; see [dev.dcore.io.coordinators.Holders#write]. Two ports that
+  /// fence alike are equal.
+  default <T extends @Nullable Object> CompletableFuture<T> write(
+      Function<StorePort, CompletableFuture<T>> commands) {
+    return commands.apply(this);
+  }
 
   /// Reads the machine's state.
   CompletableFuture<byte[]> ask(String machine, byte[] query, ReadLevel level);

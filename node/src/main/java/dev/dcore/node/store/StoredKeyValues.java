@@ -2,11 +2,13 @@ package dev.dcore.node.store;
 
 import static dev.dcore.node.base.CallFuture.handedOut;
 
+import dev.dcore.io.coordinators.FencedStore;
 import dev.dcore.io.coordinators.KvStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.persistence.state.StateView;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvEra;
@@ -34,6 +36,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Implements the API's [KeyValues] on any [KvStore]: the local replica, a remote agent or an
@@ -42,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoredKeyValues extends KeyValues {
   private static final int PAGE = 1_000;
 
-  private final KvStore store;
+  private final FencedStore store;
   private final Scheduler scheduler;
   private final HotKeys hotKeys;
 
@@ -54,7 +57,7 @@ public final class StoredKeyValues extends KeyValues {
   }
 
   StoredKeyValues(KvStore store, @Nullable ReplicaClient replica, Scheduler scheduler) {
-    this.store = store;
+    this.store = FencedStore.of(store);
     this.replica = replica;
     this.scheduler = scheduler;
     this.hotKeys = new HotKeys(scheduler, Group.TIMEOUT);
@@ -97,13 +100,18 @@ public final class StoredKeyValues extends KeyValues {
 
   @Override
   public CompletableFuture<KvAnswer.Deleted> deleteAll(byte[] prefix, int keysMax) {
-    return handedOut(deleteParts(UserKeys.parts(KeyRange.ofPrefix(prefix.clone())), keysMax, 0));
+    List<KeyRange> ranges = UserKeys.parts(KeyRange.ofPrefix(prefix.clone()));
+    return write(fence -> deleteParts(ranges, keysMax, 0, fence));
   }
 
   private CompletableFuture<KvAnswer.Deleted> deleteParts(
-      List<KeyRange> ranges, int keysMax, int before) {
+      List<KeyRange> ranges, int keysMax, int before, Fence fence) {
     int part = Math.min(KvMutation.PART_KEYS, keysMax - before);
-    return part(new KvMutation.DeletePart(ranges.getFirst(), part), KvAnswer.Deleted.class, before)
+    return part(
+            new KvMutation.DeletePart(ranges.getFirst(), part),
+            KvAnswer.Deleted.class,
+            before,
+            fence)
         .thenCompose(
             deleted -> {
               int keys = before + deleted.keys();
@@ -111,7 +119,7 @@ public final class StoredKeyValues extends KeyValues {
               return left.isEmpty() || keys == keysMax
                   ? CompletableFuture.completedFuture(
                       new KvAnswer.Deleted(deleted.revision(), keys))
-                  : deleteParts(left, keysMax, keys);
+                  : deleteParts(left, keysMax, keys, fence);
             });
   }
 
@@ -128,7 +136,8 @@ public final class StoredKeyValues extends KeyValues {
       KvOp put = new KvOp.Put(key.clone(), value.clone(), Math.max(0, lease));
       return transact(putIfElseGet(KvCompare.absent(key.clone()), put));
     }
-    return handedOut(new Swap(key.clone(), expected.clone(), value.clone(), lease).execute());
+    return write(
+        fence -> new Swap(key.clone(), expected.clone(), value.clone(), lease, fence).execute());
   }
 
   /// A compare-and-set with an expected value. A store that supports [KvSwap] executes it as one
@@ -140,13 +149,19 @@ public final class StoredKeyValues extends KeyValues {
     private final byte[] value;
     private final long lease;
     private final KvMutation.Txn swap;
+    private final Fence fence;
 
-    Swap(byte[] key, byte[] expected, byte[] value, long lease) {
+    Swap(byte[] key, byte[] expected, byte[] value, long lease, Fence fence) {
+      this.fence = fence;
       this.key = key;
       this.expected = expected;
       this.value = value;
       this.lease = lease;
       this.swap = KvSwap.of(key, expected, value, lease);
+    }
+
+    private CompletableFuture<KvAnswer.Decided> transact(KvMutation.Txn step) {
+      return mutate(step, fence, KvAnswer.Decided.class);
     }
 
     CompletableFuture<KvAnswer.Decided> execute() {
@@ -368,7 +383,18 @@ public final class StoredKeyValues extends KeyValues {
   }
 
   private <T extends KvAnswer> CompletableFuture<T> mutate(KvMutation mutation, Class<T> type) {
-    return handedOut(read(store.execute(mutation), type));
+    return Fence.covers(mutation)
+        ? write(fence -> mutate(mutation, fence, type))
+        : mutate(mutation, Fence.NONE, type);
+  }
+
+  private <T extends KvAnswer> CompletableFuture<T> mutate(
+      KvMutation mutation, Fence fence, Class<T> type) {
+    return handedOut(StoredKeyValues.read(store.plain().execute(mutation, fence), type));
+  }
+
+  private <T> CompletableFuture<T> write(Function<Fence, CompletableFuture<T>> commands) {
+    return handedOut(store.holders().write(commands, GroupFailed::new));
   }
 
   /// Executes one batch of a large deletion. If earlier batches have deleted keys, a failure is
@@ -376,8 +402,8 @@ public final class StoredKeyValues extends KeyValues {
   ///
   /// @param before the number of keys that earlier batches have deleted
   private <T extends KvAnswer> CompletableFuture<T> part(
-      KvMutation mutation, Class<T> type, int before) {
-    CompletableFuture<T> part = mutate(mutation, type);
+      KvMutation mutation, Class<T> type, int before, Fence fence) {
+    CompletableFuture<T> part = mutate(mutation, fence, type);
     return before == 0
         ? part
         : part.exceptionallyCompose(

@@ -20,7 +20,7 @@ public final class StoredMachine extends ReplicatedMachine {
 
   @Override
   public CompletableFuture<byte[]> submit(byte[] command) {
-    return handedOut(store.submit(name, command.clone()));
+    return handedOut(store.write(port -> port.submit(name, command.clone())));
   }
 
   @Override

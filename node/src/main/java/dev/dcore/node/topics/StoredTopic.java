@@ -104,7 +104,14 @@ public final class StoredTopic<T> extends KeptTopic<T> {
 
   @Override
   public CompletableFuture<Void> seek(String subscriber, Instant to) {
-    return find(to).thenCompose(number -> seek(subscriber, number));
+    return topics
+        .calls()
+        .write(
+            calls ->
+                find(to)
+                    .thenCompose(
+                        number -> calls.change(new TopicCommand.Move(name, subscriber, number))))
+        .thenApply(_ -> null);
   }
 
   @Override
@@ -114,7 +121,8 @@ public final class StoredTopic<T> extends KeptTopic<T> {
 
   @Override
   public CompletableFuture<Boolean> skip(String subscriber, long number) {
-    return topics.skip(new TopicCommand.Skip(name, Topics.subscriber(subscriber), number));
+    var skip = new TopicCommand.Skip(name, Topics.subscriber(subscriber), number);
+    return topics.calls().write(calls -> topics.skip(calls, skip));
   }
 
   @Override
@@ -163,7 +171,7 @@ public final class StoredTopic<T> extends KeptTopic<T> {
   }
 
   private CompletableFuture<Boolean> change(TopicCommand command) {
-    return topics.calls().change(command);
+    return topics.calls().write(calls -> calls.change(command));
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.dcore.node.store.MachineCalls;
 import dev.dcore.node.store.StorePort;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /// Sends typed commands and queries to the [TopicMachine], the replicated state machine that stores
 /// durable topics.
@@ -23,6 +24,11 @@ public record TopicCalls(MachineCalls<TopicCommand, TopicQuestion, TopicAnswer> 
             TopicMessages.COMMANDS,
             TopicMessages.QUESTIONS,
             TopicMessages.ANSWERS));
+  }
+
+  /// Makes a user's write; see [StorePort#write].
+  <T> CompletableFuture<T> write(Function<TopicCalls, CompletableFuture<T>> commands) {
+    return machine.store().write(port -> commands.apply(new TopicCalls(machine.through(port))));
   }
 
   /// Submits a command. If it needs a newer version of the state machine, upgrades and retries.

@@ -26,7 +26,8 @@ public final class TopicPublisher {
   /// The memory that a queued message needs in addition to its body.
   private static final int MESSAGE_OVERHEAD_BYTES = 128;
 
-  private record PendingMessage(byte[] body, CompletableFuture<Long> number) {
+  /// @param calls has the fence of the message's publisher. A batch has only one fence
+  private record PendingMessage(byte[] body, TopicCalls calls, CompletableFuture<Long> number) {
     long size() {
       return (long) body.length + MESSAGE_OVERHEAD_BYTES;
     }
@@ -51,7 +52,11 @@ public final class TopicPublisher {
   ///
   /// @param body the message, which must be small enough for a single publish command
   public CompletableFuture<Long> publish(byte[] body) {
-    PendingMessage message = new PendingMessage(body, handedOut(new CallFuture<>(() -> {})));
+    return calls.write(
+        fenced -> enqueue(new PendingMessage(body, fenced, handedOut(new CallFuture<>(() -> {})))));
+  }
+
+  private CompletableFuture<Long> enqueue(PendingMessage message) {
     synchronized (this) {
       if (queuedBytes + message.size() > QUEUE_BYTES_MAX) {
         return CompletableFuture.failedFuture(
@@ -79,7 +84,9 @@ public final class TopicPublisher {
     }
     List<byte[]> bodies = batch.stream().map(PendingMessage::body).toList();
     var _ =
-        calls
+        batch
+            .getFirst()
+            .calls()
             .submit(
                 new TopicCommand.Publish(topic, scheduler.currentMillis(), bodies),
                 TopicAnswer.Published.class)
@@ -113,7 +120,8 @@ public final class TopicPublisher {
         continue;
       }
       bytes += first.body().length;
-      if (bytes > TopicMachine.BODIES_BYTES_MAX) {
+      if (bytes > TopicMachine.BODIES_BYTES_MAX
+          || !(batch.isEmpty() || batch.getFirst().calls().equals(first.calls()))) {
         break;
       }
       queuedBytes -= first.size();

@@ -199,12 +199,12 @@ public final class Topics {
 
   /// Skips a message, on another thread. No separate upgrade command is needed, because the skip
   /// command itself upgrades the state machine.
-  CompletableFuture<Boolean> skip(TopicCommand.Skip skip) {
+  CompletableFuture<Boolean> skip(TopicCalls fenced, TopicCommand.Skip skip) {
     return supply(
         () -> {
           for (int retries = 0; ; retries++) {
             try {
-              return Failures.join(calls.machine().submit(skip, TopicAnswer.Changed.class))
+              return Failures.join(fenced.machine().submit(skip, TopicAnswer.Changed.class))
                   .changed();
             } catch (DcoreException e) {
               if (e.code() == ErrorCode.UNSUPPORTED) {

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.dcore.io.coordinators.Holders;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.Awaited;
 import dev.dcore.node.admin.AdminClient;
@@ -53,7 +55,7 @@ class CallPipelineTest {
     List<AdminClient> both = List.of(first.client(), second.client());
     failover = new Failover(both, () -> both, clock);
     pipeline = new CallPipeline(failover, clock, WAITING_MAX);
-    store = new RemoteStorePort(pipeline, CALL_TIMEOUT);
+    store = new RemoteStorePort(pipeline, CALL_TIMEOUT, new Holders(), Fence.NONE);
   }
 
   @AfterEach

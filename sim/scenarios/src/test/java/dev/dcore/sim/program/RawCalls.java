@@ -42,7 +42,7 @@ final class RawCalls {
       return switch (call.kind()) {
         case QUERY, ASK, NOTICE -> true;
         case ASK_LEADER -> call.machine().equals(QueueMachine.NAME);
-        case EXECUTE, ADD, SUBMIT, UNKNOWN -> false;
+        case EXECUTE, ADD, SUBMIT, FENCE, UNKNOWN -> false;
       };
     }
 

@@ -528,7 +528,7 @@ final class TeamsTest {
   @Test
   void theWalkHasEveryKindOfCallAndRequest() {
     List<RawCalls.Sample> all = RawCalls.of("any", 1);
-    Set<CallFrames.Kind> kinds = EnumSet.of(CallFrames.Kind.UNKNOWN);
+    Set<CallFrames.Kind> kinds = EnumSet.of(CallFrames.Kind.FENCE, CallFrames.Kind.UNKNOWN);
     all.forEach(each -> kinds.add(each.call().kind()));
     assertEquals(EnumSet.allOf(CallFrames.Kind.class), kinds);
     List<Class<?>> missing =
