@@ -15,7 +15,7 @@ record WalLoad(int outstanding) {
   static final int RECORD_BYTES = 256;
   private static final int PRODUCERS = 2;
 
-  /// The log is truncated after this many records, so that its segment files are recycled.
+  /// The log is truncated after this many records, so that its segment files are deleted.
   private static final long TRUNCATE_INTERVAL = 200_000;
 
   /// The result of one run.

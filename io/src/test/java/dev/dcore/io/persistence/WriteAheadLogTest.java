@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -271,6 +272,29 @@ final class WriteAheadLogTest {
           refused::getMessage);
     }
     WriteAheadLog.open(directory, SMALL, new LogIdentity(1, 3, "mine"), true).close();
+  }
+
+  @Test
+  void damagedLastRecordIsReportedAndTheRestIsSalvaged() throws Exception {
+    Path from = directory.resolve("from");
+    WriteAheadLog.open(from, SMALL).close();
+    try (WriteAheadLog log = WriteAheadLog.open(from, SMALL)) {
+      append(log, 0, 1);
+      log.append("the last order".getBytes(StandardCharsets.UTF_8)).durable().join();
+    }
+    Path tip = from.resolve(LogInspector.inspect(from).segments().getLast().file());
+    byte[] bytes = Files.readAllBytes(tip);
+    int at = new String(bytes, StandardCharsets.ISO_8859_1).indexOf("the last");
+    // Erase the marks after the record, as if the program had crashed before it wrote them.
+    Arrays.fill(bytes, at + 16, bytes.length, (byte) 0);
+    Arrays.fill(bytes, at, at + 3, (byte) '?');
+    Files.write(tip, bytes);
+
+    LogDamaged damaged = assertThrows(LogDamaged.class, () -> WriteAheadLog.open(from, SMALL));
+
+    assertEquals(2, damaged.where().sequence());
+    assertEquals(1, LogInspector.salvage(from, directory.resolve("to")).lastSequence());
+    WriteAheadLog.open(directory.resolve("to"), SMALL).close();
   }
 
   @Test

@@ -54,7 +54,7 @@ import org.jspecify.annotations.NullMarked;
 //   for the night have the same events. Keeping the votes loses no write in either.
 // - A takeover begins a new era, like a restore. Old voters that return would otherwise form their
 //   majority again. Every release since 0.4 stops at a later era.
-// - A replica's log files are allocated in advance, and never recycled. They read as zeros, so
+// - Log files are allocated in advance, and never recycled. They read as zeros, so
 //   recovery can tell a torn write from damage. Otherwise most power losses would leave replicas
 //   unable to vote. See docs/reference/log.md#recovery.
 // - Under large batches, the log calls `fallocate` instead of writing zeros. Zeros would double the

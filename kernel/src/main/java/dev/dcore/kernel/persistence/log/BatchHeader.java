@@ -33,11 +33,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - An intact header's `durableThrough` is valid even if its records are torn.
 /// - The unwritten parts of a new file read as zeros, so a sector that ends in zeros indicates a
-///   torn write ([#bodyIsTorn], [#headerIsTorn]). Zeros in a payload must not be mistaken for this.
-///   The writer therefore *masks* the last eight record bytes in each sector, by XORing them with
-///   the two checksums.
-/// - If a single flipped bit would explain a checksum mismatch, the batch counts as corrupt, not
-///   torn.
+///   torn write ([#bodyTear], [#headerTear]). Zeros in a payload must not be mistaken for this. The
+///   writer therefore *masks* the last eight record bytes in each sector, by XORing them with the
+///   two checksums.
+/// - If a single flipped bit would explain a checksum mismatch, the batch is not certainly torn.
 /// - In segments of versions 1 and 2, the magic is `DCWB` and nothing is masked.
 ///
 /// @param log identifies the log that the batch belongs to ([LogIdentity#tag])
@@ -118,14 +117,6 @@ record BatchHeader(
     return records == 0 && run > 0 ? ordinal + run : 0;
   }
 
-  /// Writes zeros where the next header will go. In a recycled file, stale data at that offset
-  /// would look like a corrupt batch.
-  static void writeZeros(ByteBuffer to) {
-    for (int i = 0; i < BYTES; i += 8) {
-      to.putLong(0);
-    }
-  }
-
   /// Finishes a batch for writing: fills in the header and masks the records, which lie between
   /// [#BYTES] and the buffer's limit.
   ///
@@ -199,25 +190,46 @@ record BatchHeader(
         from.getInt(at) == UNMASKED_MAGIC);
   }
 
+  /// Writes zeros where the next header will go. In a recycled file, stale data at that offset
+  /// would look like a corrupt batch.
+  static void writeZeros(ByteBuffer to) {
+    for (int i = 0; i < BYTES; i += 8) {
+      to.putLong(0);
+    }
+  }
+
+  /// How well a torn write explains an invalid batch.
+  enum Tear {
+    CERTAIN,
+    /// Both a torn write and one flipped bit would leave these bytes.
+    POSSIBLE,
+    EXCLUDED;
+
+    private static Tear of(boolean explains, ChecksumError error) {
+      return !explains ? EXCLUDED : error.isSingleBitFlip() ? POSSIBLE : CERTAIN;
+    }
+  }
+
   /// Returns whether an invalid header looks like a torn write. The evidence is unexpected zeros in
   /// the header, in the first record's length and index, or at the end of a sector.
-  static boolean headerIsTorn(ByteBuffer from, int at, int limit, Expected expected) {
+  static Tear headerTear(ByteBuffer from, int at, int limit, Expected expected) {
     boolean zeros = from.getLong(at) == 0;
     for (int i = at; i < at + SEQUENCE_OFFSET; i += 8) {
       zeros |= sixteenZeros(from, i);
     }
     boolean recordRead = at + BYTES + RecordFormat.HEADER_BYTES <= limit;
     if (zeros || (recordRead && sixteenZeros(from, at + BYTES))) {
-      return true;
+      return Tear.CERTAIN;
     }
     int end = sectorEnd(expected.offset(), 0, SECTOR_BYTES);
     if (end <= BYTES) {
-      return firstSectorIsTorn(end, from.slice(at, BYTES), expected);
+      return firstSectorTear(end, from.slice(at, BYTES), expected);
     }
     // If the sector ends eight bytes into the first record, those bytes are masked, so zeros there
     // show a torn write.
     boolean masked = from.getInt(at) == MAGIC;
-    return masked && recordRead && end == BYTES + 8 && from.getLong(at + BYTES) == 0;
+    boolean torn = masked && recordRead && end == BYTES + 8 && from.getLong(at + BYTES) == 0;
+    return torn ? Tear.CERTAIN : Tear.EXCLUDED;
   }
 
   private static boolean sixteenZeros(ByteBuffer from, int at) {
@@ -230,7 +242,7 @@ record BatchHeader(
   /// the checksum match.
   ///
   /// @param end the offset in the header at which the first sector ends
-  private static boolean firstSectorIsTorn(int end, ByteBuffer header, Expected expected) {
+  private static Tear firstSectorTear(int end, ByteBuffer header, Expected expected) {
     int zerosStart = end;
     while (zerosStart > 0 && header.get(zerosStart - 1) == 0) {
       zerosStart--;
@@ -240,7 +252,7 @@ record BatchHeader(
     for (int i = 0; i < BYTES; i++) {
       if (Expected.covers(i) && expectedBytes.get(i) != header.get(i)) {
         if (i < zerosStart || header.get(i) != 0) {
-          return false;
+          return Tear.EXCLUDED;
         }
         lacksExpectedBytes |= i < end;
       }
@@ -256,7 +268,7 @@ record BatchHeader(
         trailingZeroBytes(header.getInt(end - 4)) & possibleBits(header, end - 4, expected);
     boolean lacksField =
         error.isWithin(i -> COVERED_OFFSET + i == end - 4 ? possiblyZeroedBits : 0);
-    return (lacksExpectedBytes || lacksChecksum || lacksField) && !error.isSingleBitFlip();
+    return Tear.of(lacksExpectedBytes || lacksChecksum || lacksField, error);
   }
 
   /// Returns a mask of the bits that a torn write may have zeroed in the four-byte field at offset
@@ -297,20 +309,20 @@ record BatchHeader(
 
   /// Returns whether a body that fails its checksum shows a torn write: one of its sectors ends in
   /// zeros.
-  boolean bodyIsTorn(ByteBuffer from, int at) {
+  Tear bodyTear(ByteBuffer from, int at) {
     for (int end = BYTES; !unmasked && end < bytes(); ) {
       end = sectorEnd(offset, end, bytes());
       if (from.getLong(at + end - 8) == 0) {
-        return true;
+        return Tear.CERTAIN;
       }
     }
-    return !unmasked && sectorEndIsTorn(from, at);
+    return unmasked ? Tear.POSSIBLE : sectorEndTear(from, at);
   }
 
   /// Returns whether only the last few bytes of a sector were left unwritten. An intact sector may
   /// end in a few zeros by chance. So fewer than eight zeros show a torn write only if other bytes
   /// in their place would make the checksum match.
-  private boolean sectorEndIsTorn(ByteBuffer from, int at) {
+  private Tear sectorEndTear(ByteBuffer from, int at) {
     CRC32C crc = new CRC32C();
     toggleMask(from, at);
     crc.update(from.slice(at + BYTES, bodyBytes));
@@ -321,7 +333,7 @@ record BatchHeader(
           boolean last = BYTES + i + 4 == sectorEnd(offset, BYTES + i, bytes());
           return last ? trailingZeroBytes(from.getInt(at + BYTES + i)) : 0;
         };
-    return error.isWithin(possiblyZeroedBits) && !error.isSingleBitFlip();
+    return Tear.of(error.isWithin(possiblyZeroedBits), error);
   }
 
   /// Masks unmasked records, and unmasks masked ones.

@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///   [SyncPolicy] requires.
 /// - When a segment is full, it is synced completely. The next segment then begins in a file from
 ///   the [SegmentPreallocator], and a [Seal] in the old segment points to it.
-/// - When the truncation of a prefix is durable, segments that no stream needs are recycled or
-///   deleted.
+/// - When the truncation of a prefix is durable, segments that no stream needs are deleted.
 ///
 /// The first failed write or sync stops the log. Retrying is unsafe: the operating system may have
 /// discarded the unwritten data, so a second sync can succeed although that data is lost (Rebello
@@ -109,14 +108,13 @@ public final class Log implements Protocol<LogInput, LogEffect> {
     this(config, allocator, false);
   }
 
-  /// Creates a log. A Raft replica must know whether its log may have lost synced records
-  /// ([#doubtful]), so a replica's log differs in two ways:
+  /// Creates a log. A Raft replica can recover lost records from its peers, but must know whether
+  /// it may have lost any ([#doubtful]). If its log is empty or may have lost records, the first
+  /// `Open` therefore only emits [LogEffect.Inspected]. Going further would erase the evidence of
+  /// the loss. The owner can now record the possible loss durably, and then send a second `Open`.
   ///
-  /// - If the log is empty or may have lost records, the first `Open` only emits
-  ///   [LogEffect.Inspected]. Going further would erase the evidence of the loss. The owner can now
-  ///   record the possible loss durably, and then send a second `Open`.
-  /// - Segments are never recycled, because in a recycled file a write torn by a power loss can
-  ///   look like corruption.
+  /// Any other log refuses to open if its last records are damaged in a way that no torn write
+  /// explains.
   ///
   /// @param forReplica whether the log belongs to a replica
   public Log(LogConfig config, IntFunction<ByteBuffer> allocator, boolean forReplica) {
@@ -125,7 +123,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
     this.forReplica = forReplica;
     this.zeroFill = new ZeroFill(config, allocator);
     this.batches = new GroupCommit(config, operations, allocator, zeroFill);
-    this.preallocator = new SegmentPreallocator(config, operations, allocator, !forReplica);
+    this.preallocator = new SegmentPreallocator(config, operations, allocator);
   }
 
   /// Returns the sequence that the next appended record gets.
@@ -338,6 +336,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
     if (stage == Stage.RECOVERING) {
       recovered.on(event);
       LogEffect failure = recovered.failure();
+      LogEffect damagedTail = recovered.damagedTail();
       if (inspecting) {
         onInspected(recovered);
         return;
@@ -349,6 +348,8 @@ public final class Log implements Protocol<LogInput, LogEffect> {
           && (recovered.doubtful() || recovered.segments().isEmpty())) {
         stage = Stage.AWAITING_REOPEN;
         operations.emit(new LogEffect.Inspected(recovered.inspection()));
+      } else if (damagedTail != null) {
+        stop(damagedTail);
       } else if (recovered.ended()) {
         rewriteTail(recovered);
       }
@@ -421,14 +422,12 @@ public final class Log implements Protocol<LogInput, LogEffect> {
     }
   }
 
-  /// Recycles or deletes the files that are not part of the recovered log.
+  /// Deletes the files that are not part of the recovered log.
   private void reclaimLeftovers(LogRecovery recovered, @Nullable Long reusedOrdinal) {
     for (long ordinal : recovered.leftovers()) {
       if (reusedOrdinal == null || ordinal != reusedOrdinal) {
         String file = Segment.path(config.directory(), ordinal);
-        if (recovered.bytes(ordinal) < config.segmentBytes() || !preallocator.offerSpare(file)) {
-          operations.submit(Operations.Part.REMOVAL, new DiskOperation.Delete(file));
-        }
+        operations.submit(Operations.Part.REMOVAL, new DiskOperation.Delete(file));
       }
     }
   }
@@ -488,8 +487,7 @@ public final class Log implements Protocol<LogInput, LogEffect> {
 
   private void beginSegment() {
     Segment tail = batches.tail();
-    SegmentHeader header =
-        SegmentHeader.after(tail, start, batches.synced(), config, preallocator.recycled());
+    SegmentHeader header = SegmentHeader.after(tail, start, batches.synced(), config);
     nextSegment = new Segment(config.directory(), header, config.segmentBytes());
     headerWritten = false;
     operations.submit(
@@ -513,17 +511,14 @@ public final class Log implements Protocol<LogInput, LogEffect> {
     stage = Stage.OPEN;
   }
 
-  /// Advances the start past the durable truncations, and recycles or deletes the segments before
-  /// it.
+  /// Advances the start past the durable truncations, and deletes the segments before it.
   private void reclaimSegments() {
     while (!truncations.isEmpty() && truncations.getFirst().sequence() <= batches.synced()) {
       start = Math.max(start, truncations.removeFirst().start());
     }
     while (segments.size() > 1 && segments.get(1).firstSequence() <= start) {
       Segment dead = segments.removeFirst();
-      if (dead.fileBytes() != config.segmentBytes() || !preallocator.offerSpare(dead.file())) {
-        operations.submit(Operations.Part.REMOVAL, new DiskOperation.Delete(dead.file()));
-      }
+      operations.submit(Operations.Part.REMOVAL, new DiskOperation.Delete(dead.file()));
     }
   }
 

@@ -49,7 +49,7 @@ public sealed interface LogInput {
   record TruncateSuffix(int stream, long from) implements LogInput {}
 
   /// Releases the stream's records up to this index. Once the truncation is durable, segments that
-  /// no stream needs are recycled. Allowed only if [Log#acceptsTruncation].
+  /// no stream needs are deleted. Allowed only if [Log#acceptsTruncation].
   record TruncatePrefix(int stream, long through) implements LogInput {}
 
   /// A disk operation that the log requested has completed.

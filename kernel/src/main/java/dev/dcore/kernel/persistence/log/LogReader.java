@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// Reads a [Log] from a given sequence (record number) and follows it as it grows. The reader sees
 /// only acknowledged records and verifies every batch. Confined to the log's event loop.
 ///
-/// The log may truncate records that the reader has not reached yet, and delete or recycle their
-/// file. The reader then reports the gap, and resumes at the first retained record.
+/// The log may truncate records that the reader has not reached yet, and delete their file. The
+/// reader then reports the gap, and resumes at the first retained record.
 @Internal
 public final class LogReader implements Protocol<ReaderInput, ReaderEffect> {
   /// The size of the read buffer, which grows if a batch is larger.

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// Valid records after `durableThrough` are kept, but may exist only in the page cache. Anything
 /// after them is truncated as a torn tail. If that tail contains a sector that was clearly never
 /// written, it is certainly torn. Otherwise it could also consist of synced records that were
-/// corrupted later, so the result is marked [#doubtful].
+/// corrupted later, so the result is marked [#doubtful]. If no torn write can explain it, it is
+/// also a [#damagedTail].
 ///
 /// The log is also corrupt in these cases:
 ///
@@ -72,6 +73,7 @@ final class LogRecovery {
 
   private final List<Recovered.Truncated> truncated = new ArrayList<>();
   private boolean doubtful;
+  private @Nullable LogEffect damagedTail;
 
   /// Prepares a recovery.
   ///
@@ -105,6 +107,11 @@ final class LogRecovery {
   /// Returns why the log cannot be opened, or null if it can.
   @Nullable LogEffect failure() {
     return failure;
+  }
+
+  /// Returns the corruption at the end of the log that no torn write explains, or null.
+  @Nullable LogEffect damagedTail() {
+    return damagedTail;
   }
 
   /// Returns the log's identity, or null if none was expected and no file records one.
@@ -182,7 +189,8 @@ final class LogRecovery {
     segments.forEach(segment -> others.remove(segment.file()));
     List<Inspection.SegmentFacts> facts =
         segments.stream().map(each -> SegmentFacts.of(each, bytes(each.ordinal()))).toList();
-    return new Inspection(identity(), start, durable, last(), facts, others, truncated, failure);
+    LogEffect damage = failure == null ? damagedTail : failure;
+    return new Inspection(identity(), start, durable, last(), facts, others, truncated, damage);
   }
 
   void on(DiskEvent event) {
@@ -341,6 +349,7 @@ final class LogRecovery {
       if (scan().torn()) {
         truncated.add(scan().tornTail());
         doubtful = !scan().tornForCertain();
+        damagedTail = scan().damagedForCertain() ? scan().corrupt() : null;
       }
       dropTruncatedSegments();
     }

@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 /// @param capacity the allocated length of the file
 /// @param rewrites the ordinal of the segment from which records were copied, or 0. That segment is
 ///   deleted only after the copy is durable
-/// @param recycled whether the file was reused, so that stale data may follow the last batch
+/// @param recycled whether stale data may follow the last batch. That is so in the file of an
+///   interrupted recovery, and in those that release 0.7 and earlier reused
 record SegmentHeader(
     LogIdentity identity,
     long ordinal,
@@ -98,9 +99,7 @@ record SegmentHeader(
   ///
   /// @param start the log's first retained sequence
   /// @param synced the sequence of the final record in `last`
-  /// @param recycled whether the new segment reuses a file
-  static SegmentHeader after(
-      Segment last, long start, long synced, LogConfig config, boolean recycled) {
+  static SegmentHeader after(Segment last, long start, long synced, LogConfig config) {
     return new SegmentHeader(
         last.header().identity(),
         last.ordinal() + 1,
@@ -113,7 +112,7 @@ record SegmentHeader(
         config.batchBytesMax(),
         config.segmentBytes(),
         0,
-        recycled);
+        false);
   }
 
   /// Returns the first bytes of the file: the header, and zeros in place of the first batch header.

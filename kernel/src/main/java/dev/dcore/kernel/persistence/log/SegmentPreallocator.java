@@ -4,33 +4,27 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.DiskEvent;
 import dev.dcore.kernel.persistence.DiskOperation;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Prepares the write-ahead log's next segment file in the background, either by renaming an
-/// obsolete segment or by allocating a new file piece by piece. A full disk is therefore detected
-/// here, never in the middle of a segment. The file is [#ready] only when its length and name are
-/// durable.
+/// Prepares the write-ahead log's next segment file in the background, by allocating a new file
+/// piece by piece. A full disk is therefore detected here, never in the middle of a segment. The
+/// file is [#ready] only when its length and name are durable.
 ///
-/// A prepared file begins with a placeholder header: a recycled file keeps its old header, and a
-/// new file gets a copy of the active segment's. The placeholder proves to recovery that a log
-/// existed, even if all other files are lost.
+/// A prepared file begins with a placeholder header, a copy of the active segment's. The
+/// placeholder proves to recovery that a log existed, even if all other files are lost.
 ///
 /// The rest of a new file reads as zeros. If the log writes small batches, the zeros are physically
 /// written, because that makes later syncs faster ([ZeroFill]). Otherwise the space is only
-/// allocated.
+/// allocated. Obsolete segments are never recycled, because only zeros let recovery tell a torn
+/// write from corruption.
 final class SegmentPreallocator {
-  /// The number of obsolete files kept for recycling. Further ones are deleted.
-  private static final int SPARES_MAX = 2;
-
   /// The number of bytes to allocate and sync at a time. It is small because the log's own syncs
   /// queue behind these syncs on the device.
   private static final int PIECE_BYTES = 1 << 20;
 
   private enum Stage {
     IDLE,
-    RENAMING,
     RESERVING,
     WRITING_HEADER,
     SYNCING,
@@ -42,37 +36,17 @@ final class SegmentPreallocator {
   private final LogConfig config;
   private final Operations operations;
   private final IntFunction<ByteBuffer> allocator;
-  private final boolean recycles;
-  private final ArrayDeque<String> spares = new ArrayDeque<>();
   private Stage stage = Stage.IDLE;
   private @Nullable String file;
   private @Nullable SegmentHeader activeHeader;
-  private boolean recycled;
   private boolean zeroFills;
   private long reserved;
   private DiskEvent.@Nullable Failed fullFailure;
 
-  /// @param recycles whether obsolete files may be reused
-  SegmentPreallocator(
-      LogConfig config,
-      Operations operations,
-      IntFunction<ByteBuffer> allocator,
-      boolean recycles) {
-    this.recycles = recycles;
+  SegmentPreallocator(LogConfig config, Operations operations, IntFunction<ByteBuffer> allocator) {
     this.config = config;
     this.operations = operations;
     this.allocator = allocator;
-  }
-
-  /// Offers an obsolete file of full segment length for recycling.
-  ///
-  /// @return false if the caller must delete the file
-  boolean offerSpare(String spare) {
-    if (!recycles || spares.size() >= SPARES_MAX) {
-      return false;
-    }
-    spares.add(spare);
-    return true;
   }
 
   /// Starts preparing a file.
@@ -84,15 +58,8 @@ final class SegmentPreallocator {
     file = name;
     zeroFills = writeZeros;
     activeHeader = header;
-    String spare = spares.poll();
-    recycled = spare != null;
-    if (spare != null) {
-      stage = Stage.RENAMING;
-      submit(new DiskOperation.Rename(spare, name));
-    } else {
-      reserved = 0;
-      reserve();
-    }
+    reserved = 0;
+    reserve();
   }
 
   /// Tries again after the disk was full.
@@ -114,13 +81,9 @@ final class SegmentPreallocator {
     return Invariant.present(file, "preallocation has not started");
   }
 
-  boolean recycled() {
-    return recycled;
-  }
-
   /// Returns whether the file's space is allocated but was never written.
   boolean unwritten() {
-    return !recycled && !zeroFills;
+    return !zeroFills;
   }
 
   /// Handles the completion of a disk operation. An allocation that failed on a full disk may be
@@ -138,7 +101,6 @@ final class SegmentPreallocator {
       return null;
     }
     switch (stage) {
-      case RENAMING -> syncDirectory();
       case RESERVING -> {
         if (reserved <= PIECE_BYTES) {
           stage = Stage.WRITING_HEADER;

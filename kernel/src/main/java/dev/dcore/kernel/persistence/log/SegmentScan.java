@@ -2,6 +2,7 @@ package dev.dcore.kernel.persistence.log;
 
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.persistence.DiskOperation;
+import dev.dcore.kernel.persistence.log.BatchHeader.Tear;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.IntFunction;
@@ -104,7 +105,7 @@ final class SegmentScan {
   /// Whether the bytes where the next batch header would be are all zeros.
   private boolean endIsBlank;
 
-  private boolean tornForCertain;
+  private Tear tear = Tear.CERTAIN;
 
   private long durableThroughMax;
   private long nextOrdinal;
@@ -180,7 +181,7 @@ final class SegmentScan {
     lastNonZero = -1;
     defect = null;
     endIsBlank = true;
-    tornForCertain = true;
+    tear = Tear.CERTAIN;
   }
 
   boolean ended() {
@@ -247,7 +248,7 @@ final class SegmentScan {
         if (last) {
           // The space after the last batch of a full segment is never written.
           boolean full = fileBytes >= capacity;
-          endChain(full ? null : fileTruncated(), full, full);
+          endChain(full ? null : fileTruncated(), full, full ? Tear.CERTAIN : Tear.POSSIBLE);
         }
         return at;
       }
@@ -257,23 +258,26 @@ final class SegmentScan {
         endChain(
             found,
             header == null && found == null,
-            header == null && BatchHeader.headerIsTorn(buffer, at, limit, expected()));
+            header == null ? BatchHeader.headerTear(buffer, at, limit, expected()) : Tear.EXCLUDED);
         return at;
       }
       if (limit - at < header.bytes()) {
         if (last) {
-          endChain(fileBytes < capacity ? fileTruncated() : BatchDefect.INCOMPLETE, false, false);
+          endChain(
+              fileBytes < capacity ? fileTruncated() : BatchDefect.INCOMPLETE,
+              false,
+              Tear.POSSIBLE);
         }
         return at;
       }
       if (!header.bodyIntact(buffer, at, crc, runs)) {
-        if (visitor.skipsDamage() && !header.bodyIsTorn(buffer, at)) {
+        if (visitor.skipsDamage() && header.bodyTear(buffer, at) != Tear.CERTAIN) {
           visitor.skipped(header.records());
           advancePast(header);
           at += header.bytes();
           continue;
         }
-        endChain(BatchDefect.INVALID_BODY, false, header.bodyIsTorn(buffer, at));
+        endChain(BatchDefect.INVALID_BODY, false, header.bodyTear(buffer, at));
         return at;
       }
       visitor.batch(header, runs, buffer, at);
@@ -343,10 +347,10 @@ final class SegmentScan {
     return (anyLog || header.log() == log) && header.ordinal() == ordinal;
   }
 
-  private void endChain(@Nullable BatchDefect cause, boolean blank, boolean certainlyTorn) {
+  private void endChain(@Nullable BatchDefect cause, boolean blank, Tear found) {
     defect = cause;
     endIsBlank = blank;
-    tornForCertain = certainlyTorn;
+    tear = found;
     mode = Mode.SEARCH;
   }
 
@@ -388,7 +392,7 @@ final class SegmentScan {
     boolean follows =
         mode == Mode.SEARCH
             && visitor.skipsDamage()
-            && !tornForCertain
+            && !tornForCertain()
             && offset > position
             && header.offset() == offset
             && header.bytes() <= batchBytesMax
@@ -461,7 +465,12 @@ final class SegmentScan {
   /// written. In that case neither that batch nor any later one was synced. False means that the
   /// batch may have been synced and corrupted afterwards.
   boolean tornForCertain() {
-    return tornForCertain;
+    return tear == Tear.CERTAIN;
+  }
+
+  /// Returns whether no torn write can have left the batch at which the chain broke.
+  boolean damagedForCertain() {
+    return tear == Tear.EXCLUDED && !recycled;
   }
 
   /// Returns the highest `durableThrough` of all intact headers, including those after the chain.

@@ -267,9 +267,17 @@ final class TailRewrite {
             batchBytesMax,
             capacity,
             needsCopy() ? Invariant.present(tip, "there is no segment to copy from").ordinal() : 0,
-            reused != null);
+            reused != null && !isBlank(reused));
     created = new Segment(config.directory(), header, capacity);
     submit(new DiskOperation.Write(file, 0, header.image(allocator)));
+  }
+
+  /// Whether a leftover file was preallocated to follow the tip, and so holds only zeros after its
+  /// placeholder header.
+  private boolean isBlank(long leftover) {
+    var entry = recovery.directory().entries().get(leftover);
+    SegmentHeader placeholder = entry == null ? null : entry.header();
+    return tip != null && placeholder != null && placeholder.ordinal() == tip.ordinal();
   }
 
   private void copy() {

@@ -159,10 +159,10 @@ final class LogBytesTest {
     if (header == null) {
       BatchHeader.Expected expected =
           new BatchHeader.Expected(IDENTITY.tag(), 1, offset, 1, 0, bytes.length);
-      return BatchHeader.headerIsTorn(batch, 0, bytes.length, expected);
+      return BatchHeader.headerTear(batch, 0, bytes.length, expected) == BatchHeader.Tear.CERTAIN;
     }
     assertFalse(header.bodyIntact(batch, 0, crc, new RecordRuns()));
-    return header.bodyIsTorn(batch, 0);
+    return header.bodyTear(batch, 0) == BatchHeader.Tear.CERTAIN;
   }
 
   private byte[] batchOfZeros(int offset) {

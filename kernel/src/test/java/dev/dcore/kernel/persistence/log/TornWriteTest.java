@@ -2,6 +2,7 @@ package dev.dcore.kernel.persistence.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
@@ -130,6 +131,8 @@ final class TornWriteTest {
     Arrays.fill(found, from, to, (byte) 0);
     if (lostBits > 1) {
       assertTrue(torn(write, found), write.at(from));
+    } else if (lostBits == 1) {
+      assertNotEquals(BatchHeader.Tear.EXCLUDED, tear(write, found), write.at(from));
     }
   }
 
@@ -144,15 +147,19 @@ final class TornWriteTest {
   }
 
   private boolean torn(Write write, byte[] found) {
+    return tear(write, found) == BatchHeader.Tear.CERTAIN;
+  }
+
+  private BatchHeader.Tear tear(Write write, byte[] found) {
     ByteBuffer batch = ByteBuffer.wrap(found.clone());
     BatchHeader header = BatchHeader.decode(batch, 0, crc);
     if (header == null) {
-      return BatchHeader.headerIsTorn(batch, 0, found.length, write.expected);
+      return BatchHeader.headerTear(batch, 0, found.length, write.expected);
     }
     assertFalse(header.bodyIntact(batch, 0, crc, new RecordRuns()));
-    boolean torn = header.bodyIsTorn(batch, 0);
+    BatchHeader.Tear tear = header.bodyTear(batch, 0);
     assertEquals(ByteBuffer.wrap(found), batch, "the buffer is as it was");
-    return torn;
+    return tear;
   }
 
   /// Builds a batch with all-zero payloads, which are the hardest to tell from unwritten space.

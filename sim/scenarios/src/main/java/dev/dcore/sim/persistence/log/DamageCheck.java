@@ -69,10 +69,13 @@ record DamageCheck(LogHistory history, DiskDamage.Done damage, Inspection before
         "reported record " + sequence + " as damaged, but the last record is " + history.last());
     require(
         sequence <= before.durableThrough()
+            || RotCheck.matchesDamage(damage, file, offset)
             || offset == 0
             || before.firstSequence() > 1
             || rewritten(sequence),
-        "record " + sequence + " is reported as corrupt without proof that it was synced");
+        "record "
+            + sequence
+            + " is reported as corrupt, but is neither damaged nor known to be synced");
     boolean exists =
         before.others().contains(file)
             || before.segments().stream().anyMatch(segment -> segment.file().equals(file));

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.function.LongFunction;
 
 /// A log that alternates between large and small batches loses power after a disk operation chosen
-/// by the seed. Like a replica's log, it does not recycle segments.
+/// by the seed.
 ///
 /// In addition to [LogHistory], the run checks the torn-write rule: a power loss that keeps or
 /// drops whole sectors never makes the log suspect that it has lost synced records.
