@@ -88,7 +88,7 @@ public final class AccessCommand extends CommandGroup {
     public Integer call() throws CommandFailed, InterruptedException {
       if (role == null && read.isEmpty() && write.isEmpty()) {
         throw CommandFailed.usage(
-            "give a ROLE (read, operate or administer), or --read or --write");
+            "give a ROLE (metrics, read, operate or administer), or --read or --write");
       }
       var request = new SecurityApi.GrantAccess(name, role, read, write, expires);
       var granted = AgentCalls.callVerbatim(agents.any(), SecurityApi.GRANT_ACCESS, request);

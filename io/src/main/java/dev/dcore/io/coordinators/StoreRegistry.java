@@ -248,7 +248,7 @@ final class StoreRegistry implements Registry {
     try {
       listener.accept(participants);
     } catch (Throwable e) {
-      LOG.warn("a listener failed on {}", participants, e);
+      LOG.warn("a listener of a group failed", e);
     }
   }
 

@@ -74,12 +74,13 @@ public final class Failures {
     return line.isEmpty() ? failure.getClass().getSimpleName() : line;
   }
 
-  /// Calls a user's listener, and logs what it throws.
+  /// Calls a user's listener, and logs what it throws. The change may be secret, so it is not
+  /// logged.
   public static <T> void callLogged(Consumer<T> listener, T change) {
     try {
       listener.accept(change);
     } catch (Throwable e) {
-      LoggerFactory.getLogger(Failures.class).warn("a listener failed on {}", change, e);
+      LoggerFactory.getLogger(Failures.class).warn("a listener failed", e);
     }
     // Clear the interrupt flag. If the listener left it set, the subscription would end.
     boolean _ = Thread.interrupted();

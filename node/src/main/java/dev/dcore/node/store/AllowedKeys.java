@@ -79,7 +79,7 @@ public record AllowedKeys(KvStore store, Rights rights) {
             });
   }
 
-  private static boolean isFull(List<KvItem> items, int limit) {
+  static boolean isFull(List<KvItem> items, int limit) {
     return items.size() >= limit
         || items.stream().mapToLong(each -> (long) each.key().length + each.value().length).sum()
             > PAGE_BYTES;

@@ -45,10 +45,12 @@ final class UserKeys {
                 return CompletableFuture.completedFuture(page);
               }
               // A full page still needs one key of the second part, to know whether more follow.
-              int limit = Math.max(1, scan.limit() - page.items().size());
+              int size = page.items().size();
+              int limit = AllowedKeys.isFull(page.items(), scan.limit()) ? size : scan.limit();
               long at = scan.at() == 0 ? page.revision() : scan.at();
-              var second = new KvQuery.Scan(parts.getLast(), limit, descending, at);
-              return store.apply(second).thenApply(rest -> joined(page, rest, scan.limit()));
+              var second =
+                  new KvQuery.Scan(parts.getLast(), Math.max(1, limit - size), descending, at);
+              return store.apply(second).thenApply(rest -> joined(page, rest, limit));
             });
   }
 
