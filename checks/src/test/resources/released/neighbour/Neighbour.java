@@ -25,6 +25,7 @@ public final class Neighbour {
     try (Node node =
         Node.builder()
             .name(name)
+            .insecure(true)
             .bind("127.0.0.1:0")
             .dataDirectory(shared.resolve(name))
             .seeds(arguments[3])

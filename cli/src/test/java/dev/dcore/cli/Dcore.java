@@ -264,7 +264,9 @@ public record Dcore(Path workDirectory, Map<String, String> environment) {
     RecordedNode node = cluster().node(agent).orElseThrow();
     Path home = node.directory(dataDirectory());
     String token = AdminClient.token(home.resolve(AdminServer.TOKEN_FILE));
-    return new AdminClient(agent, Address.parse(node.admin()), token).within(PATIENCE);
+    return new AdminClient(agent, Address.parse(node.admin()), token)
+        .recordedIn(home)
+        .within(PATIENCE);
   }
 
   public MemberInfo member(String agent, String name) throws Exception {

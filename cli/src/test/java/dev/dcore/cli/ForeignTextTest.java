@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.cli.members.ChangeText;
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.node.base.ProofApi;
+import dev.dcore.node.base.Tokens;
 import dev.dcore.node.endpoints.Endpoint;
 import dev.dcore.node.members.MembersApi;
 import java.io.BufferedReader;
@@ -128,7 +130,8 @@ class ForeignTextTest {
         BufferedReader in =
             new BufferedReader(
                 new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
-        String path = in.readLine().split("[ ?]", -1)[1];
+        String[] words = in.readLine().split("[ ?=&]", -1);
+        String path = words[1];
         int length = 0;
         for (String line = in.readLine(); !line.isEmpty(); line = in.readLine()) {
           if (line.startsWith("Content-Length: ")) {
@@ -136,7 +139,10 @@ class ForeignTextTest {
           }
         }
         in.skip(length);
-        String answer = ANSWERS.get(path);
+        String answer =
+            path.equals(ProofApi.PATH)
+                ? "{'proof': '" + ProofApi.tokenProof(Tokens.hash("t"), null, words[3]) + "'}"
+                : ANSWERS.get(path);
         String head = answer == null ? "HTTP/1.0 409 Conflict" : "HTTP/1.0 200 OK";
         String body = filled(answer == null ? "{'error': ~}" : answer, foreign);
         OutputStream out = socket.getOutputStream();

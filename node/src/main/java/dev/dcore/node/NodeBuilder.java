@@ -230,8 +230,9 @@ public abstract class NodeBuilder {
   /// returns.
   public abstract NodeBuilder closeOnShutdown();
 
-  /// Makes the node run without credentials, even on a non-loopback address. Anyone on the network
-  /// can then read and forge its messages.
+  /// Makes the node run without encryption, on any address. Anyone who reaches its port can then
+  /// join it, and read and forge its messages. By default, a node without credentials listens only
+  /// on loopback, and admits only nodes of the same user.
   public abstract NodeBuilder insecure(boolean value);
 
   /// Allows [Node#chaos] to inject faults into this node's network, disk and process.

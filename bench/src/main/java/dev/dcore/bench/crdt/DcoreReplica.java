@@ -46,6 +46,7 @@ final class DcoreReplica implements Replica {
     this.node =
         Node.builder()
             .name(name)
+            .insecure(true)
             .bind(ReplicaProcess.HOST + ":" + port)
             .dataDirectory(data)
             .crdtReplicas(Members.INITIAL_SIZE)

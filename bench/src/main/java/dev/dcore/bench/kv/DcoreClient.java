@@ -37,6 +37,7 @@ public final class DcoreClient implements KvClient {
     NodeBuilder node =
         Node.builder()
             .name("load-" + ProcessHandle.current().pid())
+            .insecure(true)
             .seeds(servers.subList(1, split).toArray(String[]::new))
             .dataDirectory(Path.of(servers.getFirst()));
     String[] voters = servers.subList(split + 1, servers.size()).toArray(String[]::new);

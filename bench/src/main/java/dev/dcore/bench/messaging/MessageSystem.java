@@ -66,9 +66,10 @@ enum MessageSystem {
   /// Starts the sending end.
   Link connect(Path data, String address) throws Exception {
     return switch (this) {
-      case OURS, ENCRYPTED -> NodeLink.connect(data, address, NodeLink.Delivery.PLAIN);
-      case RELIABLE -> NodeLink.connect(data, address, NodeLink.Delivery.RELIABLE);
-      case TOPIC, STALLED -> NodeLink.connect(data, address, NodeLink.Delivery.TOPIC);
+      case OURS, ENCRYPTED ->
+          NodeLink.connect(data, address, NodeLink.Delivery.PLAIN, this == ENCRYPTED);
+      case RELIABLE -> NodeLink.connect(data, address, NodeLink.Delivery.RELIABLE, false);
+      case TOPIC, STALLED -> NodeLink.connect(data, address, NodeLink.Delivery.TOPIC, false);
       case NETTY -> NettyLink.connect(address);
       case GRPC -> GrpcLink.connect(address);
       case JGROUPS -> JGroupsLink.connect(address);

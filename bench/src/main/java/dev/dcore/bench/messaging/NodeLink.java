@@ -4,6 +4,7 @@ import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.identity.Peer;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Node;
+import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.NodeFailed;
 import dev.dcore.node.ReliableChannel;
 import dev.dcore.node.Topic;
@@ -57,7 +58,8 @@ final class NodeLink implements Link {
   /// @return the node's address
   static String receive(Path data, Receiver receiver, boolean stalled)
       throws NodeFailed, InterruptedException {
-    Node node = Node.builder().name(RECEIVER).bind("127.0.0.1:0").dataDirectory(data).start();
+    boolean certified = Credentials.areIn(data.resolve(Credentials.DIRECTORY));
+    Node node = builder(RECEIVER, data, certified).start();
     Messages messages = node.messages();
     messages.on(REQUEST, byte[].class, (body, _) -> receiver.answer(body));
     messages.on(
@@ -81,17 +83,14 @@ final class NodeLink implements Link {
     }
   }
 
+  private static NodeBuilder builder(String name, Path data, boolean encrypted) {
+    return Node.builder().name(name).dataDirectory(data).insecure(!encrypted);
+  }
+
   /// Starts the sending node, and waits until it has joined the receiving node at `address`.
-  static Link connect(Path data, String address, Delivery delivery)
+  static Link connect(Path data, String address, Delivery delivery, boolean encrypted)
       throws NodeFailed, InterruptedException {
-    Node node =
-        Node.builder()
-            .name(SENDER)
-            .bind("127.0.0.1:0")
-            .seeds(address)
-            .dataDirectory(data)
-            .start()
-            .awaitUp(TIMEOUT);
+    Node node = builder(SENDER, data, encrypted).seeds(address).start().awaitUp(TIMEOUT);
     return new NodeLink(node.messages(), delivery);
   }
 

@@ -71,6 +71,7 @@ final class RecordingClients implements AutoCloseable {
                 () ->
                     Node.builder()
                         .name(name)
+                        .insecure(true)
                         .seeds(agents.addresses().toArray(String[]::new))
                         .dataDirectory(directory.resolve(name))
                         .clientOf(agents.voters().toArray(String[]::new))

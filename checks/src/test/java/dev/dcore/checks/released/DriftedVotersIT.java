@@ -91,6 +91,7 @@ class DriftedVotersIT {
     try (Node member =
             Node.builder()
                 .name("program")
+                .insecure(true)
                 .dataDirectory(directory.resolve("program"))
                 .seeds(seeds.toArray(String[]::new))
                 .withoutReplica()
@@ -161,8 +162,9 @@ class DriftedVotersIT {
   private void restart(String name, UpgradeLoad load) throws Exception {
     stop(name);
     load.awaitProgress();
-    Process agent =
-        new Dcore(directory).start(arguments.get(name).toArray(String[]::new)).process();
+    List<String> words = new ArrayList<>(arguments.get(name));
+    words.add("--insecure"); // The changelog's step for agents on loopback.
+    Process agent = new Dcore(directory).start(words.toArray(String[]::new)).process();
     agents.put(name, agent);
     String other = name.equals("n1") ? "n2" : "n1";
     long committed = calls.agent(other).get("/v1/group").number("commit");

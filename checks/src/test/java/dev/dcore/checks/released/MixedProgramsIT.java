@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A member on the jars of the latest release runs beside one on today's jars.
+/// A member on the jars of the latest release runs beside one on today's jars. All are insecure, as
+/// the changelog says for this case.
 @Tag("real-time")
 @Tag("soak")
 @Needs("git")
@@ -40,6 +41,7 @@ class MixedProgramsIT {
     try (Node store =
             Node.builder()
                 .name("store")
+                .insecure(true)
                 .bind("127.0.0.1:0")
                 .dataDirectory(directory.resolve("store"))
                 .expect(1)

@@ -259,6 +259,7 @@ public final class RealWorld implements World {
                     FAST,
                     TransportKind.TCP,
                     null,
+                    null,
                     Protection.COMPLETE,
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                     null,

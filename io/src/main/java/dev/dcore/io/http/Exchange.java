@@ -187,6 +187,10 @@ final class Exchange implements Runnable {
     return host(connection.channel().remoteAddress());
   }
 
+  InetSocketAddress server() {
+    return (InetSocketAddress) connection.channel().localAddress();
+  }
+
   /// Whether the request is safe from eavesdropping, because it uses TLS or comes from this
   /// machine.
   boolean isPrivate() {

@@ -5,6 +5,7 @@ import dev.dcore.kernel.annotations.Internal;
 import io.netty.handler.codec.http.HttpRequest;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,11 @@ public final class Request {
   /// Returns the client's address, or null if the client disconnected immediately.
   public @Nullable InetAddress client() {
     return exchange.client();
+  }
+
+  /// Returns the address at which this server accepted the connection.
+  public InetSocketAddress server() {
+    return exchange.server();
   }
 
   /// Returns whether the request is safe from eavesdropping, because it used TLS or came from this

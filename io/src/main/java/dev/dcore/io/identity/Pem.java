@@ -158,7 +158,7 @@ final class Pem {
     };
   }
 
-  private static String text(Path file) throws IOException {
+  static String text(Path file) throws IOException {
     try {
       return TypedText.decode(Files.readAllBytes(file));
     } catch (AccessDeniedException e) {
@@ -184,7 +184,7 @@ final class Pem {
     return block("PRIVATE KEY", key.getEncoded());
   }
 
-  private static String block(String kind, byte[] bytes) {
+  static String block(String kind, byte[] bytes) {
     String lines = Base64.getMimeEncoder(LINE_LENGTH, new byte[] {'\n'}).encodeToString(bytes);
     return "-----BEGIN " + kind + "-----\n" + lines + "\n-----END " + kind + "-----\n";
   }

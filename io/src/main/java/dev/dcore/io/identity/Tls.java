@@ -48,10 +48,12 @@ public final class Tls {
   private static final String ANY_PURPOSE = "2.5.29.37.0";
   private static final String REVOKED = "the certificate is revoked";
 
-  private final SSLContext context;
   private final String cluster;
   private final MemberTrust memberTrust;
   private final NodeKeyManager keys;
+
+  /// Created lazily, since a node that is alone makes no handshake. Guarded by this.
+  private @Nullable SSLContext memberContext;
 
   /// The context for clients with certificates. Created lazily, since most nodes have none. Guarded
   /// by this.
@@ -66,7 +68,6 @@ public final class Tls {
     try {
       this.memberTrust =
           new MemberTrust(authorities(trusted(credentials, secrets)), new Revocations(secrets));
-      this.context = context(memberTrust);
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalArgumentException(
           "the certificate or its key cannot be used: " + e.getMessage(), e);
@@ -86,6 +87,17 @@ public final class Tls {
   /// Returns the credentials from which this instance was created.
   public Credentials credentials() {
     return keys.credentials;
+  }
+
+  private synchronized SSLEngine engine() {
+    try {
+      if (memberContext == null) {
+        memberContext = context(memberTrust);
+      }
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JVM cannot set up TLS", e);
+    }
+    return memberContext.createSSLEngine();
   }
 
   private SSLContext context(TrustManager trusted) throws GeneralSecurityException {
@@ -131,7 +143,7 @@ public final class Tls {
 
   /// Returns an engine for an outgoing connection to another node.
   public SSLEngine caller() {
-    SSLEngine engine = context.createSSLEngine();
+    SSLEngine engine = engine();
     engine.setUseClientMode(true);
     engine.setEnabledProtocols(PROTOCOLS);
     return engine;
@@ -140,7 +152,7 @@ public final class Tls {
   /// Returns an engine for an incoming connection from another node. The handshake also accepts a
   /// node without a certificate, so check [#peer] afterwards.
   public SSLEngine called() {
-    SSLEngine engine = context.createSSLEngine();
+    SSLEngine engine = engine();
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setProtocols(PROTOCOLS);
     parameters.setWantClientAuth(true);
@@ -151,7 +163,7 @@ public final class Tls {
 
   /// Returns a server engine for clients that authenticate without a certificate.
   public SSLEngine server() {
-    SSLEngine engine = context.createSSLEngine();
+    SSLEngine engine = engine();
     engine.setUseClientMode(false);
     return engine;
   }

@@ -7,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -33,9 +34,17 @@ public final class PrivateFiles {
   private static final Pattern DCORE_FILE_NAMES =
       Pattern.compile(
           "(identity|ballot|members)\\.\\d|lock|port|token|credentials|state-machine|state|wal|checkpoint"
-              + "|name|cluster-secrets|agent\\.(json|out|log(\\.\\d)?)|audit\\.log(\\.\\d)?|cluster\\.(json|lock)");
+              + "|name|loopback\\.pem|cluster-secrets|agent\\.(json|out|log(\\.\\d)?)|audit\\.log(\\.\\d)?|cluster\\.(json|lock)");
 
   private PrivateFiles() {}
+
+  /// Returns the directory `dcore` in the user's configuration directory. It may not exist.
+  public static Path userDirectory() {
+    String configuration = System.getenv("XDG_CONFIG_HOME");
+    return configuration == null || configuration.isBlank()
+        ? Path.of(System.getProperty("user.home"), ".config", "dcore")
+        : Path.of(configuration, "dcore");
+  }
 
   /// Durably creates a directory and any missing parents.
   public static void createDirectories(Path directory) throws IOException {
@@ -88,6 +97,19 @@ public final class PrivateFiles {
   /// Atomically replaces a file: readers see either the old or the new content, and the new content
   /// is durable when the call returns. A symbolic link with that name is replaced, not followed.
   public static void replace(Path file, String text) throws IOException {
+    write(file, text, true);
+  }
+
+  /// Like [#replace], but keeps an existing file. Of several concurrent calls, exactly one writes.
+  public static void createIfAbsent(Path file, String text) throws IOException {
+    try {
+      write(file, text, false);
+    } catch (FileAlreadyExistsException _) {
+      // Another call was first.
+    }
+  }
+
+  private static void write(Path file, String text, boolean replaces) throws IOException {
     Path absolute = file.toAbsolutePath();
     Path directory = Objects.requireNonNull(absolute.getParent());
     Path tempFile = createTempFile(directory, file.getFileName() + ".", ".new");
@@ -96,7 +118,11 @@ public final class PrivateFiles {
         Channels.newOutputStream(channel).write(text.getBytes(StandardCharsets.UTF_8));
         channel.force(true);
       }
-      move(tempFile, absolute);
+      if (replaces) {
+        move(tempFile, absolute);
+      } else {
+        Files.createLink(absolute, tempFile);
+      }
       FileDisk.syncDirectory(directory);
     } finally {
       Files.deleteIfExists(tempFile);

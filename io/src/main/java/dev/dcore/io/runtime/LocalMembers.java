@@ -32,12 +32,7 @@ public final class LocalMembers {
   private LocalMembers() {}
 
   private static Path directory() {
-    String configuration = System.getenv("XDG_CONFIG_HOME");
-    Path home =
-        configuration == null || configuration.isBlank()
-            ? Path.of(System.getProperty("user.home"), ".config")
-            : Path.of(configuration);
-    return Platform.current().directory(home.resolve("dcore").resolve("members"));
+    return Platform.current().directory(PrivateFiles.userDirectory().resolve("members"));
   }
 
   /// Registers a node, but only if its credentials include the certificate authority's private key.
@@ -77,13 +72,14 @@ public final class LocalMembers {
     }
   }
 
-  /// Deletes any stale entry for a port. Called when an unencrypted node starts on that port.
+  /// Deletes any stale entry for a port. Called when a node without a certificate starts on that
+  /// port.
   static void clear(int port) {
     try {
       Files.deleteIfExists(directory().resolve(String.valueOf(port)));
     } catch (IOException | RuntimeException _) {
       // A stale entry is harmless. A program that uses it to join gets an error saying that this
-      // node is not encrypted.
+      // node is not trusted.
     }
   }
 

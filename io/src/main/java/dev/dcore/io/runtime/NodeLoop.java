@@ -1,5 +1,7 @@
 package dev.dcore.io.runtime;
 
+import dev.dcore.io.identity.AesGcm;
+import dev.dcore.io.identity.LoopbackKey;
 import dev.dcore.io.identity.SystemEntropy;
 import dev.dcore.io.identity.Tls;
 import dev.dcore.io.persistence.DirectoryLock;
@@ -9,6 +11,7 @@ import dev.dcore.io.platform.Platform;
 import dev.dcore.io.platform.Upkeep;
 import dev.dcore.io.retry.LocalWait;
 import dev.dcore.io.retry.Uninterruptibly;
+import dev.dcore.io.transport.Encryption;
 import dev.dcore.io.transport.Loop;
 import dev.dcore.io.transport.Mismatch;
 import dev.dcore.io.transport.NodeTransport;
@@ -94,8 +97,9 @@ public final class NodeLoop implements AutoCloseable {
   /// @param seeds the addresses through which the node joins. Without any, it bootstraps a new
   ///   cluster, unless its data directory shows that it already belongs to one
   /// @param transport the transport, which must be the same on all members
-  /// @param credentials the directory of the node's certificate, or null for an unencrypted node
-  /// @param protection how strictly the node requires encryption, if it has credentials
+  /// @param credentials the directory of the node's certificate, or null if it has none
+  /// @param loopbackKey the key of a node without credentials, or null for an unencrypted node
+  /// @param protection how strictly the node requires encryption, if it has either
   /// @param bind the address to listen on. Port 0 reuses the previous port if that is free, and
   ///   otherwise picks a free one
   /// @param advertise the address at which others reach the node, or null for the bound address
@@ -116,6 +120,7 @@ public final class NodeLoop implements AutoCloseable {
       SwimConfig swim,
       TransportKind transport,
       @Nullable Path credentials,
+      @Nullable LoopbackKey loopbackKey,
       Protection protection,
       InetSocketAddress bind,
       @Nullable Address advertise,
@@ -192,7 +197,7 @@ public final class NodeLoop implements AutoCloseable {
               thread,
               event -> step(new RuntimeInput.Storage(event)));
     }
-    this.rejection = new Rejection(options.outlet()::deliver);
+    this.rejection = new Rejection(options.outlet()::deliver, options.loopbackKey());
     this.countingTransport = new CountedTransport(transport);
     this.timedDisk = new TimedDisk(faultyDisk == null ? disk.port() : faultyDisk, refused);
     Path credentials = options.credentials();
@@ -221,7 +226,7 @@ public final class NodeLoop implements AutoCloseable {
                 options.group()),
             new Ports(
                 countingTransport,
-                security == null ? Seals.none() : security.seals(),
+                security == null ? sealsWithoutCredentials(entropy) : security.seals(),
                 timedDisk,
                 state,
                 alarm,
@@ -230,6 +235,16 @@ public final class NodeLoop implements AutoCloseable {
                 this::deliver),
             Choices.seeded(entropy.nextLong(), options.name()),
             services);
+  }
+
+  private Seals sealsWithoutCredentials(SystemEntropy entropy) {
+    LoopbackKey key = options.loopbackKey();
+    if (key == null) {
+      return Seals.none();
+    }
+    Seals seals = new Seals(new AesGcm(), entropy.nextLong());
+    seals.use(key.keyring(options.protection()));
+    return seals;
   }
 
   /// Starts a node and returns immediately. Further progress is reported to the outlet.
@@ -349,6 +364,14 @@ public final class NodeLoop implements AutoCloseable {
   private void begin() {
     thread.onFailure(this::onLoopFailed);
     transport.open(address, event -> step(new RuntimeInput.Network(event)), new RefusedStreams());
+    LoopbackKey key = options.loopbackKey();
+    if (key != null) {
+      transport.protect(
+          new Encryption(
+              key.tls(options.cluster()),
+              options.protection(),
+              _ -> CompletableFuture.failedFuture(new IOException("the node has no CA"))));
+    }
     if (security == null) {
       Thread.startVirtualThread(() -> LocalMembers.clear(transport.local().port()));
     } else {

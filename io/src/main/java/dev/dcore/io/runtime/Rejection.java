@@ -1,5 +1,6 @@
 package dev.dcore.io.runtime;
 
+import dev.dcore.io.identity.LoopbackKey;
 import dev.dcore.io.transport.Mismatch;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.runtime.Delivery;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// lets the node report the real cause. Confined to the event loop, except for [#rejectedBy].
 final class Rejection {
   private final Consumer<Delivery> outlet;
+  private final String advice;
   private volatile @Nullable Address rejectedBy;
   private boolean joining;
   private boolean reasonReported;
@@ -21,8 +23,16 @@ final class Rejection {
   /// Creates a detector.
   ///
   /// @param outlet the listener that receives the reason why this node cannot join
-  Rejection(Consumer<Delivery> outlet) {
+  /// @param key the node's key, if it has one instead of a certificate
+  Rejection(Consumer<Delivery> outlet, @Nullable LoopbackKey key) {
     this.outlet = outlet;
+    this.advice =
+        key == null
+            ? ""
+            : ". This node has only its user's loopback key, in "
+                + key.place()
+                + ": run it as the cluster's user, or give it the cluster's --authority-dir,"
+                + " --join-token-file or --insecure";
   }
 
   /// Returns the last peer that rejected this node's certificate. The result is cleared when a
@@ -43,7 +53,7 @@ final class Rejection {
     // While joining, report only the first rejection. Other peers would give the same reason.
     if (joining && !reasonReported) {
       reasonReported = true;
-      outlet.accept(new Delivery.PhaseChanged(Phase.JOINING, peer + ": " + reason));
+      outlet.accept(new Delivery.PhaseChanged(Phase.JOINING, peer + ": " + reason + advice));
     }
   }
 

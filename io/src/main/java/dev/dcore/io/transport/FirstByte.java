@@ -23,7 +23,7 @@ final class FirstByte extends ChannelInboundHandlerAdapter {
 
   /// The error when the peer requires encryption.
   static final String ONLY_ENCRYPTED =
-      "the peer accepts only encrypted streams: give this node a certificate with a join token";
+      "the peer accepts only encrypted streams: remove --insecure, or give this node a certificate with a join token";
 
   private final NettyTransport transport;
   private final InboundStream stream;

@@ -63,6 +63,7 @@ final class TestNode implements AutoCloseable {
                 swim,
                 transport,
                 credentials,
+                null,
                 Protection.COMPLETE,
                 bind,
                 advertise,

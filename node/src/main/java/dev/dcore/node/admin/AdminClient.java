@@ -1,7 +1,6 @@
 package dev.dcore.node.admin;
 
 import dev.dcore.io.http.RequestRefused;
-import dev.dcore.io.platform.PerProgram;
 import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
@@ -29,10 +28,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -48,8 +45,8 @@ import org.jspecify.annotations.Nullable;
 /// Pass parameters as alternating names and values. A value is a string, a number or a byte array.
 /// A list becomes one parameter per element, and a null value is omitted.
 ///
-/// An agent that has credentials requires HTTPS from other machines. This client checks for that
-/// first, so it never sends such an agent the token in plain text over the network.
+/// The token goes only to a server that has proved that it is an agent: by its certificate over
+/// HTTPS, and otherwise by answering a challenge.
 ///
 /// @param name the agent's name, for use in messages
 /// @param timeout the timeout for each read from the socket, not for the whole response
@@ -67,16 +64,8 @@ public record AdminClient(
 
   private static final byte[] NO_BODY = new byte[0];
   private static final int BAD_REQUEST = 400;
+  private static final int UNAUTHORIZED = 401;
   private static final int UNAVAILABLE = 503;
-
-  /// Maps each remote agent that was found to run with `--insecure` to the `System.nanoTime()` of
-  /// that check. See [#requireInsecure].
-  private static final PerProgram<Map<Address, Long>> INSECURE =
-      new PerProgram<>(ConcurrentHashMap::new);
-
-  /// How long an entry of [#INSECURE] stays valid. This is less than an agent needs to restart, so
-  /// a cached result never applies to an agent that has been restarted with credentials.
-  private static final long INSECURE_TTL_NANOS = Duration.ofMillis(500).toNanos();
 
   /// Creates a client that uses plain HTTP. It does not connect until the first request.
   ///
@@ -434,33 +423,61 @@ public record AdminClient(
         return trusted.encrypt(socket, address);
       }
       InetAddress agent = socket.getInetAddress();
-      if (!agent.isLoopbackAddress() && !agent.equals(socket.getLocalAddress())) {
-        requireInsecure();
+      boolean remote = !agent.isLoopbackAddress() && !agent.equals(socket.getLocalAddress());
+      if (verifyPlain(socket, remote)) {
+        return socket;
       }
-      Path home = home();
-      if (home != null) {
-        AgentProof.require(home, address, target -> getWithoutToken(socket, target));
-      }
-      return socket;
+      socket.close();
+      return open(Connections.newSocket());
     } catch (IOException e) {
       socket.close();
       throw e;
     }
   }
 
-  /// Sends a `GET` without the token, and leaves the connection open for the authenticated request
-  /// that follows.
-  private JsonObject getWithoutToken(Socket socket, String target) throws IOException {
+  /// Checks that the token may be sent in plain text.
+  ///
+  /// @param remote whether the connection leads to another machine
+  /// @return false if it may, but a proxy of an insecure agent has closed this connection
+  boolean verifyPlain(Socket socket, boolean remote) throws IOException {
+    if (remote && token.startsWith(Tokens.GRANTED)) {
+      throw httpsRequired();
+    }
+    AtomicBoolean open = new AtomicBoolean(true);
+    AgentProof.Peer peer = target -> getWithoutToken(socket, target, remote, open);
+    Path home = home();
+    boolean needsThisConnection = true;
+    if (home == null) {
+      InetSocketAddress listener = new InetSocketAddress(socket.getInetAddress(), socket.getPort());
+      needsThisConnection = AgentProof.requireKnows(token, listener, address, peer);
+    } else {
+      AgentProof.require(home, address, peer);
+    }
+    if (!open.get() && needsThisConnection) {
+      throw new IOException("the agent closed the connection before the request was sent");
+    }
+    return open.get();
+  }
+
+  /// Sends a `GET` without the token.
+  ///
+  /// @param open is set to whether the connection stays open for the request that follows
+  private JsonObject getWithoutToken(
+      Socket socket, String target, boolean remote, AtomicBoolean open) throws IOException {
     String request =
         "GET " + target + " HTTP/1.0\r\nHost: " + address + "\r\nConnection: keep-alive\r\n\r\n";
     socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
     Response response = response(socket);
     String body = response.text();
+    open.set(response.keepsAlive());
     if (response.status() == UNAVAILABLE) {
       throw response.refusal(body, Refused::new);
     }
-    if (response.isOk() && !response.keepsAlive()) {
-      throw new IOException("the agent closed the connection before the request was sent");
+    if (response.status() == BAD_REQUEST && remote) {
+      throw httpsRequired();
+    }
+    if (response.status() == UNAUTHORIZED && home() == null) {
+      throw new Refused(UNAUTHORIZED, ErrorCode.UNAUTHENTICATED, Tokens.unknown(token));
     }
     return response.isOk() ? JsonObject.parse(body) : new JsonObject();
   }
@@ -475,29 +492,6 @@ public record AdminClient(
       socket.close();
       throw e;
     }
-  }
-
-  /// Checks that the agent runs with `--insecure`, the only case in which a token may cross the
-  /// network in plain text. It sends a plain HTTP request without the token, which an agent with
-  /// credentials rejects with 400.
-  void requireInsecure() throws IOException {
-    // Per-user tokens may be sent to another machine only over HTTPS.
-    if (token.startsWith(Tokens.GRANTED)) {
-      throw httpsRequired();
-    }
-    long now = System.nanoTime();
-    INSECURE.get().values().removeIf(checkedAt -> now - checkedAt > INSECURE_TTL_NANOS);
-    if (INSECURE.get().containsKey(address)) {
-      return;
-    }
-    try (Socket probe = open(Platform.current().tcp().socket())) {
-      String head = "GET /dashboard HTTP/1.0\r\nHost: " + address + "\r\n\r\n";
-      probe.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
-      if (response(probe).status() == BAD_REQUEST) {
-        throw httpsRequired();
-      }
-    }
-    INSECURE.get().put(address, now);
   }
 
   private static Refused httpsRequired() {

@@ -5,18 +5,21 @@ import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.base.ProofApi;
 import dev.dcore.node.base.Tokens;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 
-/// Verifies that a connection leads to the agent (server) that owns a given data directory, and not
-/// to another program that has taken over the agent's port. [AdminClient] does this before it sends
-/// its access token over plain HTTP.
+/// Verifies that a connection leads to an agent (server), and not to another program that has taken
+/// over the agent's port. [AdminClient] does this before it sends its token over plain HTTP.
 ///
-/// The agent writes a random key into the file `agent.json` in that directory. The client sends a
-/// challenge, and the agent replies with an HMAC of its admin address and the challenge. Including
-/// the address stops an impostor from relaying the challenge to an agent that listens elsewhere.
-/// The token is not used as the key, because anyone may request a proof and could then guess a weak
-/// token offline.
+/// A client that knows the agent's data directory asks for a proof that the agent owns it. The
+/// agent writes a random key into the file `agent.json` there. The client sends a challenge, and
+/// the agent replies with an HMAC of its admin address and the challenge. Including the address
+/// stops an impostor from relaying the challenge to an agent that listens elsewhere.
+///
+/// Any other client asks for a proof that the agent knows its token. The key is then the token's
+/// hash. The agent answers only a client that names the token by a second hash, so a stranger gets
+/// nothing with which to guess a weak token offline.
 final class AgentProof {
   private static final String KEY_FIELD = "proofKey";
 
@@ -52,6 +55,32 @@ final class AgentProof {
               + home
               + ", so the token was not sent: check that this agent runs there");
     }
+  }
+
+  /// Verifies that an open connection leads to an agent that knows the token.
+  ///
+  /// @param listener the address at the other end of the connection
+  /// @return whether the proof is only for this connection. An insecure agent's also holds through
+  ///   a proxy
+  /// @throws IOException if the connection may lead to another program
+  static boolean requireKnows(String token, InetSocketAddress listener, Address address, Peer peer)
+      throws IOException {
+    String challenge = Tokens.random();
+    Object proof = peer.get(ProofApi.target(challenge, token)).get("proof");
+    // The challenge is never used again, so the timing of these comparisons reveals nothing.
+    if (ProofApi.tokenProof(Tokens.hash(token), listener, challenge).equals(proof)) {
+      return true;
+    }
+    if (ProofApi.tokenProof(Tokens.hash(token), null, challenge).equals(proof)) {
+      return false;
+    }
+    throw new IOException(
+        "the program at "
+            + address
+            + " cannot be identified as an agent, so the token was not sent: check the address, and"
+            + " use HTTPS with the cluster's "
+            + Trust.FILE
+            + " for a proxy or an agent of 0.7");
   }
 
   private static boolean answersChallenge(Peer peer, String key, Address address)

@@ -97,13 +97,7 @@ public final class RouteTable extends Routes {
     var _ = node.onStop(inFlight::finish);
     RouteTable routes =
         new RouteTable(access, AuditFeature.logOf(features), facts, metrics, inFlight);
-    routes
-        .server()
-        .serve(
-            AgentApi.PROOF,
-            query ->
-                new AgentApi.Proof(
-                    ProofApi.proof(ProofApi.KEY, Address.parse(facts.admin()), query.challenge())));
+    routes.server().serve(AgentApi.PROOF, routes::prove);
     NodeRoutes.serve(node, features, routes);
     for (Feature feature : features) {
       if (feature instanceof Served served) {
@@ -114,6 +108,24 @@ public final class RouteTable extends Routes {
     routes.server().respond(OpenApi.DOCUMENT, (_, _) -> Routes.json(routes.openApi()));
     extraRoutes.forEach(each -> each.register(node, routes));
     return routes;
+  }
+
+  private AgentApi.Proof prove(AgentApi.Challenge query, Request request) throws RequestRefused {
+    String tokenId = query.tokenId();
+    if (tokenId == null) {
+      return new AgentApi.Proof(
+          ProofApi.proof(ProofApi.KEY, Address.parse(facts.admin()), query.challenge()));
+    }
+    try {
+      return new AgentApi.Proof(access.prove(tokenId, query.challenge(), request));
+    } catch (RequestRefused e) {
+      // The client will not send its request, so this is the only trace of a wrong token.
+      AuditEntry entry = RequestAudit.entry(request, false);
+      entry.failed(e.code(), e.status());
+      RequestAudit.addTarget(entry, request, ProofApi.PATH, List.of());
+      audit.record(actor(request, null), entry);
+      throw e;
+    }
   }
 
   public static final class Entry extends Route {

@@ -1,6 +1,7 @@
 package dev.dcore.node.assembly;
 
 import dev.dcore.io.identity.JoinToken;
+import dev.dcore.io.identity.LoopbackKey;
 import dev.dcore.io.platform.Platform;
 import dev.dcore.io.runtime.Faults;
 import dev.dcore.io.runtime.NodeLoop;
@@ -548,6 +549,7 @@ public final class MemberBuilder extends NodeBuilder {
             swim,
             transport,
             credentialsDirectory,
+            credentialsDirectory == null ? loopbackKey() : null,
             protection,
             socket,
             advertise,
@@ -685,6 +687,21 @@ public final class MemberBuilder extends NodeBuilder {
               + " join-token create`");
     }
     return found;
+  }
+
+  /// Returns the key for a node without credentials, or null if the node is insecure or has no port
+  /// that another user could reach.
+  private @Nullable LoopbackKey loopbackKey() throws NodeFailed {
+    if (insecure
+        || transport == TransportKind.IN_PROCESS
+        || !Platform.current().equals(Platform.REAL)) {
+      return null;
+    }
+    try {
+      return LoopbackKey.ofThisUser();
+    } catch (IOException e) {
+      throw new NodeFailed(String.valueOf(e.getMessage()), e);
+    }
   }
 
   private static void closeOnShutdown(Node node) {

@@ -3,8 +3,11 @@ package dev.dcore.node.base;
 import dev.dcore.io.identity.Enrolment;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.transport.Address;
+import java.net.InetSocketAddress;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /// The challenge-response protocol with which a client verifies an agent's identity before it sends
 /// a token over plain HTTP. Both sides use this class; `AgentProof` explains the protocol.
@@ -19,6 +22,31 @@ public final class ProofApi {
   /// Returns the path and query of the request that sends a challenge.
   public static String target(String challenge) {
     return PATH + "?challenge=" + URLEncoder.encode(challenge, StandardCharsets.UTF_8);
+  }
+
+  /// Like [#target(String)], for a client that knows only the agent's address and a token.
+  public static String target(String challenge, String token) {
+    return target(challenge) + "&tokenId=" + tokenId(Tokens.hash(token));
+  }
+
+  /// Returns a name for a token that reveals neither the token nor its hash.
+  public static String tokenId(String tokenHash) {
+    return Tokens.hash(tokenHash);
+  }
+
+  /// Returns the response of an agent that knows a token.
+  ///
+  /// @param listener the address at which the agent accepted the connection, or null if the agent
+  ///   is insecure, and so may be reached through any proxy
+  public static String tokenProof(
+      String tokenHash, @Nullable InetSocketAddress listener, String challenge) {
+    String address =
+        listener == null
+            ? "*"
+            : HexFormat.of().formatHex(listener.getAddress().getAddress())
+                + ":"
+                + listener.getPort();
+    return Enrolment.proof(Bytes.utf8(tokenHash), Bytes.utf8(address + " " + challenge));
   }
 
   /// Returns the correct response to a challenge, for the agent with this key and admin address.

@@ -1,6 +1,7 @@
 package dev.dcore.node.base;
 
 import dev.dcore.io.identity.JoinToken;
+import dev.dcore.kernel.base.Bytes;
 
 /// The format of the admin API's bearer tokens, which agents and clients share.
 public final class Tokens {
@@ -15,5 +16,17 @@ public final class Tokens {
   /// Returns a cryptographically random string.
   public static String random() {
     return JoinToken.random(BYTES);
+  }
+
+  /// Returns the form in which agents store a token.
+  public static String hash(String token) {
+    return JoinToken.hash(Bytes.utf8(token));
+  }
+
+  /// Returns the message for a token that the agent does not know.
+  public static String unknown(String token) {
+    return token.startsWith(GRANTED)
+        ? "the token is wrong, or was revoked or replaced: ask for a new one"
+        : "the token is missing or wrong: see the file `token` in the data directory";
   }
 }

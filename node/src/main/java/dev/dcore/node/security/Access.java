@@ -8,6 +8,7 @@ import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.admin.Role;
 import dev.dcore.node.admin.Routes;
 import dev.dcore.node.audit.Actor;
+import dev.dcore.node.base.ProofApi;
 import dev.dcore.node.base.Tokens;
 import dev.dcore.node.context.Pass;
 import dev.dcore.node.context.Scheduler;
@@ -28,18 +29,29 @@ public final class Access {
   private final StoreFeature store;
   private final Scheduler clock;
   private final boolean secured;
+  private final boolean insecure;
   private final byte[] agentToken;
+  private final String agentTokenHash;
 
   /// Creates the authenticator for one agent.
   ///
   /// @param secured whether the agent has a certificate
+  /// @param insecure whether the agent was told to run without encryption
   /// @param agentToken the agent's own token
-  Access(Passes passes, StoreFeature store, Scheduler clock, boolean secured, String agentToken) {
+  Access(
+      Passes passes,
+      StoreFeature store,
+      Scheduler clock,
+      boolean secured,
+      boolean insecure,
+      String agentToken) {
     this.passes = passes;
     this.store = store;
     this.clock = clock;
     this.secured = secured;
+    this.insecure = insecure;
     this.agentToken = Bytes.utf8(agentToken);
+    this.agentTokenHash = Tokens.hash(agentToken);
   }
 
   /// Returns the pass for a request's token.
@@ -60,13 +72,26 @@ public final class Access {
         requireValid(pass);
         return pass;
       }
-      if (token.startsWith(Tokens.GRANTED)) {
-        throw new RequestRefused(
-            401, "the token is wrong, or was revoked or replaced: ask for a new one");
-      }
+      throw new RequestRefused(401, Tokens.unknown(token));
     }
-    throw new RequestRefused(
-        401, "the token is missing or wrong: see the file `token` in the data directory");
+    throw new RequestRefused(401, Tokens.unknown(""));
+  }
+
+  /// Proves to a client that this agent knows its token; see [ProofApi#tokenProof].
+  ///
+  /// @throws RequestRefused if it does not
+  public String prove(String tokenId, String challenge, Request request) throws RequestRefused {
+    String hash = agentTokenHash;
+    if (!MessageDigest.isEqual(Bytes.utf8(tokenId), Bytes.utf8(ProofApi.tokenId(hash)))) {
+      var _ = Routes.await(passes.ready());
+      hash =
+          passes
+              .hashes()
+              .filter(each -> ProofApi.tokenId(each).equals(tokenId))
+              .findFirst()
+              .orElseThrow(() -> new RequestRefused(401, "no token has this id"));
+    }
+    return ProofApi.tokenProof(hash, insecure ? null : request.server(), challenge);
   }
 
   /// Checks with the store that the current caller's access has not been revoked. This catches a

@@ -1,9 +1,7 @@
 package dev.dcore.node.security;
 
-import dev.dcore.io.identity.JoinToken;
 import dev.dcore.kernel.access.AccessMachine.Premise;
 import dev.dcore.kernel.access.Rights;
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.kernel.secrets.Secrets;
 import dev.dcore.node.Subscription;
@@ -106,6 +104,11 @@ public final class Passes {
         .map(ActiveGrant::pass);
   }
 
+  /// Returns the hashes of all tokens that have a pass.
+  Stream<String> hashes() {
+    return activeGrants().map(active -> active.grant.hash());
+  }
+
   /// As [#ofToken], for an API that takes a name and a password. The token is the password.
   public Optional<Pass> ofPassword(String name, String password) {
     return ofToken(password).filter(pass -> pass.name().equals(name));
@@ -188,7 +191,7 @@ public final class Passes {
   }
 
   static String hash(String token) {
-    return JoinToken.hash(Bytes.utf8(token));
+    return Tokens.hash(token);
   }
 
   private void onSecrets(Secrets secrets) {

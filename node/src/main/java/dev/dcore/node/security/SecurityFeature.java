@@ -39,6 +39,7 @@ public final class SecurityFeature implements Feature, Served {
   private final @Nullable Path directory;
   private final @Nullable Secured secured;
   private final @Nullable Security handle;
+  private final boolean insecure;
   private final StoreFeature store;
   private final Passes passes;
   private final Grants grants;
@@ -57,6 +58,7 @@ public final class SecurityFeature implements Feature, Served {
     passes = new Passes(context, store.sharesMachines());
     expiries = new CredentialExpiries(passes::expiries);
     directory = options.credentials();
+    insecure = directory == null && credentials.insecure();
     if (directory == null) {
       secured = null;
       handle = null;
@@ -158,7 +160,7 @@ public final class SecurityFeature implements Feature, Served {
   ///
   /// @param token the agent's own token
   public Access access(String token) {
-    return new Access(passes, store, context.scheduler(), secured != null, token);
+    return new Access(passes, store, context.scheduler(), secured != null, insecure, token);
   }
 
   /// Changes how strictly the node requires encryption.
@@ -178,7 +180,7 @@ public final class SecurityFeature implements Feature, Served {
     if (part == null) {
       throw new IllegalStateException(
           context.name()
-              + " has no credentials, so its traffic is not encrypted: start the cluster as"
+              + " has no credentials of its own: start the cluster as"
               + " docs/operation/security.md says");
     }
     return part;

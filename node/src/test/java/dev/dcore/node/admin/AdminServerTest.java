@@ -5,6 +5,7 @@ import static dev.dcore.kernel.testing.Patience.PATIENCE_MILLIS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
@@ -106,6 +107,18 @@ class AdminServerTest {
   }
 
   @Test
+  void aTokenGoesToAnAddressOnlyIfTheListenerKnowsIt() throws Exception {
+    AdminClient genuine = new AdminClient("n1", Address.parse(agent.facts().admin()), token);
+    assertEquals("n1", genuine.get("/v1/status").text("name"));
+    try (Impostor impostor = new Impostor(genuine)) {
+      impostor.assertGetsNoToken(
+          new AdminClient("n1", Address.parse(impostor.facts(0).admin()), token));
+    }
+    AdminClient wrong = new AdminClient("n1", genuine.address(), "access-1");
+    assertEquals(401, assertThrows(AdminClient.Refused.class, () -> wrong.get("/")).status());
+  }
+
+  @Test
   void anAgentWithoutAProofKeyGetsNoToken(@TempDir Path home) throws Exception {
     Files.writeString(home.resolve(AdminServer.TOKEN_FILE), "mine");
     try (Impostor listener = new Impostor(AdminClient.of(agent.facts(), directory))) {
@@ -148,11 +161,11 @@ class AdminServerTest {
     Address node = agent.node().address();
     try (Socket stranger = new Socket(node.host(), node.port())) {
       stranger.getOutputStream().write("GET / HTTP/1.1".getBytes(StandardCharsets.US_ASCII));
-      assertEquals(-1, stranger.getInputStream().read());
+      byte[] _ = stranger.getInputStream().readAllBytes(); // Until it is refused.
     }
 
     assertEquals(
-        Map.of("the length of a frame is out of bounds", 1),
+        Map.of("the stream is not encrypted", 1),
         JSON.std.mapFrom(ask("GET", "/v1/status").body()).get("refused"));
   }
 

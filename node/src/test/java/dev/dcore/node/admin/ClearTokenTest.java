@@ -14,6 +14,7 @@ import dev.dcore.node.base.Tokens;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
@@ -34,10 +35,18 @@ final class ClearTokenTest {
   }
 
   @Test
-  void insecureAgentGetsItsOwnTokenButNeverAGrantedOne() throws IOException {
-    check(200, "start-1");
+  void anotherMachineNeverGetsAGrantedToken() {
+    IOException refused = assertThrows(IOException.class, () -> check(200, Tokens.GRANTED + "1"));
 
-    assertThrows(IOException.class, () -> check(200, Tokens.GRANTED + "1"));
+    assertTrue(refused.getMessage().contains("https://"), refused::getMessage);
+    assertEquals(List.of(), received);
+  }
+
+  @Test
+  void aServerThatIsNoAgentGetsNoToken() {
+    IOException refused = assertThrows(IOException.class, () -> check(404, "start-1"));
+
+    assertTrue(refused.getMessage().contains("the token was not sent"), refused::getMessage);
     assertEquals(List.of("null"), received);
   }
 
@@ -59,7 +68,9 @@ final class ClearTokenTest {
           },
           null);
       Address address = new Address("127.0.0.1", port.address().getPort());
-      new AdminClient("agent", address, token).requireInsecure();
+      try (Socket socket = new Socket(address.host(), address.port())) {
+        var _ = new AdminClient("agent", address, token).verifyPlain(socket, /* remote= */ true);
+      }
     }
   }
 }

@@ -62,7 +62,12 @@ final class Impostor implements RequestHandler, AutoCloseable {
     }
     return Routes.json(
         request.path().equals(ProofApi.PATH)
-            ? agent.get(ProofApi.PATH, "challenge", request.text("challenge"))
+            ? agent.get(
+                ProofApi.PATH,
+                "challenge",
+                request.text("challenge"),
+                "tokenId",
+                request.textOrNull("tokenId"))
             : new JsonObject());
   }
 

@@ -43,7 +43,7 @@ class BehindNginxTest {
     DEFAULT(""),
     STREAMING("proxy_http_version 1.1; proxy_request_buffering off;"),
     SMALL_AND_WITHOUT_KEEP_ALIVE("client_max_body_size 200k; keepalive_timeout 0;"),
-    WITHOUT_AGENT("return 502;");
+    WITHOUT_AGENT("if ($uri != /v1/proof) { return 502; }");
 
     final String settings;
 
@@ -62,7 +62,7 @@ class BehindNginxTest {
     Path home = directory.resolve("n1");
     agent =
         Agent.start(
-            Node.builder().name("n1").bind("127.0.0.1:0").expect(1),
+            Node.builder().name("n1").bind("127.0.0.1:0").expect(1).insecure(true),
             home,
             new InetSocketAddress(LOOPBACK, 0));
     token = AdminClient.of(agent.facts(), home).token();

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.base.Connections;
+import dev.dcore.node.base.ProofApi;
+import dev.dcore.node.base.Tokens;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -121,6 +123,11 @@ class ConnectionsTest {
     Future<?> first = write();
     Socket socket = agent.accept();
     socket.setSoTimeout(30_000);
+    String challenge = readRequest(socket).split("[=&]", -1)[1];
+    String proof =
+        "{\"proof\":\"" + ProofApi.tokenProof(Tokens.hash("token"), null, challenge) + "\"}";
+    String proved = ANSWER.replace(": 2", ": " + proof.length()).replace("{}", proof);
+    socket.getOutputStream().write(proved.getBytes(StandardCharsets.UTF_8));
     answer(socket, ANSWER);
     first.get();
     return socket;
@@ -133,12 +140,15 @@ class ConnectionsTest {
   }
 
   private static void answer(Socket socket, String answer) throws IOException {
+    var _ = readRequest(socket);
+    socket.getOutputStream().write(answer.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /// Reads a request without a body, and returns its first line.
+  private static String readRequest(Socket socket) throws IOException {
     var lines =
         new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
-    while (!lines.readLine().isEmpty()) {
-      // Skip the headers. The request has no body.
-    }
-    socket.getOutputStream().write(answer.getBytes(StandardCharsets.UTF_8));
+    return lines.lines().takeWhile(line -> !line.isEmpty()).toList().getFirst();
   }
 
   private static Class<?> failure(Future<?> call) {

@@ -11,6 +11,8 @@ import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.admin.Routes;
+import dev.dcore.node.base.ProofApi;
+import dev.dcore.node.base.Tokens;
 import dev.dcore.node.remote.CallFrames.Numbered;
 import dev.dcore.node.remote.CallFrames.Reply;
 import java.io.DataInputStream;
@@ -39,6 +41,14 @@ final class ScriptedAgent implements RequestHandler, AutoCloseable {
   ScriptedAgent() throws IOException {
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     routes.put(RemoteApi.CALLS.path(), this::stream);
+    routes.put(
+        ProofApi.PATH,
+        request -> {
+          String proof =
+              ProofApi.tokenProof(
+                  Tokens.hash("token"), request.server(), request.text("challenge"));
+          return Routes.json(new JsonObject().with("proof", proof));
+        });
     port = HttpPort.take("scripted", any, HttpLimits.DEFAULT);
     port.serve(this);
   }

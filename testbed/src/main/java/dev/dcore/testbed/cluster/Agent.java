@@ -70,8 +70,8 @@ public record Agent(Path root, Place place, String name, Path home, String addre
     }
   }
 
-  /// Issues a certificate to the agent, as `./dcore up` does. Only agents on loopback need a
-  /// certificate, because [#command] starts the others with `--insecure`.
+  /// Issues a certificate to the agent, as `./dcore up` does. [#command] starts an agent without
+  /// one with `--insecure`.
   ///
   /// @param authority the directory of the certificate authority, which is created on first use
   public void certify(Path authority) throws TestbedFailed {
@@ -101,7 +101,7 @@ public record Agent(Path root, Place place, String name, Path home, String addre
     command.addAll(List.of(root.resolve("dcore").toString(), "agent", "--name", name));
     command.addAll(List.of("--bind", address, "--admin", admin));
     command.addAll(List.of("--data-dir", home.toString(), "--quiet"));
-    if (!address.startsWith("127.")) {
+    if (!address.startsWith("127.") || !Credentials.areIn(home.resolve(Credentials.DIRECTORY))) {
       command.add("--insecure");
     }
     if (!voters.isEmpty()) {
@@ -131,7 +131,7 @@ public record Agent(Path root, Place place, String name, Path home, String addre
     return place.inside(
         () -> {
           String token = AdminClient.token(home.resolve(AdminServer.TOKEN_FILE));
-          AdminClient client = new AdminClient(name, Address.parse(admin), token);
+          AdminClient client = new AdminClient(name, Address.parse(admin), token).recordedIn(home);
           return question.ask(client.within(RESPONSE_TIMEOUT));
         });
   }

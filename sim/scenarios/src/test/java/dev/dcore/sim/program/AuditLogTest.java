@@ -28,7 +28,7 @@ final class AuditLogTest {
       assertThrows(AdminClient.Refused.class, () -> stranger.get("/v1/tags"));
     }
 
-    assertEquals(60, lines(home, "/v1/tags"));
+    assertEquals(60, lines(home, "/v1/proof"));
     assertEquals(10, Files.readAllLines(home.resolve("audit-overflow.log")).size());
   }
 

@@ -1,0 +1,74 @@
+package dev.dcore.node;
+
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.dcore.io.identity.SelfSigned;
+import dev.dcore.kernel.secrets.Protection;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Who can join a node that runs on loopback with default options.
+@Tag("real-time")
+class LoopbackTest {
+  @TempDir private Path directory;
+
+  private NodeBuilder node(String name) {
+    return Node.builder().name(name).dataDirectory(directory.resolve(name));
+  }
+
+  @Test
+  void aNodeWithoutTheUsersKeyStaysOut() throws Exception {
+    Path theirs = Files.createDirectory(directory.resolve("theirs"));
+    String pem = SelfSigned.generate("loopback");
+    for (String file : List.of("node.pem", "node-key.pem", "authority.pem")) {
+      Files.writeString(theirs.resolve(file), pem);
+    }
+    try (Node mine = node("mine").start().awaitUp(PATIENCE)) {
+      String seed = mine.address().toString();
+
+      assertRefused(node("plain").seeds(seed).insecure(true), "only encrypted streams");
+      assertRefused(node("other").seeds(seed).credentials(theirs), "trusted authority");
+
+      assertEquals(1, mine.members().size());
+    }
+  }
+
+  @Test
+  void aNodeDoesNotStoopToAnInsecureSeed() throws Exception {
+    try (Node plain = node("plain").insecure(true).start().awaitUp(PATIENCE)) {
+      assertRefused(node("mine").seeds(plain.address().toString()), "--insecure");
+    }
+  }
+
+  @Test
+  void eachLevelOfProtectionJoinsTheOneBefore() throws Exception {
+    try (Node plain = node("plain").insecure(true).start();
+        Node prepared = joined(plain, Protection.PREPARED)) {
+      plain.halt();
+      try (Node sending = joined(prepared, Protection.SENDING)) {
+        prepared.halt();
+        joined(sending, Protection.COMPLETE).halt();
+        sending.halt();
+      }
+    }
+  }
+
+  private Node joined(Node seed, Protection level) throws Exception {
+    NodeBuilder builder = node(level.name()).protection(level).seeds(seed.address().toString());
+    return builder.start().awaitUp(PATIENCE);
+  }
+
+  private static void assertRefused(NodeBuilder builder, String reason) throws Exception {
+    try (Node node = builder.start()) {
+      String detail = Awaited.value(node::phaseDetail, text -> text.contains(reason));
+      assertTrue(detail.contains(reason), detail);
+      assertEquals(1, node.members().size());
+    }
+  }
+}
