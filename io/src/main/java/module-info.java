@@ -36,7 +36,8 @@ module dev.dcore.io {
       dev.dcore.etcd,
       dev.dcore.node,
       dev.dcore.sim,
-      dev.dcore.sim.engine;
+      dev.dcore.sim.engine,
+      dev.dcore.vertx;
   exports dev.dcore.io.restore to
       dev.dcore.cli,
       dev.dcore.node,

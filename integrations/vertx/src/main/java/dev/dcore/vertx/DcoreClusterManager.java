@@ -6,6 +6,7 @@ import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.Node;
+import dev.dcore.vertx.options.BusTls;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -18,11 +19,13 @@ import io.vertx.core.spi.cluster.NodeListener;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.core.spi.cluster.RegistrationListener;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 /// Each Vert.x instance needs its own manager, but several managers can share a node. If you pass
 /// in a node, you must close it yourself, after closing Vert.x.
 ///
+/// The event bus uses mutual TLS with a key from the store, unless its options configure TLS.
+///
 /// The locks that this manager returns are [DcoreLock]s.
 @Api
 public final class DcoreClusterManager implements ClusterManager {
@@ -48,12 +53,13 @@ public final class DcoreClusterManager implements ClusterManager {
   /// itself whenever Vert.x joins.
   private final @Nullable Backing suppliedBacking;
 
-  private final String nodeId = UUID.randomUUID().toString();
+  private final String nodeId = BusTls.ID_PREFIX + UUID.randomUUID().toString();
 
   /// True from the start of a join until the join fails or the instance leaves.
   private final AtomicBoolean inUse = new AtomicBoolean();
 
   private volatile @Nullable Vertx vertx;
+  private volatile @Nullable BusTls bus;
   private volatile RegistrationListener registrationListener;
   private volatile @Nullable NodeListener nodeListener;
   private volatile @Nullable NodeInfo nodeInfo;
@@ -72,6 +78,7 @@ public final class DcoreClusterManager implements ClusterManager {
   private record Instance(
       Backing backing,
       Vertx vertx,
+      BusTls bus,
       KeyValues store,
       Threads threads,
       Membership membership,
@@ -128,6 +135,7 @@ public final class DcoreClusterManager implements ClusterManager {
   @Override
   public void init(Vertx owner) {
     requireUnused();
+    bus = BusTls.take();
     vertx = owner;
   }
 
@@ -212,6 +220,7 @@ public final class DcoreClusterManager implements ClusterManager {
         new Instance(
             backing,
             owner,
+            Objects.requireNonNull(bus),
             store,
             threads,
             membership,
@@ -222,7 +231,7 @@ public final class DcoreClusterManager implements ClusterManager {
             owner.getOrCreateContext());
     instance = joining;
     try {
-      membership.join();
+      membership.join(joining.bus());
     } catch (DcoreException | InterruptedException | RuntimeException e) {
       leave(joining);
       throw e;
@@ -279,6 +288,7 @@ public final class DcoreClusterManager implements ClusterManager {
   }
 
   private static void leave(Instance leaving) {
+    leaving.bus().close();
     leaving.session().close();
     leaving.membership().leave();
   }
@@ -328,7 +338,14 @@ public final class DcoreClusterManager implements ClusterManager {
 
   @Override
   public void getNodeInfo(String node, Completable<NodeInfo> lookup) {
-    instance().membership().info(node, lookup);
+    Instance joined = instance();
+    try {
+      joined.bus().ensureFile(); // Vert.x looks a node up before it connects to it.
+    } catch (UncheckedIOException e) {
+      lookup.fail(e);
+      return;
+    }
+    joined.membership().info(node, lookup);
   }
 
   @Override

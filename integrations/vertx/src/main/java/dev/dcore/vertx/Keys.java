@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 ///
 /// ```text
 /// key                    value
+/// bus-key                the key of the event bus; see BusKey
 /// live/member/NODE       the name of the dcore node or client that the Vert.x instance uses
 /// live/record/LEASE/0    the instance's NodeInfo, as Vert.x serializes it
 /// live/record/LEASE/N    an event bus consumer: sequence number (8 bytes), address (UTF-8)
@@ -68,6 +69,10 @@ final class Keys {
     return ("Vert.x is not permitted to join the cluster \"%s\": set dcore.vertx.cluster to"
             + " the token's key prefix without the slash, or add --write '%s/' to the grant")
         .formatted(configuredName, cluster);
+  }
+
+  byte[] busKey() {
+    return (root + "bus-key").getBytes(UTF_8);
   }
 
   byte[] live() {

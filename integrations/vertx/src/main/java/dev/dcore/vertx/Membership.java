@@ -6,6 +6,7 @@ import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.KeyValues;
+import dev.dcore.vertx.options.BusTls;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
@@ -53,6 +54,7 @@ final class Membership {
   private final MemberLease lease;
   private final Presence presence;
   private final Subscriptions subscriptions;
+  private final BusKey busKey;
   private final ClusterView view;
   private final ClusterWatch watch;
 
@@ -75,6 +77,7 @@ final class Membership {
     this.threads = threads;
     loop = threads.executor("loop", 1);
     members = new Members(self.node(), nodeListener, threads.executor("listener", 1));
+    busKey = new BusKey(store, keys);
     lease = new MemberLease(store, timeToLive, this::onLease);
     presence = new Presence(store, keys, self.node(), self.program().getBytes(UTF_8), lease);
     subscriptions = new Subscriptions(members, presence, registrationListener, loop);
@@ -88,7 +91,9 @@ final class Membership {
 
   /// Joins the cluster. The watch starts before this instance registers itself. The instance thus
   /// learns of its own arrival from the watch, in the same order of events as all other instances.
-  void join() throws DcoreException, InterruptedException {
+  ///
+  /// @param bus is given the cluster's [BusKey]
+  void join(BusTls bus) throws DcoreException, InterruptedException {
     long deadlineNanos = System.nanoTime() + timeToLive.multipliedBy(JOIN_LEASES).toNanos();
     try {
       threads.repeat("watch", watch::follow);
@@ -96,6 +101,11 @@ final class Membership {
       threads.repeatPunctually("lease", lease::renew);
       threads.repeat("presence", presence::write);
       threads.awaitSteps(members.joined(), deadlineNanos);
+      if (bus.needsKey()) {
+        threads.repeat("bus-key", busKey::write);
+        threads.awaitSteps(busKey.pem(), deadlineNanos);
+        bus.use(new String(busKey.pem().join(), UTF_8));
+      }
     } catch (DcoreException e) {
       throw e.code() == ErrorCode.PERMISSION_DENIED
           ? new DcoreException(e.code(), keys.permissionDeniedMessage(), e)
@@ -124,6 +134,7 @@ final class Membership {
   private void onLease(long current) {
     loop.execute(() -> members.onOwnLease(current));
     presence.onLease(current);
+    busKey.recheck();
   }
 
   private void onLeaseEnded(long endedLeaseId) {

@@ -148,7 +148,7 @@ final class Presence {
     Batch batch = awaitBatch();
     KvAnswer.Decided decided;
     try {
-      decided = commit(batch);
+      decided = commit(store, batch.unchanged(), batch.steps());
     } catch (DcoreException e) {
       if (e.code() != ErrorCode.NOT_FOUND) {
         onFailure(e);
@@ -164,19 +164,20 @@ final class Presence {
     }
   }
 
-  /// Commits a batch. If the store is full, retries with the store's reserved space, so that the
-  /// event bus keeps working. The first attempt does not use that space, because a restricted
+  /// Commits a transaction. If the store is full, retries with the store's reserved space, so that
+  /// the event bus keeps working. The first attempt does not use that space, because a restricted
   /// access token has no permission for it.
-  private KvAnswer.Decided commit(Batch batch) throws DcoreException, InterruptedException {
-    List<KvCompare> compares = List.of(batch.unchanged());
+  static KvAnswer.Decided commit(KeyValues store, KvCompare condition, List<KvOp> steps)
+      throws DcoreException, InterruptedException {
+    List<KvCompare> compares = List.of(condition);
     try {
-      return Dcore.await(store.transact(new KvMutation.Txn(compares, batch.steps(), List.of())));
+      return Dcore.await(store.transact(new KvMutation.Txn(compares, steps, List.of())));
     } catch (DcoreException full) {
       if (full.code() != ErrorCode.STORE_FULL) {
         throw full;
       }
       try {
-        return Dcore.await(store.transact(KvMachine.withReserve(compares, batch.steps())));
+        return Dcore.await(store.transact(KvMachine.withReserve(compares, steps)));
       } catch (DcoreException e) {
         throw e.code() == ErrorCode.PERMISSION_DENIED ? full : e;
       }

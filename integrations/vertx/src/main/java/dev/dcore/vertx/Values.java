@@ -10,7 +10,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InvalidClassException;
-import java.io.ObjectInputFilter;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
@@ -39,8 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// j             any other object, in Java serialization
 /// ```
 ///
-/// Only `c` and `j` contain class names. Decoding checks those classes against the JVM's
-/// deserialization filter.
+/// Only `c` and `j` contain class names. Encoding and decoding accept only [AllowedClasses].
 final class Values {
   private Values() {}
 
@@ -152,10 +150,20 @@ final class Values {
 
   private static Buffer encodeClusterSerializable(ClusterSerializable object) {
     var _ = constructor(object.getClass()); // Fail now if the object could not be decoded later.
+    requireAllowed(object.getClass());
     byte[] name = object.getClass().getName().getBytes(UTF_8);
     Buffer content = Buffer.buffer();
     object.writeToBuffer(content);
     return tagged('c').appendInt(name.length).appendBytes(name).appendBuffer(content);
+  }
+
+  /// Refuses to write what could not be read.
+  private static void requireAllowed(Class<?> type) {
+    try {
+      AllowedClasses.require(type);
+    } catch (InvalidClassException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
   }
 
   private static byte[] serialize(Object value, UnaryOperator<Object> replacement) {
@@ -164,6 +172,11 @@ final class Values {
         new ObjectOutputStream(bytes) {
           {
             enableReplaceObject(true);
+          }
+
+          @Override
+          protected void annotateClass(Class<?> type) {
+            requireAllowed(type);
           }
 
           @Override
@@ -181,8 +194,7 @@ final class Values {
 
   /// Decodes the output of [#encode].
   ///
-  /// @throws IllegalStateException if the value's class is missing, has changed, or is rejected by
-  ///   the deserialization filter
+  /// @throws IllegalStateException if the value's class is missing, has changed, or is not allowed
   static Object decode(byte[] encoded, ClassLoader loader) {
     Buffer rest = Buffer.buffer().appendBytes(encoded, 1, encoded.length - 1);
     try {
@@ -216,24 +228,11 @@ final class Values {
     if (!ClusterSerializable.class.isAssignableFrom(type)) {
       throw new InvalidClassException(type.getName(), "it is not ClusterSerializable");
     }
-    // The filter that a new ObjectInputStream would have.
-    ObjectInputFilter filter =
-        ObjectInputFilter.Config.getSerialFilterFactory()
-            .apply(null, ObjectInputFilter.Config.getSerialFilter());
-    if (filter != null
-        && filter.checkInput(new ClassInfo(type, -1, 1, 1, stored.length()))
-            == ObjectInputFilter.Status.REJECTED) {
-      throw new InvalidClassException(type.getName(), "filter status: REJECTED");
-    }
+    AllowedClasses.require(type);
     ClusterSerializable object = (ClusterSerializable) constructor(type).newInstance();
     int _ = object.readFromBuffer(0, stored.getBuffer(start, stored.length()));
     return object;
   }
-
-  /// Describes a class to the deserialization filter. An array length of -1 means "not an array".
-  private record ClassInfo(
-      Class<?> serialClass, long arrayLength, long depth, long references, long streamBytes)
-      implements ObjectInputFilter.FilterInfo {}
 
   static Constructor<?> constructor(Class<?> type) {
     try {
@@ -258,11 +257,14 @@ final class Values {
           @Override
           protected Class<?> resolveClass(ObjectStreamClass type)
               throws IOException, ClassNotFoundException {
+            Class<?> found;
             try {
-              return Class.forName(type.getName(), false, loader);
+              found = Class.forName(type.getName(), false, loader);
             } catch (ClassNotFoundException _) {
-              return super.resolveClass(type);
+              found = super.resolveClass(type);
             }
+            AllowedClasses.require(found);
+            return found;
           }
         }) {
       return stream.readObject();

@@ -1,10 +1,12 @@
 package dev.dcore.vertx;
 
+import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static dev.dcore.vertx.Heard.added;
 import static dev.dcore.vertx.Heard.left;
 import static dev.dcore.vertx.Instances.awaitEquals;
 import static dev.dcore.vertx.Instances.consumers;
 import static dev.dcore.vertx.Instances.failure;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -12,12 +14,14 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.identity.SelfSigned;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.testing.Soak;
 import dev.dcore.node.Dcore;
+import dev.dcore.node.KeyValues;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
@@ -28,6 +32,10 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetClientOptions;
+import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.shareddata.Lock;
 import io.vertx.core.spi.cluster.NodeListener;
 import java.io.IOException;
@@ -38,9 +46,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -70,6 +80,60 @@ class ClusterManagerTest {
 
   private static DcoreClusterManager manager(String cluster) {
     return new DcoreClusterManager(node, cluster, Duration.ofMinutes(10));
+  }
+
+  @Test
+  void theBusAdmitsOnlyPeersWithTheClustersKey() throws Exception {
+    DcoreClusterManager manager = manager("bus");
+    VertxOptions shared = new VertxOptions();
+    Vertx vertx = instances.start(manager, shared);
+    Vertx peer = instances.start(manager("bus"), shared);
+    vertx.eventBus().consumer("echo", it -> it.reply(it.body())).completion().await();
+    assertEquals("a", peer.eventBus().request("echo", "a").await().body());
+    assertFalse(shared.getEventBusOptions().isSsl(), "the program's options are unchanged");
+
+    Buffer otherKey = Buffer.buffer(SelfSigned.generate("event bus"));
+    NetClientOptions anonymous =
+        new NetClientOptions().setSsl(true).setTrustAll(true).setHostnameVerificationAlgorithm("");
+    NetClientOptions foreign =
+        new NetClientOptions(anonymous)
+            .setKeyCertOptions(
+                new PemKeyCertOptions().setCertValue(otherKey).setKeyValue(otherKey));
+    for (NetClientOptions stranger : List.of(new NetClientOptions(), anonymous, foreign)) {
+      NetClient client = vertx.createNetClient(stranger);
+      Future<Void> closed =
+          client
+              .connect(manager.getNodeInfo().port(), "127.0.0.1")
+              .compose(
+                  socket ->
+                      Future.future(
+                          done -> {
+                            socket.closeHandler(_ -> done.tryComplete());
+                            // A plain bus would wait for the rest of this frame.
+                            var _ = socket.write(Buffer.buffer().appendInt(100).appendLong(0));
+                          }));
+      closed.otherwiseEmpty().await(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      client.close().await();
+    }
+  }
+
+  @Test
+  void aRunningInstanceStoresTheKeyOfItsBusAgain() throws Exception {
+    KeyValues store = node.keyValues().bytes();
+    Keys keys = new Keys("lost key");
+    DcoreClusterManager manager = new DcoreClusterManager(node, "lost key", Duration.ofSeconds(2));
+    var _ = instances.start(manager);
+    String key = new String(store.get(keys.busKey()).get().orElseThrow().value(), UTF_8);
+
+    var _ = store.delete(keys.busKey()).get();
+    var _ =
+        store
+            .revokeLease(store.get(keys.member(manager.getNodeId())).get().orElseThrow().lease())
+            .get();
+
+    awaitEquals(
+        Optional.of(key),
+        () -> store.get(keys.busKey()).get().map(item -> new String(item.value(), UTF_8)));
   }
 
   private static Set<String> keys(String prefix) throws Exception {
@@ -111,7 +175,7 @@ class ClusterManagerTest {
       assertFalse(manager.isActive());
       assertFalse(lock.held());
       assertTrue(users.held());
-      awaitEquals(Set.of(), () -> keys("dcore/vertx/closed/"));
+      awaitEquals(Set.of("dcore/vertx/closed/bus-key"), () -> keys("dcore/vertx/closed/"));
       awaitEquals(Set.of(), () -> keys("dcore/lock/vertx:closed:"));
     }
   }

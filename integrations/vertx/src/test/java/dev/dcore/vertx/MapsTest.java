@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,6 +84,11 @@ class MapsTest {
     assertTrue(leases <= count / 500, leases + " leases");
     map.clear().await();
     assertEquals(List.of(), stored());
+  }
+
+  @BeforeAll
+  static void filter() {
+    SerialFilter.install();
   }
 
   private record Route(Object from, Object to) implements Serializable {}

@@ -9,17 +9,39 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.ClusterSerializable;
-import java.io.ObjectInputFilter;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.math.BigDecimal;
+import java.time.DayOfWeek;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.GregorianCalendar;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class ValuesTest {
+  @BeforeAll
+  static void filter() {
+    SerialFilter.install();
+  }
+
   private record Forbidden(int number) implements Serializable {}
 
-  private static final class ForbiddenToo implements ClusterSerializable {
+  private record Unlisted() implements Serializable {}
+
+  private static final class UnlistedToo extends Empty {}
+
+  private static final class ForbiddenToo extends Empty {}
+
+  private static class Empty implements ClusterSerializable {
     @Override
     public void writeToBuffer(Buffer buffer) {}
 
@@ -61,17 +83,51 @@ class ValuesTest {
     }
   }
 
-  /// The JVM-wide filter can be set only once, so it rejects only the two classes of this test.
   @Test
-  void theFilterOfTheJvmDecidesWhichClassesAreRead() {
-    ObjectInputFilter.Config.setSerialFilter(
-        ObjectInputFilter.Config.createFilter("!" + Forbidden.class.getName() + "*"));
-
+  void theFilterOfTheJvmRejectsClasses() throws IOException {
     for (Object value : List.of(new Forbidden(1), new ForbiddenToo())) {
-      byte[] encoded = Values.encode(value);
-      Exception refused = assertThrows(IllegalStateException.class, () -> decode(encoded));
-      assertTrue(refused.getMessage().contains("REJECTED"), refused::toString);
+      assertRefused(value, "REJECTED");
     }
+  }
+
+  @Test
+  void aClassThatNobodyHasAllowedIsNeitherWrittenNorRead() throws IOException {
+    for (Object value : List.of(new Unlisted(), List.of(new Unlisted()), new UnlistedToo())) {
+      assertRefused(value, "jdk.serialFilter");
+    }
+  }
+
+  @Test
+  void theJdksValuesAndCollectionsNeedNoFilter() {
+    List<Object> values =
+        List.of(
+            UUID.randomUUID(),
+            ZonedDateTime.parse("2020-01-02T03:04+01:00[Europe/Oslo]"),
+            new GregorianCalendar(2020, 1, 2),
+            EnumSet.of(DayOfWeek.MONDAY),
+            new ConcurrentHashMap<>(Map.of("a", new ArrayList<>(List.of(1L)))));
+    assertEquals(values, decode(Values.encode(values)));
+  }
+
+  private static void assertRefused(Object value, String reason) throws IOException {
+    Exception unwritten = assertThrows(IllegalArgumentException.class, () -> Values.encode(value));
+    assertTrue(unwritten.getMessage().contains(reason), unwritten::toString);
+    byte[] stored = storedByAnother(value);
+    Exception unread = assertThrows(IllegalStateException.class, () -> decode(stored));
+    assertTrue(unread.getMessage().contains(reason), unread::toString);
+  }
+
+  private static byte[] storedByAnother(Object value) throws IOException {
+    if (value instanceof ClusterSerializable) {
+      byte[] name = value.getClass().getName().getBytes(UTF_8);
+      return Buffer.buffer("c").appendInt(name.length).appendBytes(name).getBytes();
+    }
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    bytes.write('j');
+    try (ObjectOutputStream stream = new ObjectOutputStream(bytes)) {
+      stream.writeObject(value);
+    }
+    return bytes.toByteArray();
   }
 
   @Test

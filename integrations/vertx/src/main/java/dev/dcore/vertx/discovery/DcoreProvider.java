@@ -1,6 +1,7 @@
 package dev.dcore.vertx.discovery;
 
 import dev.dcore.vertx.DcoreClusterManager;
+import dev.dcore.vertx.options.BusTls;
 import io.vertx.core.internal.VertxBootstrap;
 import io.vertx.core.spi.VertxServiceProvider;
 import io.vertx.core.spi.cluster.ClusterManager;
@@ -18,6 +19,7 @@ public final class DcoreProvider implements VertxServiceProvider {
     if (vertx.clusterManager() == null && !findsAnotherManager()) {
       vertx.clusterManager(new DcoreClusterManager());
     }
+    BusTls.offer(vertx);
   }
 
   /// Whether another cluster manager is on the class path. Vert.x uses the first manager it finds,
