@@ -16,12 +16,19 @@ import dev.dcore.kernel.resources.ResourceSpec;
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.node.Configuration;
 import dev.dcore.node.Node;
+import dev.dcore.node.admin.AdminClient;
+import dev.dcore.node.admin.AgentFacts;
 import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.agent.Agent;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.node.process.Processes;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +37,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -66,6 +74,37 @@ class CoordinationCommandsTest {
     assertEquals(7, run("elect", "a", "--", "sh", "-c", script).exitCode());
     assertEquals(7, run("lock", "a", "--", "sh", "-c", script).exitCode());
     assertTrue(Long.parseLong(Files.readString(file).strip()) > first);
+  }
+
+  @Test
+  @Needs("posix")
+  void anHttpWriteUnderAnInheritedGrantNeedsThatGrant() throws Exception {
+    Path file = directory.resolve("grants");
+    run("lock", "g", "--", "sh", "-c", "printf %s $DCORE_GRANTS > " + file).succeeded();
+    String released = Files.readString(file);
+    for (String target :
+        List.of("kv?key=late", "queue/put?queue=late", "topic/publish?topic=late")) {
+      assertTrue(write(target, released).contains("LOCK_LOST"), target);
+    }
+    assertTrue(write("kv?key=late", "nonsense").contains("INVALID_ARGUMENT"));
+    assertEquals(Optional.empty(), agent.node().keyValues().get("late"));
+
+    String ofAnotherCluster = "abc" + released.substring(released.indexOf('.'));
+    var _ = write("kv?key=late", ofAnotherCluster);
+    assertTrue(agent.node().keyValues().delete("late"));
+  }
+
+  private static String write(String target, String grants) throws Exception {
+    AdminClient admin = AdminClient.of(AgentFacts.read(home).orElseThrow(), home);
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://" + admin.address() + "/v1/" + target))
+            .header("Authorization", "Bearer " + admin.token())
+            .header("Dcore-Grants", grants)
+            .method(target.startsWith("kv") ? "PUT" : "POST", BodyPublishers.ofString("1"))
+            .build();
+    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      return http.send(request, BodyHandlers.ofString()).body();
+    }
   }
 
   @Test

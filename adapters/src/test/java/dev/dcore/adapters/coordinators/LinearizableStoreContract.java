@@ -17,8 +17,10 @@ import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.NotGranted;
 import dev.dcore.io.coordinators.Registry;
+import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;
@@ -502,6 +504,44 @@ public abstract class LinearizableStoreContract extends KvStoreContract {
       assertTrue(lost.await(0, TimeUnit.SECONDS), "it was told before");
       assertTrue(next.fencingToken() > grant.fencingToken());
     }
+  }
+
+  @Test
+  void aHolderWritesOnlyWhileTheStoreHasItsLock() throws Exception {
+    Connection plain = store();
+    Connection holder = new Connection(one.store(), plain.prefix());
+    KvCompare absent = KvCompare.absent(plain.key("a"));
+    KvMutation either =
+        new KvMutation.Txn(
+            List.of(absent), List.of(plain.putting("a", "1")), List.of(plain.putting("b", "2")));
+    List<KvMutation> writes =
+        List.of(
+            plain.putting("c", "3"),
+            KvOp.Delete.of(plain.key("c")),
+            KvMutation.Txn.create(plain.key("d"), plain.key("d")),
+            new KvMutation.PutForTime(plain.key("e/1"), plain.key("e"), PATIENCE.toNanos()),
+            new KvMutation.DeletePart(plain.range("e/"), 2),
+            either);
+    plain.putAll("e/2", "e/3");
+    try (Grant _ = one.lock("fenced").acquire(PATIENCE)) {
+      for (KvMutation write : writes) {
+        holder.execute(write);
+      }
+      assertFalse(holder.execute(KvAnswer.Decided.class, either).succeeded());
+      var taken = holder.execute(KvAnswer.Decided.class, writes.get(2));
+      assertEquals(List.of("d"), plain.names((KvAnswer.Found) taken.answers().getFirst()));
+      assertEquals(1, one.counter("fenced").add(1));
+
+      plain.execute(new KvOp.Delete(KeyRange.ofPrefix(Connection.bytes("dcore/lock/fenced/"))));
+      for (KvMutation write : writes) {
+        var failure = assertThrows(ExecutionException.class, () -> holder.execute(write));
+        assertEquals(ErrorCode.LOCK_LOST, ErrorCode.of(failure), write::toString);
+      }
+      var failure = assertThrows(KvStoreFailed.class, () -> one.counter("fenced").add(1));
+      assertEquals(ErrorCode.LOCK_LOST, failure.code());
+    }
+    assertEquals(List.of("a", "b", "d", "e/3"), plain.names(plain.range("")));
+    one.counter("fenced").delete();
   }
 
   @Test

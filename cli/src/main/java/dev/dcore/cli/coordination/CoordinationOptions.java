@@ -2,7 +2,11 @@ package dev.dcore.cli.coordination;
 
 import dev.dcore.cli.agents.Agents;
 import dev.dcore.cli.command.CommandFailed;
+import dev.dcore.io.coordinators.Holding;
 import dev.dcore.io.coordinators.LinearizableStore;
+import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.kernel.store.Fence;
+import dev.dcore.node.base.InheritedGrants;
 import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.remote.RemoteApi;
 import dev.dcore.node.security.ThisMachine;
@@ -43,6 +47,28 @@ final class CoordinationOptions {
 
   static RemoteApi.Coordinator describe(Agents agents) throws CommandFailed, InterruptedException {
     return agents.call(RemoteApi.COORDINATOR, RemoteApi.Describe.UNCHECKED);
+  }
+
+  /// Returns the id of the cluster's store. Agents of release 0.7 do not tell it.
+  static String storeId(Agents agents) throws CommandFailed, InterruptedException {
+    try {
+      return agents.call(RemoteApi.ID).store();
+    } catch (CommandFailed e) {
+      if (e.code() != ErrorCode.NOT_FOUND) {
+        throw e;
+      }
+      return InheritedGrants.UNKNOWN_STORE;
+    }
+  }
+
+  /// Makes this thread's writes a holder's, if the command runs under `dcore lock`.
+  static void inheritGrants(Agents agents, LinearizableStore store)
+      throws CommandFailed, InterruptedException {
+    String grants = InheritedGrants.ofThisProcess();
+    if (!grants.isEmpty()) {
+      Fence fence = InheritedGrants.fence(grants, storeId(agents));
+      var _ = Holding.inherit(store.store(), () -> fence);
+    }
   }
 
   private static LinearizableStore connect(Agents agents) throws CommandFailed {

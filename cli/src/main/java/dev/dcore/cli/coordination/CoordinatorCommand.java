@@ -161,6 +161,7 @@ public final class CoordinatorCommand extends CommandGroup {
     @Override
     public Integer call() throws CommandFailed, InterruptedException {
       try (LinearizableStore store = CoordinationOptions.open(agents)) {
+        CoordinationOptions.inheritGrants(agents, store);
         ExportFile.ImportResult result = ExportFile.read(store.store(), file, replace);
         JsonObject json =
             new JsonObject()

@@ -12,6 +12,7 @@ import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.Lock;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.base.InheritedGrants;
 import dev.dcore.node.process.GuardedProcess;
 import java.io.IOException;
 import java.time.Duration;
@@ -108,6 +109,7 @@ abstract class HoldingCommand extends AskingCommand {
 
   private int hold(LinearizableStore store, Lock lock)
       throws CommandFailed, KvStoreFailed, InterruptedException {
+    String storeId = CoordinationOptions.storeId(agents);
     try (Interrupts _ = Interrupts.to(() -> interrupted(store));
         Grant grant = lock.acquire(wait == null ? FOREVER : wait)) {
       CountDownLatch lost = new CountDownLatch(1);
@@ -129,7 +131,7 @@ abstract class HoldingCommand extends AskingCommand {
         System.out.flush();
         lost.await();
       } else {
-        int exitCode = await(start(grant));
+        int exitCode = await(start(grant, storeId));
         if (lost.getCount() > 0) {
           return exitCode;
         }
@@ -140,12 +142,14 @@ abstract class HoldingCommand extends AskingCommand {
   }
 
   /// Starts the child, unless the lock has already been lost or released.
-  private synchronized GuardedProcess start(Grant grant) throws CommandFailed {
+  private synchronized GuardedProcess start(Grant grant, String storeId) throws CommandFailed {
     if (stopping || !grant.held()) {
       throw new CommandFailed(name + " was lost before the command began");
     }
     ProcessBuilder builder = GuardedProcess.builder(command).inheritIO();
     builder.environment().put("DCORE_FENCING_TOKEN", Long.toString(grant.fencingToken()));
+    String grants = InheritedGrants.with(InheritedGrants.ofThisProcess(), storeId, grant.fence());
+    builder.environment().put(InheritedGrants.VARIABLE, grants);
     try {
       GuardedProcess started = GuardedProcess.start(builder);
       child = started;

@@ -13,8 +13,9 @@ import picocli.CommandLine.Option;
     name = "lock",
     description = {
       "Runs a command while holding a distributed lock.",
-      "Example: `dcore lock backup -- tar czf backup.tgz data`. The command gets its "
-          + "fencing token in DCORE_FENCING_TOKEN, and dcore exits with the command's exit code. "
+      "Example: `dcore lock backup -- tar czf backup.tgz data`. The command's own dcore "
+          + "commands write only while the lock is held. For other systems, it gets a "
+          + "fencing token in DCORE_FENCING_TOKEN. dcore exits with the command's exit code. "
           + "If the cluster becomes unreachable, the command is stopped before the next holder "
           + "can start."
     })

@@ -229,7 +229,9 @@ class IntegrationTest {
 
           @Override
           public void onRevoked(Context context) {
-            calls.add("revoked");
+            var cleanup = cluster.node(1).keyValues().bytes().delete(new byte[] {'k'});
+            calls.add(
+                cleanup.handle((_, failure) -> failure == null ? "revoked" : "" + failure).join());
           }
         };
     apps.start(

@@ -1,6 +1,7 @@
 package dev.dcore.spring;
 
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -12,6 +13,7 @@ import dev.dcore.io.coordinators.Contender;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.LocalCluster;
+import dev.dcore.node.TextKeyValues;
 import dev.dcore.node.client.DcoreClient;
 import dev.dcore.spring.Apps.Beans;
 import java.time.Instant;
@@ -102,6 +104,31 @@ class OnOneInstanceTest {
     call(app);
     assertThat(app.getBean(Yearly.class).runs.take().held()).isTrue();
     assertThat(candidates("client")).containsExactly(app.getBean(DcoreClient.class).name());
+  }
+
+  /// Loses its leadership in the middle of a run, before it can notice.
+  static final class Deposed {
+    final BlockingQueue<ErrorCode> refusals = new LinkedBlockingQueue<>();
+
+    @Scheduled(cron = "@yearly", zone = "UTC")
+    @OnOneInstance("deposed")
+    private void run() throws Exception {
+      TextKeyValues keys = cluster.node(1).keyValues();
+      keys.put("deposed", "as the leader");
+      for (String key : keys.list("dcore/election/scheduled%2Fdeposed/").keySet()) {
+        cluster.node(2).keyValues().delete(key);
+      }
+      var late = keys.bytes().put("deposed".getBytes(UTF_8), "too late".getBytes(UTF_8));
+      refusals.add(late.handle((_, failure) -> ErrorCode.of(failure)).join());
+    }
+  }
+
+  @Test
+  void aRunWritesOnlyWhileItsInstanceLeads() throws Exception {
+    var app = apps.start(on(1, Deposed.class));
+    call(app);
+    assertThat(app.getBean(Deposed.class).refusals.take()).isEqualTo(ErrorCode.LOCK_LOST);
+    assertThat(cluster.node(1).keyValues().get("deposed")).contains("as the leader");
   }
 
   @Test

@@ -72,7 +72,12 @@ public record FenceComparisons(KvStore store, Fence fence) {
           Fence.writes(txn.otherwise()) ? writeEither(txn) : writeOrRead(txn);
       case KvMutation.PutForTime put -> putForTime(put);
       case KvMutation.DeletePart part -> deletePart(part.range(), part.keysMax(), 0);
-      default -> store.execute(command);
+      case KvMutation.GrantLease _,
+          KvMutation.RevokeLease _,
+          KvMutation.ExpireLease _,
+          KvMutation.EndLeasePart _,
+          KvMutation.Compact _ ->
+          store.execute(command);
     };
   }
 

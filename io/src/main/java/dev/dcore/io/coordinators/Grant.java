@@ -2,6 +2,7 @@ package dev.dcore.io.coordinators;
 
 import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.store.Fence;
 import java.time.Duration;
 
 /// Represents the ownership of a lock, a semaphore permit or a leadership. The program holds the
@@ -37,6 +38,14 @@ public abstract class Grant implements AutoCloseable {
   /// node or store that issued the grant also counts as a loss. The listener runs on its own
   /// thread, and its exceptions are logged.
   public abstract void onLoss(Runnable listener);
+
+  /// Returns what the store must have for the holder's writes to take effect.
+  ///
+  /// @hidden
+  @Internal
+  public Fence fence() {
+    return Fence.NONE;
+  }
 
   /// Frees the calling thread, which has acquired the grant only for other threads.
   ///

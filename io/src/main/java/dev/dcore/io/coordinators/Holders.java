@@ -25,6 +25,7 @@ public final class Holders {
   }
 
   /// The calling thread's grants, oldest first, or null if it has none.
+  @SuppressWarnings("ThreadLocalUsage") // Each store has its own, which is set only under a grant.
   private final ThreadLocal<@Nullable List<Holding>> ofThread = new ThreadLocal<>();
 
   /// Makes one write for the calling thread. It may consist of several commands, which all get the

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 public final class Holding {
   private final Holders holders;
   private final String lock;
+  private final Supplier<Fence> fence;
   private final Supplier<@Nullable String> loss;
-  private volatile Fence fence;
   private volatile boolean closed;
 
   // The writes that may be in flight, oldest first. Guarded by this.
@@ -30,11 +30,19 @@ public final class Holding {
 
   /// @param lock an id that all grants of the same lock share
   /// @param loss returns what was lost and why, as a clause, or null while the grant may be held
-  public Holding(Holders holders, String lock, Fence fence, Supplier<@Nullable String> loss) {
+  public Holding(
+      Holders holders, String lock, Supplier<Fence> fence, Supplier<@Nullable String> loss) {
     this.holders = holders;
     this.lock = lock;
     this.fence = fence;
     this.loss = loss;
+  }
+
+  /// Puts the calling thread under grants that another process holds, until [#exit].
+  public static Holding inherit(KvStore store, Supplier<Fence> fence) {
+    Holding holding = new Holding(FencedStore.of(store).holders(), "", fence, () -> null);
+    holding.enter();
+    return holding;
   }
 
   /// Runs a callback on this thread as the holder.
@@ -67,7 +75,8 @@ public final class Holding {
     holders.add(this);
   }
 
-  void exit() {
+  /// Frees the calling thread.
+  public void exit() {
     holders.remove(this);
   }
 
@@ -90,11 +99,7 @@ public final class Holding {
   }
 
   Fence fence() {
-    return fence;
-  }
-
-  void moveTo(Fence next) {
-    fence = next;
+    return fence.get();
   }
 
   synchronized void beginWrite() {

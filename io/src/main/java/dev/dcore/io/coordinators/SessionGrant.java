@@ -1,6 +1,7 @@
 package dev.dcore.io.coordinators;
 
 import dev.dcore.io.platform.Platform;
+import dev.dcore.kernel.store.Fence;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +46,7 @@ final class SessionGrant extends Grant {
     this.key = key;
     this.token = token;
     this.name = lock.name();
-    this.holding = new Holding(loop.holders(), lock.id(), claim.fence, this::loss);
+    this.holding = new Holding(loop.holders(), lock.id(), this::fence, this::loss);
     endWith(claim);
   }
 
@@ -96,6 +97,11 @@ final class SessionGrant extends Grant {
 
   Holding holding() {
     return holding;
+  }
+
+  @Override
+  public Fence fence() {
+    return claim.fence;
   }
 
   @Override
@@ -169,7 +175,6 @@ final class SessionGrant extends Grant {
   void moveTo(ProtocolRunner next) {
     ProtocolRunner oldClaim = claim;
     claim = next;
-    holding.moveTo(next.fence);
     endWith(next);
     loop.leave(checked(oldClaim));
     if (isOver()) {

@@ -9,6 +9,7 @@ import dev.dcore.kernel.errors.Coded;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.base.Connections;
+import dev.dcore.node.base.InheritedGrants;
 import dev.dcore.node.base.Response;
 import dev.dcore.node.base.Tokens;
 import java.io.BufferedInputStream;
@@ -525,6 +526,11 @@ public record AdminClient(
   /// Writes a request to the socket.
   ///
   /// @param extraHeaders additional header lines, each preceded by a line break; may be empty
+  private static String grantsHeader(String method) {
+    String grants = method.equals("GET") ? "" : InheritedGrants.ofThisProcess();
+    return grants.isEmpty() ? "" : "\r\n" + InheritedGrants.HEADER + ": " + grants;
+  }
+
   private void write(
       Socket socket, String method, String target, byte[] requestBody, String extraHeaders)
       throws IOException {
@@ -538,6 +544,7 @@ public record AdminClient(
             + "\r\nAuthorization: Bearer "
             + token
             + extraHeaders
+            + grantsHeader(method)
             + "\r\nContent-Length: "
             + requestBody.length
             + "\r\n\r\n";

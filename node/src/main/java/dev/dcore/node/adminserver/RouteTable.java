@@ -71,12 +71,19 @@ public final class RouteTable extends Routes {
   private final AgentFacts facts;
   private final AgentMetrics metrics;
   private final InFlight inFlight;
+  private final RequestGrants grants;
   private final Map<String, Map<String, Entry>> byPath = new LinkedHashMap<>();
   private final Map<Endpoint<?, ?>, String> featureByEndpoint = new LinkedHashMap<>();
   private final Semaphore freeStreams = new Semaphore(STREAMS_MAX);
 
   private RouteTable(
-      Access access, AuditLog audit, AgentFacts facts, AgentMetrics metrics, InFlight inFlight) {
+      Access access,
+      AuditLog audit,
+      AgentFacts facts,
+      AgentMetrics metrics,
+      InFlight inFlight,
+      RequestGrants grants) {
+    this.grants = grants;
     this.inFlight = inFlight;
     this.access = access;
     this.audit = audit;
@@ -96,7 +103,13 @@ public final class RouteTable extends Routes {
     InFlight inFlight = new InFlight(node.name(), node::phase);
     var _ = node.onStop(inFlight::finish);
     RouteTable routes =
-        new RouteTable(access, AuditFeature.logOf(features), facts, metrics, inFlight);
+        new RouteTable(
+            access,
+            AuditFeature.logOf(features),
+            facts,
+            metrics,
+            inFlight,
+            RequestGrants.of(features));
     routes.server().serve(AgentApi.PROOF, routes::prove);
     NodeRoutes.serve(node, features, routes);
     for (Feature feature : features) {
@@ -372,7 +385,8 @@ public final class RouteTable extends Routes {
     if (!route.acceptsGrants) {
       Server.require(caller.refusal(route.role));
     }
-    try (WriteTraces.Caller _ = WriteTraces.callBy(request.header("traceparent"))) {
+    try (WriteTraces.Caller _ = WriteTraces.callBy(request.header("traceparent"));
+        Subscription _ = grants.enter(request)) {
       byte[] body = route.bodyStreamed ? new byte[0] : request.body(route.bodyBytesMax);
       // Validate the token again. A client can send the body arbitrarily slowly, so the token may
       // have expired or been revoked in the meantime.

@@ -200,8 +200,7 @@ final class StoreJobs implements JobPort {
 
   @Override
   public CompletableFuture<Boolean> ack(String queue, Receipt receipt) {
-    QueueCommand ack = new QueueCommand.Ack(queue, receipt.job(), receipt.taken());
-    return held(calls.write(fenced -> fenced.change(ack)));
+    return held(calls.change(new QueueCommand.Ack(queue, receipt.job(), receipt.taken())));
   }
 
   @Override

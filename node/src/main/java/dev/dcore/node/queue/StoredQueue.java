@@ -132,7 +132,8 @@ public final class StoredQueue<T> extends JobQueue<T> {
 
   @Override
   public CompletableFuture<Boolean> ack(String receipt) {
-    return end(receipt, attempt -> queues.port().ack(name, attempt));
+    return end(
+        receipt, attempt -> changeOne(new QueueCommand.Ack(name, attempt.job(), attempt.taken())));
   }
 
   @Override

@@ -35,6 +35,11 @@ public final class RemoteApi {
           .returns(Coordinator.class)
           .needs(Need.anyToken());
 
+  public static final Endpoint<None, Id> ID =
+      Endpoint.get("/v1/coordinator/id", "Identifies the store that has the cluster's locks.")
+          .returns(Id.class)
+          .needs(Need.anyToken());
+
   public static final Endpoint<Command, Executed> EXECUTE =
       Endpoint.post(
               "/v1/coordinator/execute", "Executes a command in the store's internal encoding.")
@@ -159,6 +164,8 @@ public final class RemoteApi {
               : Guarantees.Durability.valueOf(durability));
     }
   }
+
+  public record Id(@Field("Hexadecimal digits; 0 if this agent does not know.") String store) {}
 
   public record Check(
       @Field("Why the test write requested by `check` failed, or null if it succeeded.")

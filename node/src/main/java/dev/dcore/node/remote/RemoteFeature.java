@@ -34,6 +34,7 @@ import dev.dcore.node.store.AllowedKeys;
 import dev.dcore.node.store.CoordinatorProbe;
 import dev.dcore.node.store.LargeAnswers;
 import dev.dcore.node.store.StoreFeature;
+import dev.dcore.node.store.StoreId;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -84,6 +85,7 @@ public final class RemoteFeature implements Feature, Served {
   @Override
   public void serve(Server server) {
     server.serve(RemoteApi.COORDINATOR, this::describe);
+    server.serve(RemoteApi.ID, _ -> new RemoteApi.Id(StoreId.of(store)));
     server.respond(RemoteApi.EXECUTE, (params, _) -> execute(params));
     server.respond(
         RemoteApi.ASK, (params, _) -> largeAnswers.inTurn(() -> RemoteApi.ASK.answer(ask(params))));
@@ -121,7 +123,7 @@ public final class RemoteFeature implements Feature, Served {
           KvMessages.ADDITIONS.decodeOrThrow(command, "the request", RemoteFeature::badRequest);
       AuditEntry.CURRENT.get().operation("kv.add").name(addition.key());
       Server.require(Pass.current().refusal(Action.WRITE, addition.key()));
-      OptionalLong sum = await(calls.keys().add(addition.key(), addition.amount()));
+      OptionalLong sum = await(store.clientKeys().store().add(addition.key(), addition.amount()));
       return RemoteApi.EXECUTE.answer(
           new Executed(null, sum.isEmpty() ? null : Long.toString(sum.getAsLong())));
     }

@@ -252,7 +252,9 @@ record StoreCalls(StoreFeature store, Scheduler scheduler, boolean mayBlock) {
   /// has restricted rights, this method chooses the id instead, because the id encodes who owns the
   /// lease.
   CompletableFuture<KvAnswer> execute(KvMutation mutation) {
-    return execute(mutation, Fence.NONE);
+    return Fence.covers(mutation)
+        ? store.clientKeys().store().execute(mutation) // An HTTP request may have inherited grants.
+        : execute(mutation, Fence.NONE);
   }
 
   private CompletableFuture<KvAnswer> execute(KvMutation mutation, Fence fence) {

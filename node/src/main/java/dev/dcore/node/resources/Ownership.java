@@ -81,7 +81,7 @@ public final class Ownership {
         new Holding(
             host.holders(),
             name,
-            fence,
+            () -> fence,
             () -> held() ? null : "this node no longer owns the resource " + name);
   }
 

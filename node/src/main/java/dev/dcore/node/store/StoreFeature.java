@@ -55,6 +55,7 @@ public final class StoreFeature implements Feature, Served {
 
   private final NodeContext context;
   private final Messages messages;
+  private final String cluster;
   private final String storageEngine;
   private final boolean hasGroup;
 
@@ -110,6 +111,7 @@ public final class StoreFeature implements Feature, Served {
     GroupConfig group = options.group();
     this.context = context;
     this.messages = messages;
+    this.cluster = options.cluster();
     this.storageEngine = storageEngine;
     this.hasGroup = group != null;
     this.hasUserMachine = group != null && group.machine() instanceof UserMachine;
@@ -301,6 +303,11 @@ public final class StoreFeature implements Feature, Served {
 
   public KeptAccess keptAccess() {
     return keptAccess;
+  }
+
+  /// Returns the cluster's label.
+  String cluster() {
+    return cluster;
   }
 
   public String storageEngine() {

@@ -241,7 +241,7 @@ final class HolderWritesTest {
 
       List<FutureTask<Long>> additions = new ArrayList<>();
       for (int i = 0; i < 5; i++) {
-        long delayNanos = i * 20_000;
+        long delayNanos = i * 20_000L;
         additions.add(
             begin(
                 () -> {
