@@ -16,6 +16,10 @@ record Complaint(Kind kind, String text, Plan plan, long schedule) {
     TWO_HOLDERS,
     /// The votes are not with the members that the operator named.
     WRONG_VOTERS,
+    /// A pattern of the manual gives a result that its reader would not expect.
+    MISLED,
+    /// A pattern of the manual does not work, although the cluster is whole.
+    STUCK,
     /// A node or one of the operator's commands failed.
     FAILURE
   }

@@ -153,6 +153,7 @@ final class Inventory {
           case CUT -> !isPartitioned() && !names.isEmpty() && names.size() < machines.size();
           case HEAL -> isPartitioned();
           case WAIT -> wish.seconds() > 0;
+          case FAULTS -> !isPartitioned() && !running.isEmpty();
           case CHECK -> last != Verb.CHECK && !served().isEmpty();
           case VOTERS -> names.equals(wish.words()) && mayPropose(names);
           case WRITE_OFF -> !running.isEmpty();
@@ -175,7 +176,7 @@ final class Inventory {
       case READY -> isSettled() && served().contains(name);
       case VOTERS -> hasDisk(name) && (runs(name) || voters.contains(name));
       case TAKE_OVER -> isSettled() && isSurvivor(name);
-      case ADD, DESTROY, HEAL, WAIT, CHECK, WRITE_OFF, BACKUP, RESTORE -> false;
+      case ADD, DESTROY, HEAL, WAIT, FAULTS, CHECK, WRITE_OFF, BACKUP, RESTORE -> false;
     };
   }
 
@@ -237,7 +238,7 @@ final class Inventory {
         configured = voters;
         beginning = true;
       }
-      case DESTROY, WAIT, CHECK, WRITE_OFF, TAKE_OVER -> {}
+      case DESTROY, WAIT, FAULTS, CHECK, WRITE_OFF, TAKE_OVER -> {}
     }
     last = step.verb();
     calm &= List.of(Verb.STOP, Verb.WAIT, Verb.BACKUP, Verb.DESTROY, Verb.TAKE_OVER).contains(last);

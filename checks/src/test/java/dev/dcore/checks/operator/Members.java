@@ -1,5 +1,6 @@
 package dev.dcore.checks.operator;
 
+import dev.dcore.checks.guides.Readers;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.node.Node;
@@ -32,8 +33,9 @@ final class Members {
   private final Layout layout;
   private final Simulation simulation;
   private final Users users;
+  private final Readers readers;
   private final BiConsumer<String, TraceEvent> events;
-  private final Path home = Files.createTempDirectory("operator");
+  private final Path home;
 
   /// Each name's index in the simulated network.
   private final Map<String, Integer> processes = new TreeMap<>();
@@ -46,11 +48,18 @@ final class Members {
   private final Map<String, NodeId> ids = new TreeMap<>();
   private final BitSet cutOff = new BitSet();
 
-  Members(Layout layout, Simulation simulation, Users users, BiConsumer<String, TraceEvent> events)
-      throws IOException {
+  Members(
+      Layout layout,
+      Simulation simulation,
+      Path home,
+      Users users,
+      Readers readers,
+      BiConsumer<String, TraceEvent> events) {
     this.layout = layout;
     this.simulation = simulation;
+    this.home = home;
     this.users = users;
+    this.readers = readers;
     this.events = events;
   }
 
@@ -115,11 +124,16 @@ final class Members {
       case TEMPORARY -> builder.temporary(Duration.ofSeconds(layout.graceSeconds()));
       case WITHOUT_REPLICA -> builder.withoutReplica();
     }
+    readers.configure(builder);
     Node node = builder.start();
     running.put(name, node);
     ids.put(name, node.members().getFirst().id());
     history.put(id(name), machine);
-    users.onStarted(node);
+    if (readers.exist()) {
+      readers.onStarted(node);
+    } else {
+      users.onStarted(node); // Their turns at a lock assume that no machine is suspended.
+    }
   }
 
   void stop(List<String> some) throws Exception {
@@ -128,12 +142,14 @@ final class Members {
     CompletableFuture.allOf(nodes.stream().map(Node::leave).toArray(CompletableFuture<?>[]::new))
         .get(STOP_SECONDS_MAX, TimeUnit.SECONDS);
     nodes.forEach(users::onEnded);
+    some.forEach(readers::end);
   }
 
   void crash(String name) {
     Node node = node(name);
     running.remove(name);
     users.onEnded(node);
+    readers.end(name);
     node.halt();
   }
 

@@ -37,11 +37,16 @@ final class Planner {
         random.nextBoolean() ? Kind.LASTING : Kind.UNMARKED,
         random.nextBoolean(),
         random.nextBoolean() ? 500 : 2_000,
-        random.nextBoolean() ? 60 : 3_600);
+        random.nextBoolean() ? 60 : 3_600,
+        List.of());
   }
 
   static void operate(long seed, Rehearsal rehearsal) {
     new Planner(seed, rehearsal).operate();
+  }
+
+  static void operateUnderFaults(long seed, Rehearsal rehearsal) {
+    new Planner(seed, rehearsal).operateUnderFaults();
   }
 
   /// Random's sequence is specified, but neighbouring seeds begin alike.
@@ -50,33 +55,47 @@ final class Planner {
   }
 
   private void operate() {
-    List<Runnable> events =
-        List.of(
-            this::scaleUp,
-            this::scaleDown,
-            this::scaleToZero,
-            this::restart,
-            this::replaceDisk,
-            this::replaceDisksInTurn,
-            this::changeVoters,
-            this::replaceVotersAtOnce,
-            this::partition,
-            this::loseMajority,
-            this::restore,
-            this::jumble);
     if (random.nextInt(3) > 0) {
       scaleUp();
     }
     wish(Verb.CHECK);
     for (int left = random.nextInt(2, 6); left > 0; left--) {
-      oneOf(events).run();
+      oneOf(events()).run();
       if (left == 1 || random.nextInt(3) > 0) {
         settle();
       }
     }
   }
 
+  /// One period of the simulator's faults and one event, in either order. Many short runs find more
+  /// than a few long ones.
+  private void operateUnderFaults() {
+    wish(Verb.CHECK);
+    if (random.nextInt(3) == 0) {
+      add(oneOf(List.of(Kind.values())));
+    }
+    Runnable faults = () -> wish(Verb.FAULTS, List.of(oneOf("15", "20", "40")));
+    shuffled(List.of(faults, oneOf(events()))).forEach(Runnable::run);
+    settle();
+  }
+
   // ---------------------------------------------------------------------------------------- Events
+
+  private List<Runnable> events() {
+    return List.of(
+        this::scaleUp,
+        this::scaleDown,
+        this::scaleToZero,
+        this::restart,
+        this::replaceDisk,
+        this::replaceDisksInTurn,
+        this::changeVoters,
+        this::replaceVotersAtOnce,
+        this::partition,
+        this::loseMajority,
+        this::restore,
+        this::jumble);
+  }
 
   private void scaleUp() {
     for (int left = random.nextInt(1, 4); left > 0 && hasRoom(); left--) {

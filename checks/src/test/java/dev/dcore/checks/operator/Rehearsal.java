@@ -2,6 +2,7 @@ package dev.dcore.checks.operator;
 
 import static dev.dcore.checks.operator.Judge.await;
 
+import dev.dcore.checks.guides.Readers;
 import dev.dcore.checks.operator.Complaint.Kind;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.identity.NodeId;
@@ -10,11 +11,14 @@ import dev.dcore.node.Group;
 import dev.dcore.node.Node;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.program.Simulated;
+import dev.dcore.sim.runtime.Fault;
+import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.service.Trial;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +41,7 @@ final class Rehearsal {
   private final @Nullable Consumer<String> diary;
   private final Inventory inventory;
   private final Users users;
+  private final Readers readers;
   private final Members members;
   private final Judge judge;
   private List<String> backedUp = List.of();
@@ -53,7 +58,17 @@ final class Rehearsal {
     this.diary = diary;
     inventory = new Inventory(layout);
     users = new Users(complain);
-    members = new Members(layout, simulation, users, this::onEvent);
+    if (diary != null) {
+      simulation.observe(Observer.both(simulation.observer(), new FaultNotes()));
+    }
+    Path home = Files.createTempDirectory("operator");
+    readers =
+        new Readers(
+            layout.guides(),
+            home,
+            text -> complain.accept(Kind.MISLED, text),
+            text -> complain.accept(Kind.STUCK, text));
+    members = new Members(layout, simulation, home, users, readers, this::onEvent);
     judge = new Judge(inventory, members, users, complain);
   }
 
@@ -67,13 +82,18 @@ final class Rehearsal {
     List<Step> begun = new ArrayList<>();
     List<Complaint> complaints = new ArrayList<>();
     BiConsumer<Kind, String> complain =
-        (kind, text) ->
-            complaints.add(new Complaint(kind, text, new Plan(layout, begun), schedule));
+        (kind, text) -> {
+          complaints.add(new Complaint(kind, text, new Plan(layout, begun), schedule));
+          if (diary != null) {
+            diary.accept("COMPLAINT " + text);
+          }
+        };
     AtomicReference<Simulation> simulation = new AtomicReference<>();
     FaultChoice none = new FaultChoice(List.of(), FaultChoice.Strength.NONE);
+    FaultChoice faults = layout.guides().isEmpty() ? none : FaultChoice.DRAWN;
     Simulated.Outcome outcome =
         Simulated.attempt(
-            new Trial(schedule, 0, none, simulation::set),
+            new Trial(schedule, 0, faults, simulation::set),
             () -> new Rehearsal(layout, simulation.get(), begun, complain, diary).host(operator));
     if (!outcome.why().isEmpty()) {
       complain.accept(Kind.FAILURE, outcome.why());
@@ -122,6 +142,7 @@ final class Rehearsal {
     List<String> names = step.words();
     List<String> served = inventory.served();
     inventory.begin(step);
+    readers.onStep();
     switch (step.verb()) {
       case ADD -> start(List.of(step.machine().name()));
       case START -> start(names);
@@ -134,7 +155,8 @@ final class Rehearsal {
       case HEAL -> members.heal();
       case WAIT -> pass(Duration.ofSeconds(step.seconds()));
       case READY -> awaitReady(names);
-      case CHECK -> judge.check();
+      case FAULTS -> suffer(Duration.ofSeconds(step.seconds()));
+      case CHECK -> check();
       case VOTERS -> changeVoters(served);
       case WRITE_OFF -> writeOff(members.running().getLast(), members.deletedOr(_ -> false));
       case TAKE_OVER -> takeOver(members.node(names.getFirst()));
@@ -155,10 +177,23 @@ final class Rehearsal {
   }
 
   private void pass(Duration time) throws InterruptedException {
+    readers.onWait(time);
     for (int i = 0; i < USES_PER_WAIT; i++) {
       use();
       Thread.sleep(time.dividedBy(USES_PER_WAIT));
     }
+  }
+
+  private void suffer(Duration time) throws Exception {
+    readers.sufferFaults(
+        time, name -> members.start(inventory.machine(name), inventory.configured()));
+  }
+
+  private void check() throws Exception {
+    if (!inventory.isPartitioned()) {
+      readers.check();
+    }
+    judge.check();
   }
 
   /// Uses every member, without waiting for the outcomes.
@@ -216,6 +251,7 @@ final class Rehearsal {
   private void loseMajority() throws IOException {
     if (!inventory.isCalm()) {
       users.onMajorityLost();
+      readers.onMajorityLost();
     }
     deleteStoppedVoters();
   }
@@ -266,6 +302,7 @@ final class Rehearsal {
     Node node =
         members.node(inventory.served().stream().filter(inventory::hasDisk).findFirst().get());
     backedUp = users.written();
+    readers.onBackup();
     judge.eventually(Kind.NO_STORE, node, () -> await(Users.catchUp(node)));
     try (OutputStream out = Files.newOutputStream(members.backupFile())) {
       var _ = node.group().orElseThrow().backup(out);
@@ -276,6 +313,7 @@ final class Rehearsal {
     List<String> voters = inventory.voters();
     members.stop(members.running().stream().map(Node::name).filter(voters::contains).toList());
     users.onRestore(backedUp);
+    readers.onRestore();
     Group.restore(
         members.backupFile(),
         voters.stream().map(members::directory).toList(),
@@ -287,6 +325,13 @@ final class Rehearsal {
     boolean isWarning = event.level() == TraceEvent.Level.WARNING;
     if (diary != null && (isWarning || event.level() == TraceEvent.Level.NOTABLE)) {
       note("  " + member + (isWarning ? " WARNS " : " ") + event);
+    }
+  }
+
+  private final class FaultNotes implements Observer {
+    @Override
+    public void struck(Fault fault) {
+      note("! " + fault.words() + " for " + fault.nanos() / 1_000_000 + " ms");
     }
   }
 

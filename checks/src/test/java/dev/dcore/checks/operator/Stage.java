@@ -2,11 +2,13 @@ package dev.dcore.checks.operator;
 
 import static dev.dcore.kernel.testing.Patience.BUILD_PATIENCE;
 
+import dev.dcore.checks.released.Release;
 import dev.dcore.kernel.testing.Soak;
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.io.File;
 import java.io.IOException;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.function.Consumer;
 final class Stage implements AutoCloseable {
   private static final String CLASS_PATH = System.getProperty("java.class.path");
   private static final String PASSED = "passed";
+  private static final String GUIDES = "guides";
 
   private final Child child;
 
@@ -28,6 +31,19 @@ final class Stage implements AutoCloseable {
   /// @param mutant a directory with classes that replace those of this build
   Stage(Path mutant) throws IOException, TestbedFailed {
     this("mutant", mutant + File.pathSeparator + CLASS_PATH, false);
+  }
+
+  /// Rehearses on the jars of a release, which must have the API that the plans use.
+  Stage(Release release) throws IOException, TestbedFailed, URISyntaxException {
+    this(
+        "release",
+        String.join(
+            File.pathSeparator, release.lib() + "/*", source(Server.class), source(Child.class)),
+        false);
+  }
+
+  private static String source(Class<?> type) throws URISyntaxException {
+    return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString();
   }
 
   private Stage(String name, String classPath, boolean runsLong) throws IOException, TestbedFailed {
@@ -51,6 +67,12 @@ final class Stage implements AutoCloseable {
       complaint = ask(String.valueOf(firstSeed + i));
     }
     return complaint;
+  }
+
+  /// Lets the [Planner] operate a cluster that runs the manual's patterns, under random faults.
+  Optional<Complaint> withGuides(Layout layout, long seed)
+      throws TestbedFailed, InterruptedException {
+    return ask(seed + " " + GUIDES + " " + layout);
   }
 
   /// @param verbose whether to print the steps and the members' events
@@ -82,6 +104,9 @@ final class Stage implements AutoCloseable {
       long seed = Long.parseLong(words[0]);
       if (words.length == 1) {
         return Rehearsal.run(Planner.layout(seed), seed, it -> Planner.operate(seed, it), null);
+      } else if (words[1].equals(GUIDES)) {
+        return Rehearsal.run(
+            Layout.parse(words[2]), seed, it -> Planner.operateUnderFaults(seed, it), null);
       }
       Plan plan = Plan.parse(words[2]);
       List<String> diary = new ArrayList<>();

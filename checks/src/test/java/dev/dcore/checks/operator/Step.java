@@ -24,6 +24,8 @@ record Step(Verb verb, List<String> words) {
     HEAL,
     /// Lets that many seconds pass.
     WAIT,
+    /// Lets the simulator's random faults strike the readers' machines for that many seconds.
+    FAULTS,
     /// Waits until the named machines pass the readiness probe, as a rolling update does.
     READY,
     /// Requires that the store works and is complete wherever a majority of the voters is in reach.

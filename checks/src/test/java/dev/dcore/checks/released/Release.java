@@ -39,7 +39,7 @@ public record Release(Path root) {
   }
 
   /// Returns the directory with the release's jars and their dependencies.
-  Path lib() {
+  public Path lib() {
     return root.resolve("cli/target/lib");
   }
 
