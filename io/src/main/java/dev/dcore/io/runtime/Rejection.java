@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// lets the node report the real cause. Confined to the event loop, except for [#rejectedBy].
 final class Rejection {
   private final Consumer<Delivery> outlet;
-  private final String advice;
+  private final @Nullable LoopbackKey key;
   private volatile @Nullable Address rejectedBy;
   private boolean joining;
   private boolean reasonReported;
@@ -26,13 +26,7 @@ final class Rejection {
   /// @param key the node's key, if it has one instead of a certificate
   Rejection(Consumer<Delivery> outlet, @Nullable LoopbackKey key) {
     this.outlet = outlet;
-    this.advice =
-        key == null
-            ? ""
-            : ". This node has only its user's loopback key, in "
-                + key.place()
-                + ": run it as the cluster's user, or give it the cluster's --authority-dir,"
-                + " --join-token-file or --insecure";
+    this.key = key;
   }
 
   /// Returns the last peer that rejected this node's certificate. The result is cleared when a
@@ -53,8 +47,18 @@ final class Rejection {
     // While joining, report only the first rejection. Other peers would give the same reason.
     if (joining && !reasonReported) {
       reasonReported = true;
-      outlet.accept(new Delivery.PhaseChanged(Phase.JOINING, peer + ": " + reason + advice));
+      outlet.accept(new Delivery.PhaseChanged(Phase.JOINING, peer + ": " + withAdvice(reason)));
     }
+  }
+
+  private String withAdvice(String reason) {
+    return key == null
+        ? reason
+        : reason
+            + ". This node has only its user's loopback key, in "
+            + key.place()
+            + ": run it as the cluster's user, or give it the cluster's --authority-dir,"
+            + " --join-token-file or --insecure";
   }
 
   void onNetwork(TransportEvent event) {

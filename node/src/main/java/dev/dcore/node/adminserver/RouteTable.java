@@ -135,7 +135,7 @@ public final class RouteTable extends Routes {
       // The client will not send its request, so this is the only trace of a wrong token.
       AuditEntry entry = RequestAudit.entry(request, false);
       entry.failed(e.code(), e.status());
-      RequestAudit.addTarget(entry, request, ProofApi.PATH, List.of());
+      RequestAudit.addTarget(entry, request, AgentApi.PROOF.path(), List.of());
       audit.record(actor(request, null), entry);
       throw e;
     }
