@@ -19,7 +19,7 @@ import java.util.List;
 /// A call without a `Consistency` uses only one replica: this node's, or that of the client's
 /// agent. A write returns once it is durable on as many replicas as its level requires. No level is
 /// linearizable; for that, use [Dcore#keyValues]. Calls block and throw [DcoreException], except
-/// those that end in `Async`.
+/// those that end in `Async`. On a new member, they first wait for its copy of the data.
 ///
 /// An object is identified by its type and its name, which has 1 to 128 bytes. It exists from its
 /// first write, and handles cost nothing to create. A key or element has at most 1 KiB. A value has

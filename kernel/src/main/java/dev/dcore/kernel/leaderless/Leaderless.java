@@ -19,6 +19,7 @@ import dev.dcore.kernel.service.Timers;
 import dev.dcore.kernel.store.StateReader;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.voters.VoterList;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,7 +47,8 @@ import org.jspecify.annotations.Nullable;
 /// keeps idle replicas cheap. [Parts] wires all these components together.
 ///
 /// This class manages the life cycle. The service is *dormant* until the first update or quorum
-/// read on any member. While dormant, it creates no files, sets no timers and sends no messages.
+/// read on any member. While dormant, it creates no files, and after its [FirstCopy] sets no timers
+/// and sends no messages.
 public final class Leaderless implements Service {
   /// The name of the replica's [DurableKeys]. It is also the prefix of their file names.
   public static final String KEYS = "dcore-crdt";
@@ -54,6 +56,9 @@ public final class Leaderless implements Service {
   /// The maximum number of messages that are buffered while the replica loads. Anti-entropy
   /// recovers the rest.
   private static final int DEFERRED_MESSAGES_MAX = 64;
+
+  /// How long a call that has no timeout of its own waits for the [FirstCopy].
+  private static final long COPY_WAIT_NANOS = Duration.ofSeconds(5).toNanos();
 
   private enum State {
     DORMANT,
@@ -109,12 +114,15 @@ public final class Leaderless implements Service {
     this.storage = new Storage(host::timers, keys, this::stop);
     this.loading = host.timers(this::load);
     this.period = host.timers(_ -> onPeriod());
-    this.firstCopy = new FirstCopy(host, storage, config.replicasMin(), this::wakeAndGetParts);
     this.voters = new VoterSets(storage, () -> parts().voterChange.onSetsChanged());
+    this.firstCopy =
+        new FirstCopy(
+            host, storage, config, voters, () -> state == State.LOADING, this::wakeAndGetParts);
     host.serve(Peers.SUBJECT, this::onRequest);
     host.serve(DatagramMessage.DIGEST, this::onDigest);
     host.serve(FirstCopy.SUBJECT, (_, _, answer) -> answer.accept(firstCopy.reply(mayHaveData())));
     host.answer(Questions.AwaitFirstCopy.class, this::onAwaitFirstCopy);
+    host.answer(Questions.AskMissingCopy.class, (_, answer) -> answer.accept(firstCopy.missing()));
     host.answer(Questions.Update.class, this::onUpdate);
     host.answer(Questions.Read.class, this::onRead);
     host.answer(Questions.Scan.class, this::onScan);
@@ -153,6 +161,7 @@ public final class Leaderless implements Service {
 
   @Override
   public void onMember(MemberEvent event) {
+    firstCopy.hurry();
     if (state == State.RUNNING) {
       parts().onMember(event);
     }
@@ -165,19 +174,16 @@ public final class Leaderless implements Service {
         Rules.object(update.object()).or(Rules.ttl(update.object(), update.ttlMillis()));
     new Call<>(answer, ErrorCode.INDETERMINATE)
         .withBytes(update.changes().stream().mapToLong(Change::bytes).sum())
+        .afterCopy(update.object(), update.consistency(), update.timeoutNanos())
         .run(
             refusal.or(Rules.changes(update.object(), update.changes())),
             null,
-            call -> {
-              if (update.object().equals(Limits.MIRRORED)) {
-                firstCopy.markPartial();
-              }
-              parts().update(update, call);
-            });
+            call -> parts().update(update, call));
   }
 
   private void onRead(Questions.Read read, Consumer<Answer<Entry>> answer) {
     new Call<>(answer, ErrorCode.UNAVAILABLE)
+        .afterCopy(read.object(), read.consistency(), read.timeoutNanos())
         .run(
             Rules.object(read.object()).or(Rules.key(read.object(), read.key())),
             read.consistency().equals(Consistency.ONE) ? new Entry(read.key(), List.of()) : null,
@@ -187,6 +193,7 @@ public final class Leaderless implements Service {
   private void onScan(Questions.Scan scan, Consumer<Answer<Page<Entry>>> answer) {
     Key object = Key.of(scan.object());
     new Call<>(answer, ErrorCode.UNAVAILABLE)
+        .afterCopy(scan.object(), Consistency.ONE, COPY_WAIT_NANOS)
         .run(
             Rules.object(scan.object()).or(Rules.limit(scan.limit())),
             new Page<>(List.of(), null),
@@ -195,6 +202,7 @@ public final class Leaderless implements Service {
 
   private void onList(Questions.ListObjects list, Consumer<Answer<Page<Listed>>> answer) {
     new Call<>(answer, ErrorCode.UNAVAILABLE)
+        .afterCopy()
         .run(
             Rules.limit(list.limit()),
             new Page<>(List.of(), null),
@@ -203,6 +211,7 @@ public final class Leaderless implements Service {
 
   private void onSize(Questions.Size size, Consumer<Answer<Long>> answer) {
     new Call<>(answer, ErrorCode.UNAVAILABLE)
+        .afterCopy(size.object(), Consistency.ONE, COPY_WAIT_NANOS)
         .run(
             Rules.object(size.object()),
             0L,
@@ -264,6 +273,7 @@ public final class Leaderless implements Service {
       answer.accept(Answer.of(Optional.of(keys.snapshot())));
     } else {
       new Call<>(answer, ErrorCode.UNAVAILABLE)
+          .afterCopy()
           .run(
               Refusal.NONE,
               Optional.empty(),
@@ -279,6 +289,7 @@ public final class Leaderless implements Service {
 
   private void onVoters(VoterList list) {
     voters.useVoters(list);
+    firstCopy.hurry();
     if (state == State.RUNNING) {
       parts().onVoters();
     }
@@ -311,6 +322,11 @@ public final class Leaderless implements Service {
     private long bytes;
     private boolean begun;
 
+    /// The level at which [FirstCopy] must admit the call, or null if it need not.
+    private @Nullable Consistency level;
+
+    private long waitNanos;
+
     Call(Consumer<Answer<T>> answer, ErrorCode ifInterrupted) {
       this.answer = answer;
       this.ifInterrupted = ifInterrupted;
@@ -323,14 +339,28 @@ public final class Leaderless implements Service {
       return this;
     }
 
+    Call<T> afterCopy() {
+      level = Consistency.ONE;
+      waitNanos = COPY_WAIT_NANOS;
+      return this;
+    }
+
+    /// Makes the call wait for the first copy, unless it is gossip's, which decides that itself.
+    Call<T> afterCopy(ObjectId object, Consistency consistency, long timeoutNanos) {
+      level = object.equals(Limits.MIRRORED) ? null : consistency;
+      waitNanos = Math.clamp(timeoutNanos, 0, Operations.TIMEOUT_NANOS_MAX);
+      return this;
+    }
+
     /// Runs the action once the replica is running, unless the call is refused.
     ///
     /// @param ifDormant the answer to give at once if the replica is dormant, or null if the call
     ///   must wake the replica
     void run(Refusal refusal, @Nullable T ifDormant, Consumer<Call<T>> action) {
+      Consistency heldAt = level == null || firstCopy.admits(level) ? null : level;
       if (!refusal.isEmpty()) {
         answer.accept(Answer.refused(refusal));
-      } else if (state == State.DORMANT && ifDormant != null) {
+      } else if (state == State.DORMANT && ifDormant != null && heldAt == null) {
         answer.accept(Answer.of(ifDormant));
       } else if (state == State.STOPPED || staysDormant) {
         answer.accept(Answer.refused(new Refusal(ErrorCode.UNAVAILABLE, failure)));
@@ -341,12 +371,30 @@ public final class Leaderless implements Service {
       } else {
         calls.add(this);
         callsBytes += bytes;
+        if (heldAt == null) {
+          begin(ifDormant, action);
+        } else {
+          firstCopy.admit(heldAt, waitNanos, () -> begin(ifDormant, action), this::refuse);
+        }
+      }
+    }
+
+    private void begin(@Nullable T ifDormant, Consumer<Call<T>> action) {
+      if (state == State.DORMANT && ifDormant != null) {
+        accept(Answer.of(ifDormant));
+      } else if (staysDormant) {
+        refuse(failure);
+      } else {
         whenRunning(
             () -> {
               begun = true;
               action.accept(this);
             });
       }
+    }
+
+    private void refuse(String reason) {
+      accept(Answer.refused(new Refusal(ErrorCode.UNAVAILABLE, reason)));
     }
 
     void answerOnceSaved(T value) {
@@ -458,6 +506,7 @@ public final class Leaderless implements Service {
     List<Runnable> actions = List.copyOf(deferred);
     deferred.clear();
     actions.forEach(Runnable::run);
+    firstCopy.release();
   }
 
   private void onPeriod() {

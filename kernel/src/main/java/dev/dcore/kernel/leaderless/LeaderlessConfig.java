@@ -19,6 +19,7 @@ import java.util.Collection;
 ///   stopped gracefully, in wall-clock time. Each key's size limit is divided among the replicas
 ///   ([Allowance]), and the member keeps its portion for this long
 /// @param voters how many voters the member was told to expect, or 0 if there may be no store
+/// @param sized whether `replicasMin` is the size that the user gave the cluster, and not a default
 public record LeaderlessConfig(
     int replicasMin,
     long bytesMax,
@@ -26,7 +27,8 @@ public record LeaderlessConfig(
     Duration skewMax,
     Duration writerAge,
     Duration absenceMax,
-    int voters) {
+    int voters,
+    boolean sized) {
   public static final LeaderlessConfig DEFAULT =
       new LeaderlessConfig(
           1,
@@ -46,6 +48,25 @@ public record LeaderlessConfig(
     }
   }
 
+  public LeaderlessConfig(
+      int replicasMin,
+      long bytesMax,
+      Duration repairPeriod,
+      Duration skewMax,
+      Duration writerAge,
+      Duration absenceMax,
+      int voters) {
+    this(
+        replicasMin,
+        bytesMax,
+        repairPeriod,
+        skewMax,
+        writerAge,
+        absenceMax,
+        voters,
+        replicasMin > 1);
+  }
+
   /// Returns how many members must be marked as lasting before only they count. If no size is
   /// configured, the first member to be marked must not become the only one that counts.
   int expected() {
@@ -61,21 +82,21 @@ public record LeaderlessConfig(
 
   public LeaderlessConfig withVoters(int count) {
     return new LeaderlessConfig(
-        replicasMin, bytesMax, repairPeriod, skewMax, writerAge, absenceMax, count);
+        replicasMin, bytesMax, repairPeriod, skewMax, writerAge, absenceMax, count, sized);
   }
 
   public LeaderlessConfig withReplicasMin(int replicas) {
     return new LeaderlessConfig(
-        replicas, bytesMax, repairPeriod, skewMax, writerAge, absenceMax, voters);
+        replicas, bytesMax, repairPeriod, skewMax, writerAge, absenceMax, voters, true);
   }
 
   public LeaderlessConfig withRepairPeriod(Duration period) {
     return new LeaderlessConfig(
-        replicasMin, bytesMax, period, skewMax, writerAge, absenceMax, voters);
+        replicasMin, bytesMax, period, skewMax, writerAge, absenceMax, voters, sized);
   }
 
   public LeaderlessConfig withBytesMax(long bytes) {
     return new LeaderlessConfig(
-        replicasMin, bytes, repairPeriod, skewMax, writerAge, absenceMax, voters);
+        replicasMin, bytes, repairPeriod, skewMax, writerAge, absenceMax, voters, sized);
   }
 }

@@ -30,7 +30,7 @@ record Operations(
     Counters counters,
     long bytesMax) {
   /// Maximum timeout, so that a deadline cannot overflow.
-  private static final long TIMEOUT_NANOS_MAX = Duration.ofDays(1).toNanos();
+  static final long TIMEOUT_NANOS_MAX = Duration.ofDays(1).toNanos();
 
   void read(Read read, Consumer<Answer<Entry>> answer) {
     Key key = Key.of(read.object()).row(read.key());

@@ -115,9 +115,12 @@ public final class Questions {
   /// has learned that there is no data, or has stopped.
   public record AwaitFirstCopy() implements Question<Boolean> {}
 
-  /// Waits for the warning that this replica has started empty, although some unreachable nodes may
-  /// have data. The answer describes those nodes. There is no answer if that never happens.
-  public record AwaitEmptyStart() implements Question<List<String>> {}
+  /// Asks why the initial sync is not complete. The answer is empty if it is.
+  public record AskMissingCopy() implements Question<Optional<MissingCopy>> {}
+
+  /// @param reason a sentence that says what the replica waits for
+  /// @param inUse whether the cluster is known to have data
+  public record MissingCopy(String reason, boolean inUse) {}
 
   /// Tells the replica how to list the seeds and former members that are currently unreachable. The
   /// initial sync needs these lists, because such nodes may have data. There is no answer.

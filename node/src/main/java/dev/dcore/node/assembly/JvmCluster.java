@@ -4,13 +4,13 @@ import dev.dcore.io.persistence.PrivateFiles;
 import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.chaos.Fault;
 import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.store.HistoryLimits;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.NodeFailed;
-import dev.dcore.node.store.StoreFeature;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -37,6 +36,8 @@ public final class JvmCluster extends LocalCluster {
   /// How often the replicas' status is polled. Polling is necessary because a replica does not
   /// announce that it has caught up.
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+  private static final Duration COPY_TIMEOUT = Duration.ofSeconds(10);
 
   /// The duration of an injected fault, which is longer than any test.
   private static final Duration FAULT_DURATION = Duration.ofHours(1);
@@ -331,14 +332,18 @@ public final class JvmCluster extends LocalCluster {
               + expected
               + " are running");
     }
-    // If the cluster shares its state by gossip, wait until the node has received that state.
-    Optional<String> syncError =
-        StoreFeature.gossipOf(MemberNode.of(node).features.all())
-            .flatMap(
-                gossip -> gossip.missingCopy(Duration.ofNanos(deadlineNanos - System.nanoTime())));
-    if (syncError.isPresent()) {
-      throw new NodeFailed(syncError.get());
+    // Without its first copy of the replicated data, a node could not serve it in a partition.
+    // If the copy does not come, the calls that need it say why.
+    long endNanos = System.nanoTime() + COPY_TIMEOUT.toNanos();
+    while (expected.size() == nodes.size() && System.nanoTime() < endNanos && lacksCopy(node)) {
+      Thread.sleep(POLL_INTERVAL);
     }
+  }
+
+  private static boolean lacksCopy(Node node) {
+    return node.ask(new Questions.AskMissingCopy())
+        .handle((missing, failure) -> failure == null && missing.isPresent())
+        .join();
   }
 
   private List<String> alive(List<Member> members) {

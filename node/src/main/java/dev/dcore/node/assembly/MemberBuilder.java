@@ -635,7 +635,7 @@ public final class MemberBuilder extends NodeBuilder {
 
   private Service.Factory crdtService(NodeContext context) {
     int voterCount = Math.max(expectedVoters, voters == null ? voterNames.size() : voters.size());
-    int replicasMin = crdtReplicas > 0 ? crdtReplicas : Math.max(1, voterCount);
+    int replicasMin = crdtReplicas > 0 ? crdtReplicas : voterCount;
     // Under another coordinator, the cluster may run without the voters that it expects.
     boolean usesRaft = coordinator == null || coordinator.name().equals("raft");
     return CrdtFeature.service(context, replicasMin, usesRaft ? voterCount : 0);

@@ -35,14 +35,11 @@ public final class CrdtFeature implements Feature, Served {
   /// Returns the factory of the replication protocol, which runs on the node's event loop.
   ///
   /// @param replicasMin the minimum number of replicas to assume when computing a quorum, even if
-  ///   fewer have joined
+  ///   fewer have joined, or 0 if the user has named none
   /// @param voters how many voters the cluster's store has, or 0 if it may have none
   public static Service.Factory service(NodeContext context, int replicasMin, int voters) {
-    LeaderlessConfig config =
-        LeaderlessConfig.DEFAULT
-            .withReplicasMin(replicasMin)
-            .withVoters(voters)
-            .withBytesMax(bytesMax());
+    LeaderlessConfig unsized = LeaderlessConfig.DEFAULT.withVoters(voters).withBytesMax(bytesMax());
+    LeaderlessConfig config = replicasMin > 0 ? unsized.withReplicasMin(replicasMin) : unsized;
     ClientMemory.StateGauge size = ClientMemory.current().stateGauge();
     var _ = context.whenDown().whenComplete((_, _) -> size.close());
     return host -> new Leaderless(host, config, size::set);

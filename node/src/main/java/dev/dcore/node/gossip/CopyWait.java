@@ -5,18 +5,13 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.leaderless.Questions;
 import dev.dcore.node.context.NodeContext;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Makes a new member's [GossipStore] wait until it has received its first copy of the replicated
 /// map from another member. Before that, a read could report a key as absent although it exists in
 /// the cluster. Writes wait too, so that they replace the cluster's values whatever the clocks say,
 /// but only until the copy is *overdue*, which means that a call has timed out. Thread-safe.
 final class CopyWait {
-  private static final Logger LOG = LoggerFactory.getLogger(CopyWait.class);
-
   /// How long a call waits for the copy. It equals the default timeout of a CRDT call.
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
@@ -24,29 +19,26 @@ final class CopyWait {
   private volatile boolean finished;
   private volatile boolean overdue;
 
-  /// Whether `begin` has registered its callbacks with the replica. Guarded by `this`.
+  /// What the replica was last found to wait for.
+  private volatile String reason;
+
+  /// Whether `begin` has registered its callback with the replica. Guarded by `this`.
   private boolean begun;
 
   CopyWait(NodeContext context) {
     this.context = context;
+    this.reason = context.name() + " has not yet copied the cluster's data";
   }
 
-  /// Registers two callbacks with the local replica. `AwaitFirstCopy` fires when the first copy
-  /// arrives, and ends the wait. `AwaitEmptyStart` fires only if the replica starts empty without
-  /// having reached every member that may have data, and logs a warning.
+  /// Asks the local replica to end the wait when the first copy arrives.
   synchronized void begin() {
-    begun =
-        begun
-            || (context.tell(new Questions.AwaitEmptyStart(), this::warn)
-                && context.tell(new Questions.AwaitFirstCopy(), _ -> end()));
-  }
-
-  private void warn(List<String> unreachable) {
-    LOG.warn(
-        "{} began with no shared data and has not heard from {}: any keys, services and"
-            + " settings stored there read as absent until they join",
-        context.name(),
-        String.join(", ", unreachable));
+    begun = begun || context.tell(new Questions.AwaitFirstCopy(), _ -> end());
+    if (!finished) {
+      boolean _ =
+          context.tell(
+              new Questions.AskMissingCopy(),
+              missing -> missing.ifPresent(it -> reason = it.reason()));
+    }
   }
 
   /// Ends the wait. Called when the copy has arrived, or when the replica has stopped.
@@ -99,10 +91,6 @@ final class CopyWait {
 
   /// Returns the error for a call whose wait timed out.
   KvStoreFailed timeoutError() {
-    return new KvStoreFailed(
-        ErrorCode.UNAVAILABLE,
-        context.name()
-            + " has not yet copied the cluster's data: retry, or check that it reaches the other"
-            + " members, and run `dcore force-leave` for those that are gone for good");
+    return new KvStoreFailed(ErrorCode.UNAVAILABLE, reason);
   }
 }

@@ -206,8 +206,7 @@ public final class GossipStore implements KvStore {
             });
   }
 
-  /// Starts fetching the first copy of the map now, so that this member can serve calls even if it
-  /// is partitioned before its first call.
+  /// Starts waiting for the first copy of the map now, so that the first call need not.
   public void prefetch() {
     firstCopy.begin();
   }

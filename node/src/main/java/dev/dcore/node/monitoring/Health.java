@@ -87,6 +87,7 @@ public record Health(List<String> reasons) {
   /// - Its applications are running.
   /// - Its replica of the shared store has every write that was acknowledged before the check.
   /// - It has the vote that belongs to its name, if there is one.
+  /// - It has copied the replicated data, if the cluster has any.
   /// - The cluster does not contain a second replicated store.
   /// - Its external coordinator, if it has one, accepts writes.
   public static Health ready(Node node) {
@@ -113,16 +114,20 @@ public record Health(List<String> reasons) {
       return singleStoreCheck;
     }
     Health replica = node.replica().map(Health::caughtUp).orElseGet(() -> new Health(List.of()));
-    Health vote = replica.ok() ? hasItsVote(node) : replica;
+    Health vote = replica.ok() ? hasItsVoteAndData(node) : replica;
     Health stores = vote.ok() ? checkCoordinator(node, TIMEOUT) : vote;
     return stores.ok() ? applicationsRunning(node) : stores;
   }
 
-  private static Health hasItsVote(Node node) {
+  private static Health hasItsVoteAndData(Node node) {
     try {
       VotersReport report = await(() -> node.ask(new VotersReport.Ask()));
       if (!report.pendingVote().isEmpty()) {
         return unhealthy(report.pendingVote());
+      }
+      var missing = await(() -> node.ask(new Questions.AskMissingCopy()));
+      if (missing.isPresent() && missing.get().inUse()) {
+        return unhealthy(missing.get().reason());
       }
       // The replicated data follows a vote a moment later. Until then, no other disk may be lost.
       List<Voter> keepers = await(() -> node.ask(new Questions.AskKeepers())).orElse(List.of());

@@ -102,7 +102,7 @@ final class CrdtCluster implements Observer {
     this.founders = founders;
     this.expiries = new Expiries(simulation, safety.noGuaranteesSession());
     this.machines = new Cluster(simulation);
-    for (SimProcess process : machines.add(founders + SPARES, founders + SPARES)) {
+    for (SimProcess process : machines.add(founders + SPARES, founders)) {
       process.services(List.of(host -> new Leaderless(host, config)));
       Replica replica = new Replica(process, machines, history, expiries);
       replica.member = replicas.size() < founders;

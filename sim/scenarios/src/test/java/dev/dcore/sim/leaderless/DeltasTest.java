@@ -81,11 +81,13 @@ class DeltasTest {
   /// value.
   private static Trio crowded() {
     Trio trio = quiet();
-    while (trio.status(trio.n1).writers() < WRITERS) {
+    while (trio.status(trio.n2).writers() < WRITERS) {
       trio.restart(trio.n2);
       putSlowly(trio, trio.n2, "k");
     }
     trio.cluster.runFor(Duration.ofSeconds(3));
+    // A delta that follows a restart can be lost, and there is no periodic repair.
+    trio.cluster.nodes().forEach(node -> trio.ask(node, new Questions.Collect()));
     putSlowly(trio, trio.n1, "k");
     return trio;
   }

@@ -102,6 +102,8 @@ class ReplicaLimitsTest {
 
     trio.restart(trio.n1);
     assertEquals(1, trio.status(trio.n1).residualRows());
+    trio.start(trio.n3); // The forged header is no copy of the data, so n1 must hear from all.
+    assertTrue(trio.ask(trio.n1, new Questions.AwaitFirstCopy()));
     assertEquals(11, trio.read(trio.n1, last, "k", ONE).get().siblings().size());
   }
 

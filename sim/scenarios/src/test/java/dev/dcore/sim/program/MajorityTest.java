@@ -71,7 +71,7 @@ class MajorityTest {
     Node lone = Node.builder().name("lone").seeds("127.0.0.1:1").start();
 
     String reason = assertThrows(DcoreException.class, () -> add(lone)).getMessage();
-    assertTrue(reason.contains("it has not heard from its seeds"), reason);
+    assertTrue(reason.contains("has not heard from the seed 127.0.0.1:1"), reason);
   }
 
   private static long add(Node node) throws Exception {

@@ -273,17 +273,19 @@ class NewMemberTest {
   }
 
   @Test
-  void anUnusedClusterRestartsOneAtATimeAndNamesWhoIsMissing() throws Exception {
+  void anUnusedClusterWaitsForItsFormerMembersAndNamesThem() throws Exception {
     try (Node first = member("n1").start();
         Node _ = member("n2", first).start().awaitUp(SOON)) {
       Thread.sleep(Duration.ofSeconds(5));
     }
     try (Node again = member("n1").start().awaitUp(SOON)) {
+      Thread.sleep(SOON);
       assertUnavailable(() -> again.keyValues().get("colour"));
-      var unasked = again.ask(new Questions.AwaitEmptyStart());
-      Thread.sleep(Duration.ofSeconds(35));
-      assertEquals(List.of("the former member n2"), unasked.getNow(List.of()));
-      assertEquals(List.of(), Health.ready(again).reasons());
+      String reason = Health.ready(again).reasons().getFirst();
+      assertTrue(reason.contains("the former member n2"), reason);
+
+      again.writeOff("n2").get();
+      assertEquals(Optional.empty(), again.keyValues().get("colour"));
     }
   }
 
