@@ -30,6 +30,7 @@ final class Catalog {
 
   private final Storage storage;
   private final Replica replica;
+  private final Expiry expiry;
 
   /// The number of entries in each set and map. Other objects have at most one entry and are left
   /// out, so that even a million counters use no memory here.
@@ -41,10 +42,11 @@ final class Catalog {
   private long entries;
   private long siblings;
 
-  Catalog(Storage storage, Replica replica) {
+  Catalog(Storage storage, Replica replica, Expiry expiry) {
     this.storage = storage;
     this.replica = replica;
-    replica.observe(this::onChanged);
+    this.expiry = expiry;
+    expiry.observeShown(this::onChanged);
   }
 
   /// Enables notifications. Rows that were loaded from the disk are not reported as changes.
@@ -53,7 +55,12 @@ final class Catalog {
   }
 
   Entry read(Key row) {
-    return Replica.entry(row, storage.saved(row));
+    return shown(Replica.entry(row, storage.saved(row)));
+  }
+
+  /// Returns the entry without the values that [Expiry] hides.
+  Entry shown(Entry entry) {
+    return new Entry(entry.key(), expiry.shown(entry.siblings()));
   }
 
   Page<Entry> scan(Key object, byte[] from, int limit) {
@@ -63,7 +70,7 @@ final class Catalog {
     for (int read = 0; ; ) {
       List<Edit> rows = storage.saved(range, READ_ROWS);
       for (Edit row : rows) {
-        Entry entry = Replica.entry(new Key(row.key()), row.value());
+        Entry entry = shown(Replica.entry(new Key(row.key()), row.value()));
         if (page.size() == limit || read++ == Limits.PAGE_ENTRIES_MAX || bytes >= PAGE_BYTES) {
           return new Page<>(page, entry.key());
         } else if (!entry.siblings().isEmpty()) {
@@ -165,7 +172,7 @@ final class Catalog {
   }
 
   private void notifyOnceSaved(Key object, Row row) {
-    storage.whenSaved(row.bytes(), () -> notifySubscribers(object, row.entry()));
+    storage.whenSaved(row.bytes(), () -> notifySubscribers(object, shown(row.entry())));
   }
 
   private void notifySubscribers(Key object, Entry entry) {

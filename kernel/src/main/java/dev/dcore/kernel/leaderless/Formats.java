@@ -110,6 +110,8 @@ final class Formats {
           .list(7, DOT, Sibling::ancestors)
           .number(8, Sibling::ttlMillis)
           .number(9, Sibling::ageMillis)
+          .number(10, Sibling::presumedAgeMillis)
+          .number(11, Sibling::bornMillis)
           .build(
               in ->
                   new Sibling(
@@ -118,7 +120,9 @@ final class Formats {
                       in.bytes(6),
                       in.list(7, DOT),
                       ttl(in.number(8)),
-                      ttl(in.number(9))));
+                      ttl(in.number(9)),
+                      ttl(in.number(10)),
+                      Math.max(0, in.number(11))));
 
   static final RecordCodec<Stored> STORED =
       RecordCodec.<Stored>of("row")

@@ -50,7 +50,7 @@ public final class Limits {
   public static final int ROW_OVERHEAD_BYTES = 160;
 
   /// Estimated heap overhead per expiring sibling in the index of [Expiry], excluding its key.
-  static final int DEADLINE_OVERHEAD_BYTES = 200;
+  static final int DEADLINE_OVERHEAD_BYTES = 256;
 
   /// The map that holds the key-value store's data when the cluster is coordinated by gossip
   /// instead of Raft. Each node keeps a second, decoded copy of it, which also counts towards the

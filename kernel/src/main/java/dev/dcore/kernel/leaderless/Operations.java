@@ -43,8 +43,15 @@ record Operations(
         List.of(key),
         read.consistency(),
         deadline(read.timeoutNanos()),
-        fetched -> fetched.repair(successCallback(answer, replica.get(key).entry()), failed),
+        fetched -> fetched.repair(successCallback(answer, agreed(key, fetched)), failed),
         failed);
+  }
+
+  /// Returns the entry that a quorum has. If a value that [Expiry] hides has survived the merge,
+  /// then the other replicas have not expired it, and they outweigh this member's wall clock.
+  private Entry agreed(Key key, Quorums.Phase fetched) {
+    Entry entry = replica.get(key).entry();
+    return fetched.isLocal() ? catalog.shown(entry) : entry;
   }
 
   void update(Update update, Consumer<Answer<List<Entry>>> answer) {
@@ -141,8 +148,8 @@ record Operations(
     List<Entry> entries = new ArrayList<>();
     for (int i = 0; i < keys.size(); i++) {
       Change change = update.changes().get(i);
-      entries.add(
-          new Entry(change.key(), localWriter.apply(keys.get(i), change, update.ttlMillis())));
+      List<Sibling> siblings = localWriter.apply(keys.get(i), change, update.ttlMillis());
+      entries.add(catalog.shown(new Entry(change.key(), siblings)));
     }
     counters.updates += entries.size();
     replicate.accept(successCallback(answer, entries));

@@ -75,8 +75,8 @@ final class Parts {
     this.replicasMin = config.replicasMin();
     self = Objects.requireNonNull(host.member(identity.id()));
     replica = new Replica(host::trace, storage, clock, counters);
-    catalog = new Catalog(storage, replica);
     expiry = new Expiry(host, storage, replica);
+    catalog = new Catalog(storage, replica, expiry);
     roster = new Roster(replica);
     peers =
         new Peers(

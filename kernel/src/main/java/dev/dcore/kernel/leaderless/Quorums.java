@@ -432,6 +432,11 @@ final class Quorums {
       writeBack.begin();
     }
 
+    /// Whether this replica alone was the quorum.
+    boolean isLocal() {
+      return answered.isEmpty();
+    }
+
     private Phase writeBack(Runnable done, Consumer<String> onFailure) {
       Phase writeBack = new Phase(keys, level, deadlineNanos, true, _ -> done.run(), onFailure);
       writeBack.census = census;

@@ -17,7 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// One member's copy of all replicated objects: a map of [Row]s and one version vector for all of
@@ -50,6 +49,22 @@ final class Replica {
     void changed(List<Sibling> before, Row after);
   }
 
+  /// Keeps the ages of expiring siblings. A replica that does not run leaves them unchanged.
+  interface Ages {
+    default List<Sibling> current(List<Sibling> siblings) {
+      return siblings;
+    }
+
+    default List<Sibling> forDisk(List<Sibling> siblings) {
+      return siblings;
+    }
+
+    /// Drops those siblings of a merge that both replicas consider too old.
+    default List<Sibling> withoutExpired(List<Sibling> merged, Row remote) {
+      return merged;
+    }
+  }
+
   private final Consumer<TraceEvent> trace;
   private final Storage storage;
   private final HybridClock clock;
@@ -71,7 +86,7 @@ final class Replica {
 
   private long bytes;
   private LongConsumer onSize = _ -> {};
-  private UnaryOperator<List<Sibling>> ageUpdater = UnaryOperator.identity();
+  private Ages ages = new Ages() {};
   private boolean sweeping;
 
   Replica(Consumer<TraceEvent> trace, Storage storage, HybridClock clock, Counters counters) {
@@ -84,8 +99,8 @@ final class Replica {
     observe(held::onChanged);
   }
 
-  void setAgeUpdater(UnaryOperator<List<Sibling>> updater) {
-    ageUpdater = updater;
+  void setAges(Ages expiry) {
+    ages = expiry;
   }
 
   void observe(Observer observer) {
@@ -98,7 +113,7 @@ final class Replica {
   /// sent to other members are read through this method.
   Row get(Key key) {
     Stored stored = decode(stored(key));
-    return new Row(key, ageUpdater.apply(stored.siblings()), residual(stored));
+    return new Row(key, ages.current(stored.siblings()), residual(stored));
   }
 
   /// Decodes a stored row for the application.
@@ -126,7 +141,7 @@ final class Replica {
       byte[] old = stored(remote.key());
       Stored before = decode(old);
       Row local = new Row(remote.key(), before.siblings(), residual(before));
-      List<Sibling> siblings = join(local, theirs, remote);
+      List<Sibling> siblings = ages.withoutExpired(join(local, theirs, remote), remote);
       VersionVector residual = ahead.join(remote.residual().beyond(seen));
       boolean same = local.hasSameDotsAs(siblings);
       if (!same || (withContext && !local.residual().covers(residual))) {
@@ -219,7 +234,7 @@ final class Replica {
       storage.put(key, null);
     } else {
       long residual = residuals.idOf(row.residual());
-      byte[] value = Formats.STORED.encode(new Stored(residual, row.siblings()));
+      byte[] value = Formats.STORED.encode(new Stored(residual, ages.forDisk(row.siblings())));
       storage.put(key, value);
       index(row, residual, value);
     }

@@ -19,12 +19,23 @@ import java.util.List;
 ///   write of each recent writer is listed. The list is empty for a counter
 /// @param ttlMillis the time to live ([Expiry]), or 0 if the value does not expire
 /// @param ageMillis a lower bound on the value's age when this copy was made
+/// @param presumedAgeMillis the age by the sender's wall clock, if a restart has interrupted the
+///   count of `ageMillis`; otherwise 0. It is not stored
+/// @param bornMillis when the value was written, by the wall clock of the member that stores or
+///   sends this copy; 0 if unknown or not needed
 public record Sibling(
-    Dot dot, long timestamp, byte[] value, List<Dot> ancestors, long ttlMillis, long ageMillis)
+    Dot dot,
+    long timestamp,
+    byte[] value,
+    List<Dot> ancestors,
+    long ttlMillis,
+    long ageMillis,
+    long presumedAgeMillis,
+    long bornMillis)
     implements Dotted {
   /// A sibling that has just been written.
   public Sibling(Dot dot, long timestamp, byte[] value, List<Dot> ancestors, long ttlMillis) {
-    this(dot, timestamp, value, ancestors, ttlMillis, 0);
+    this(dot, timestamp, value, ancestors, ttlMillis, 0, 0, 0);
   }
 
   /// A sibling that does not expire.
@@ -32,12 +43,13 @@ public record Sibling(
     this(dot, timestamp, value, ancestors, 0);
   }
 
-  Sibling withAge(long millis) {
-    return new Sibling(dot, timestamp, value, ancestors, ttlMillis, millis);
+  Sibling withAges(long age, long presumedAge, long born) {
+    return new Sibling(dot, timestamp, value, ancestors, ttlMillis, age, presumedAge, born);
   }
 
   Sibling withoutAncestors() {
-    return new Sibling(dot, timestamp, value, List.of(), ttlMillis, ageMillis);
+    return new Sibling(
+        dot, timestamp, value, List.of(), ttlMillis, ageMillis, presumedAgeMillis, bornMillis);
   }
 
   boolean expires() {

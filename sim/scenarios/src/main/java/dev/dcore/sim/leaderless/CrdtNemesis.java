@@ -225,7 +225,7 @@ final class CrdtNemesis implements Nemesis {
     long maxMillis = JUMPS.get(random.below(JUMPS.size())).toMillis();
     long millis = random.between(1, maxMillis);
     boolean behind = random.chance(0.5);
-    cluster.expiries.onClockJumped();
+    cluster.expiries.onClockJumped(victim, behind);
     victim.process.clock().wallAhead(behind ? -millis : millis);
     String description =
         "has a wall clock that is " + millis / 1e3 + " s " + (behind ? "behind" : "ahead");

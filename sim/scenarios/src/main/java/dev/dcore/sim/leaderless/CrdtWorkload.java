@@ -201,7 +201,10 @@ final class CrdtWorkload {
   }
 
   private void read(Replica replica, Row key, Consistency level) {
-    Session.Read<Long> sessionRead = replica.read(session(replica, level), key);
+    Session.Read<Long> sessionRead =
+        level.equals(Consistency.ONE)
+            ? replica.read(replica.client(), key)
+            : replica.readAtQuorum(session(replica, level), key);
     Session.Read<Long> writeAllSessionRead = replica.read(safety.writeAll(), key);
     replica.ask(
         new Questions.Read(key.object(), key.bytes(), level, TIMEOUT_NANOS),
@@ -340,6 +343,7 @@ final class CrdtWorkload {
     boolean exact =
         before != null
             && after != null
+            && keys.stream().noneMatch(replica::mayHide)
             && after.counts().updates() == before.counts().updates() + keys.size();
     return new ReplacedValues(replaced, exact);
   }

@@ -15,8 +15,9 @@ import java.util.Set;
 ///
 /// *Early expiry.* Once a value is old enough to expire, this class adds a pending deletion of just
 /// that value to the operation history. If the value disappears before that, or a newer value
-/// disappears with it, the history check reports a lost update. As an exception, a value may expire
-/// at any time if a wall clock has jumped and a member has started since the write.
+/// disappears with it, the history check reports a lost update. If a member has started since the
+/// write, wall clocks count. One that is ahead may hide the value on its own member, and nowhere
+/// else. With more wrong clocks than that, the value may expire at any time.
 ///
 /// *Late expiry.* Each replica's copy of a value has its own deadline. The sender passes on the
 /// remaining TTL, so the receiver's deadline is later by the time that the value spent in transit.
@@ -64,6 +65,11 @@ final class Expiries {
   private List<Replica> busy = List.of();
   private int writtenBeforeLastStart;
   private boolean wallClockJumped;
+
+  /// The members whose wall clocks have jumped, and whether any of those has gone back.
+  private final Set<Replica> wrongClocks = new LinkedHashSet<>();
+
+  private boolean mayBeBehind;
 
   Expiries(Simulation simulation, Session<Row, Long> session) {
     this.simulation = simulation;
@@ -150,7 +156,8 @@ final class Expiries {
     allowEarly();
   }
 
-  void onClockJumped() {
+  void onClockJumped(Replica replica, boolean behind) {
+    mayBeBehind |= !wrongClocks.add(replica) || behind;
     wallClockJumped = true;
     allowEarly();
   }
@@ -165,8 +172,18 @@ final class Expiries {
     return replica.mirror().getOrDefault(write.row, List.of()).contains(write.value);
   }
 
+  /// Returns whether a wrong wall clock may hide a value of this row from the replica's callers.
+  boolean mayHide(Replica replica, Row row) {
+    return (wrongClocks.contains(replica) || mayExpireEarly())
+        && writes.subList(0, writtenBeforeLastStart).stream().anyMatch(it -> it.row.equals(row));
+  }
+
+  private boolean mayExpireEarly() {
+    return mayBeBehind || wrongClocks.size() > 1;
+  }
+
   private void allowEarly() {
-    if (wallClockJumped) {
+    if (mayExpireEarly()) {
       writes.subList(0, writtenBeforeLastStart).forEach(this::allowExpiry);
     }
   }

@@ -115,9 +115,24 @@ final class Replica {
   }
 
   /// Records the start of a read in the session. A read of [Data#QUOTA] gets a separate session,
-  /// because session guarantees do not apply to that key.
+  /// because session guarantees do not apply to that key. Neither do they to a local read of a
+  /// value that a wrong wall clock hides.
   Session.Read<Long> read(Session<Row, Long> session, Row key) {
-    return (key.equals(Data.QUOTA) ? history.session(name(), List.of()) : session).read(key);
+    return read(session, key, mayHide(key));
+  }
+
+  /// Like [#read(Session, Row)], for a read that other replicas take part in.
+  Session.Read<Long> readAtQuorum(Session<Row, Long> session, Row key) {
+    return read(session, key, false);
+  }
+
+  private Session.Read<Long> read(Session<Row, Long> session, Row key, boolean hides) {
+    boolean exempt = hides || key.equals(Data.QUOTA);
+    return (exempt ? history.session(name(), List.of()) : session).read(key);
+  }
+
+  boolean mayHide(Row key) {
+    return expiries.mayHide(this, key);
   }
 
   /// Reads all entries, and records the reads in both the client's and the listener's session. The

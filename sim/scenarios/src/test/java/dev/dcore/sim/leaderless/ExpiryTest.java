@@ -3,6 +3,7 @@ package dev.dcore.sim.leaderless;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
@@ -10,6 +11,7 @@ import dev.dcore.kernel.leaderless.Change;
 import dev.dcore.kernel.leaderless.Leaderless;
 import dev.dcore.kernel.leaderless.Limits;
 import dev.dcore.kernel.leaderless.ObjectId;
+import dev.dcore.kernel.leaderless.Questions.Read;
 import dev.dcore.kernel.leaderless.Questions.Update;
 import dev.dcore.sim.runtime.SimProcess;
 import java.time.Duration;
@@ -47,6 +49,74 @@ class ExpiryTest {
     assertEverywhere("k", List.of("v"));
     pass(2);
     assertEverywhere("k", List.of());
+  }
+
+  @Test
+  void aRestartWithAFastWallClockHidesAValueOnlyThereAndUntilTheClockIsFixed() {
+    put(trio.n1, "k", "v");
+    pass(1);
+    trio.n3.clock().wallAhead(Duration.ofHours(2).toMillis());
+    trio.restart(trio.n3);
+    pass(3);
+    assertEquals(List.of(), trio.values(trio.n3, "k"));
+    assertEquals(List.of("v"), trio.values(trio.n1, "k"));
+    assertEquals(1, siblingsAtMajority(trio.n3));
+
+    trio.n3.clock().wallAhead(0);
+    trio.restart(trio.n3);
+    assertEverywhere("k", List.of("v"));
+  }
+
+  @Test
+  void aWritersSlowWallClockExpiresNothingWhenOthersRestart() {
+    trio.n1.clock().wallAhead(-Duration.ofHours(2).toMillis());
+    trio.restart(trio.n1);
+    put(trio.n1, "k", "v");
+    pass(1);
+    trio.cluster.nodes().forEach(trio::restart);
+    assertEverywhere("k", List.of("v"));
+  }
+
+  @Test
+  void whatExpiredDuringAnOutageStaysGoneForQuorumsAndNewMembers() {
+    put(trio.n1, "k", "v");
+    pass(1);
+    trio.cluster.nodes().forEach(SimProcess::losePower);
+    pass(60);
+    trio.cluster.nodes().forEach(trio::start);
+    SimProcess added = trio.cluster.simulation().add("simulated", "n4", List.of("n1"));
+    added.services(List.of(host -> new Leaderless(host, trio.config)));
+    added.start();
+    pass(4);
+    assertEquals(List.of(), trio.values(added, "k"));
+    assertEquals(0, siblingsAtMajority(trio.n2));
+  }
+
+  @Test
+  void frequentRestartsDoNotKeepAHiddenValueForEver() {
+    long empty = trio.status(trio.n1).bytes();
+    var update =
+        new Update(
+            Trio.MAP,
+            List.of(Trio.put("k", "v".repeat(9_000))),
+            Consistency.ONE,
+            0,
+            Update.ANYONE,
+            150_000);
+    trio.n2.kill();
+    trio.n3.kill();
+    assertEquals(Refusal.NONE, trio.ask(trio.n1, update).refusal());
+    for (int i = 0; i < 6; i++) {
+      trio.restart(trio.n1);
+      pass(70);
+    }
+    assertTrue(trio.status(trio.n1).bytes() < empty + 9_000);
+  }
+
+  private int siblingsAtMajority(SimProcess node) {
+    long timeout = Duration.ofSeconds(1).toNanos();
+    var read = new Read(Trio.MAP, Bytes.utf8("k"), Consistency.MAJORITY, timeout);
+    return trio.ask(node, read).get().siblings().size();
   }
 
   @Test

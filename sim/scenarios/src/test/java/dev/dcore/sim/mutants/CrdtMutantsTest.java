@@ -130,8 +130,8 @@ class CrdtMutantsTest {
           new Mutant(
               "reads-a-quorum-without-repairing-it",
               PACKAGE + "Operations.java",
-              "fetched -> fetched.repair(successCallback(answer, replica.get(key).entry()), failed),",
-              "fetched -> successCallback(answer, replica.get(key).entry()).run(),",
+              "fetched -> fetched.repair(successCallback(answer, agreed(key, fetched)), failed),",
+              "fetched -> successCallback(answer, agreed(key, fetched)).run(),",
               27),
           new Mutant(
               "expires-a-concurrent-write-too",
@@ -142,8 +142,8 @@ class CrdtMutantsTest {
           new Mutant(
               "restarts-a-time-to-live-at-each-copy",
               PACKAGE + "Expiry.java",
-              "replica.setAgeUpdater(this::withCurrentAges);",
-              "replica.setAgeUpdater(siblings -> siblings);",
+              "replica.setAges(this);",
+              "",
               66),
           new Mutant(
               "keeps-the-rows-of-deleted-keys",

@@ -33,7 +33,7 @@ final class UnwrittenSpaceMutantsTest {
   void staleDataBreaksTheTornWriteRule(Mutant mutant) {
     Zoo.Killed killed = Zoo.kill(mutant, UnwrittenSpaceRun.class);
 
-    assertTrue(killed.violation().contains("a torn write counts as damage"), killed::toString);
+    assertTrue(killed.violation().contains("the log does not open: Corrupt"), killed::toString);
   }
 
   @Test

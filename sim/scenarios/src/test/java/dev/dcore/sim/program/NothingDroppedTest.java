@@ -1,13 +1,16 @@
 package dev.dcore.sim.program;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.NamedMachines;
 import dev.dcore.kernel.store.QuotaMachine;
+import dev.dcore.node.CrdtSet;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Job;
 import dev.dcore.node.JobQueue;
@@ -21,7 +24,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Tests that topics and queues refuse a producer instead of dropping data.
+/// Tests, through the API, what topics, queues and expiring entries keep.
 @ExtendWith(InSimulator.class)
 final class NothingDroppedTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
@@ -82,6 +85,20 @@ final class NothingDroppedTest {
     assertEquals(
         new New("apex", lines, "eu"),
         Dcore.await(current.take(1, SECOND, SECOND)).getFirst().body());
+  }
+
+  @Test
+  void aLoneMemberHidesWhatExpiredWhileItWasDownFromQuorumReadsToo() throws Exception {
+    LocalCluster cluster = LocalCluster.start(1);
+    CrdtSet online = cluster.node(1).crdts().set("online");
+    online.add("bob");
+    online.expiringAfter(Duration.ofSeconds(30)).add("ann");
+    cluster.kill(1);
+    Thread.sleep(Duration.ofSeconds(31));
+
+    CrdtSet restarted = cluster.restart(1).crdts().set("online");
+    assertTrue(restarted.contains("bob", Consistency.MAJORITY));
+    assertFalse(restarted.contains("ann", Consistency.MAJORITY));
   }
 
   private static void continueWith(Node node, Job<Old> job, Old successor) throws Exception {
