@@ -3,6 +3,7 @@ package dev.dcore.sim.program;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.dcore.io.coordinators.Grant;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.TextKeyValues;
@@ -44,6 +45,16 @@ final class AuditLogTest {
     }
 
     assertEquals(before + 5, lines(home, "/v1/calls"));
+  }
+
+  @Test
+  void aHoldersPutIsLoggedAsAPut() throws Exception {
+    Path home = LocalCluster.start(1, NodeBuilder::admin).node(1).dataDirectory();
+    DcoreClient client = DcoreClient.connect(home);
+    try (Grant _ = client.locks().lock("l").acquire(Duration.ofSeconds(10))) {
+      client.keyValues().put("k", "v");
+    }
+    assertEquals(1, lines(home, "kv.put"));
   }
 
   @Test

@@ -44,6 +44,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
@@ -51,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests that a holder's write takes effect only while the store has its grant. Most tests delete
 /// the grant's key, which the holder notices two seconds later, so only the store can refuse.
+@Tag("slow")
 @ExtendWith(InSimulator.class)
 final class HolderWritesTest {
   private static final Duration SOON = Duration.ofSeconds(10);
@@ -137,6 +139,17 @@ final class HolderWritesTest {
               Map.of("k/put", "2", "k/raw", "1", "k/transaction", "1"),
               dcore.keyValues().list("k/"));
         });
+  }
+
+  @Test
+  void aHolderNeedsNoFurtherRightAndGainsNone() throws Exception {
+    try (DcoreClient team = CallOrder.startWithClient(new SecuredAgents());
+        Grant _ = team.locks().lock("team/lock").acquire(SOON)) {
+      team.keyValues().put("team/key", "1");
+      team.queue("team/jobs", String.class).put("job").get();
+      Exception denied = assertThrows(Exception.class, () -> team.keyValues().put("other", "1"));
+      assertEquals(ErrorCode.PERMISSION_DENIED, ErrorCode.of(denied));
+    }
   }
 
   @Test

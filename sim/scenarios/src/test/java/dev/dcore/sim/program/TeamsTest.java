@@ -99,6 +99,7 @@ final class TeamsTest {
           "GET /v1/proof",
           "GET /v1/status",
           "GET /v1/coordinator",
+          "GET /v1/coordinator/id",
           "POST /v1/calls",
           "GET /v1/openapi.json",
           "GET /dashboard",
