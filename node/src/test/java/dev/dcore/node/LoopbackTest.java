@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.identity.SelfSigned;
+import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.kernel.secrets.Protection;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Who can join a node that runs on loopback with default options.
 @Tag("real-time")
@@ -39,8 +42,18 @@ class LoopbackTest {
     }
   }
 
+  /// Over WebSockets, even nodes of one process use TLS.
+  @ParameterizedTest
+  @EnumSource(names = {"TCP", "WEBSOCKET"})
+  void aNodeOfTheSameUserJoins(TransportKind transport) throws Exception {
+    try (Node first = node("a").transport(transport).start();
+        Node second = node("b").transport(transport).seeds(first.address().toString()).start()) {
+      assertEquals(2, second.awaitUp(PATIENCE).members().size());
+    }
+  }
+
   @Test
-  void aNodeDoesNotStoopToAnInsecureSeed() throws Exception {
+  void aNodeDoesNotFallBackToPlaintext() throws Exception {
     try (Node plain = node("plain").insecure(true).start().awaitUp(PATIENCE)) {
       assertRefused(node("mine").seeds(plain.address().toString()), "--insecure");
     }

@@ -370,7 +370,8 @@ public final class NodeLoop implements AutoCloseable {
           new Encryption(
               key.tls(options.cluster()),
               options.protection(),
-              _ -> CompletableFuture.failedFuture(new IOException("the node has no CA"))));
+              _ -> CompletableFuture.failedFuture(new IOException("the node has no CA")),
+              /* skipsOwnProcess= */ true));
     }
     if (security == null) {
       Thread.startVirtualThread(() -> LocalMembers.clear(transport.local().port()));

@@ -28,8 +28,13 @@ import org.jspecify.annotations.Nullable;
 ///   accepts TLS streams but does not open any. At `COMPLETE`, it rejects unencrypted streams
 /// @param enrolments the handler for [dev.dcore.io.identity.Enrolment] requests, in which new nodes
 ///   ask for their first certificate
+/// @param skipsOwnProcess whether streams between such nodes of one process need no TLS; see
+///   [SameProcess]. The settings of such a node never change
 public record Encryption(
-    Tls tls, Protection protection, Function<byte[], CompletableFuture<byte[]>> enrolments) {
+    Tls tls,
+    Protection protection,
+    Function<byte[], CompletableFuture<byte[]>> enrolments,
+    boolean skipsOwnProcess) {
   /// The reason for rejecting an unencrypted stream.
   static final String NOT_ENCRYPTED = "the stream is not encrypted";
 
@@ -41,6 +46,12 @@ public record Encryption(
 
   static final String PEER_OVERLOADED =
       "the peer declined the handshake, probably because too many nodes are connecting to it at once";
+
+  /// Creates the settings of a node with a certificate.
+  public Encryption(
+      Tls tls, Protection protection, Function<byte[], CompletableFuture<byte[]>> enrolments) {
+    this(tls, protection, enrolments, false);
+  }
 
   /// Whether this node encrypts the streams that it opens.
   boolean sends() {

@@ -36,13 +36,14 @@ final class FirstByte extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     ByteBuf bytes = (ByteBuf) message;
-    if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE) {
+    boolean ownProcess = transport.admitsOwnProcess(bytes);
+    if (!ownProcess && bytes.getByte(bytes.readerIndex()) == HANDSHAKE) {
       SslHandler tls = transport.onHandshake(stream, ctx.channel());
       // The handler from pace() throttles the TLS handler's input until the handshake is done.
       ctx.pipeline()
           .addAfter(ctx.name(), null, tls)
           .addAfter(ctx.name(), null, transport.pace().until(tls.handshakeFuture()));
-    } else if (!transport.acceptsPlain()) {
+    } else if (!ownProcess && !transport.acceptsPlain()) {
       bytes.release();
       var _ = ctx.writeAndFlush(Unpooled.wrappedBuffer(REFUSAL));
       stream.refuse(Encryption.NOT_ENCRYPTED);

@@ -6,6 +6,7 @@ import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.transport.Address;
 import dev.dcore.kernel.transport.TransportEvent;
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -112,6 +113,7 @@ public final class NettyTransport implements NodeTransport {
   private Consumer<TransportEvent> sink = event -> {};
   private Refusals refusals = (peer, reason) -> {};
   private @Nullable Encryption encryption;
+  private @Nullable SameProcess sameProcess;
   private Duration connectTimeout = CONNECT_TIMEOUT;
   private Duration handshakeTimeout = HANDSHAKE_TIMEOUT;
   private long lastInboundStream;
@@ -185,6 +187,9 @@ public final class NettyTransport implements NodeTransport {
   public void protect(Encryption newer) {
     Encryption previous = encryption;
     encryption = newer;
+    if (newer.skipsOwnProcess() && !webSockets && !closed) {
+      sameProcess = SameProcess.register(sockets.streams());
+    }
     if (previous != null
         && newer.tls() == previous.tls()
         && newer.protection() == previous.protection()) {
@@ -231,6 +236,11 @@ public final class NettyTransport implements NodeTransport {
     return pace;
   }
 
+  /// Whether a stream with these first bytes comes from this process; see [SameProcess#admits].
+  boolean admitsOwnProcess(ByteBuf first) {
+    return sameProcess != null && sameProcess.admits(first);
+  }
+
   /// Whether peers may open streams without encryption.
   boolean acceptsPlain() {
     return security().protection() != Protection.COMPLETE;
@@ -256,7 +266,7 @@ public final class NettyTransport implements NodeTransport {
 
   /// Checks a stream against the current encryption settings.
   void check(OutboundStream stream) {
-    if (encryption != null) {
+    if (encryption != null && !encryption.skipsOwnProcess()) {
       stream.check(encryption);
     }
   }
@@ -277,6 +287,9 @@ public final class NettyTransport implements NodeTransport {
   @Override
   public void close() {
     closed = true;
+    if (sameProcess != null) {
+      sameProcess.unregister();
+    }
     sockets.close();
     List.copyOf(outbound.values()).forEach(OutboundStream::end);
     List.copyOf(inbound.values()).forEach(InboundStream::close);
@@ -486,7 +499,8 @@ public final class NettyTransport implements NodeTransport {
       return;
     }
     Encryption now = encryption;
-    Encryption security = now != null && now.sends() ? now : null;
+    SameProcess neighbor = sameProcess == null ? null : SameProcess.at(to);
+    Encryption security = now != null && now.sends() && neighbor == null ? now : null;
     boolean needsHandshake = webSockets || security != null;
     ChannelHandler preparing = LoopThread.preparing(channel -> prepare(channel, stream, security));
     ChannelFuture connecting =
@@ -503,7 +517,10 @@ public final class NettyTransport implements NodeTransport {
             .connect(to, sourceAddress());
     connecting.addListener(
         (ChannelFuture connected) -> {
-          if (!needsHandshake || !connected.isSuccess()) {
+          if (connected.isSuccess() && neighbor != null && !neighbor.greet(connected.channel())) {
+            drop(connected.channel());
+            stream.fail("the peer closed the stream");
+          } else if (!needsHandshake || !connected.isSuccess()) {
             stream.onConnect(connected);
           }
         });

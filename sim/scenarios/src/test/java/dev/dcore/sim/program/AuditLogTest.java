@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.dcore.io.coordinators.Grant;
+import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.TextKeyValues;
@@ -29,8 +30,19 @@ final class AuditLogTest {
       assertThrows(AdminClient.Refused.class, () -> stranger.get("/v1/tags"));
     }
 
-    assertEquals(60, lines(home, "/v1/proof"));
+    assertEquals(60, lines(home, "/v1/tags"));
     assertEquals(10, Files.readAllLines(home.resolve("audit-overflow.log")).size());
+  }
+
+  @Test
+  void aWrongTokenIsLoggedAlthoughItsClientOnlyAsksForAProof() throws Exception {
+    Path home = LocalCluster.start(1, NodeBuilder::admin).node(1).dataDirectory();
+    Address address = Address.parse(AgentFacts.read(home).orElseThrow().admin());
+
+    assertThrows(
+        AdminClient.Refused.class, () -> new AdminClient("n1", address, "wrong").get("/v1/tags"));
+
+    assertEquals(1, lines(home, "/v1/proof"));
   }
 
   @Test
