@@ -14,7 +14,6 @@ module dev.dcore.sim {
   exports dev.dcore.sim.persistence.store;
   exports dev.dcore.sim.cluster;
   exports dev.dcore.sim.consensus;
-  exports dev.dcore.sim.coordinators;
   exports dev.dcore.sim.measure;
   exports dev.dcore.sim.product;
   exports dev.dcore.sim.aggregation to

@@ -26,6 +26,7 @@ final class FixedMutantsTest {
     List<String> checkers =
         new ArrayList<>(classes("src/main/java/dev/dcore/sim", "\\w+Check(er)?"));
     assertFalse(checkers.isEmpty());
+    checkers.addAll(classes("src/test/java/dev/dcore/sim/coordinators", "\\w+Checker"));
 
     checkers.removeAll(FixedMutants.ROWS.stream().map(FixedMutants.Row::checker).toList());
 

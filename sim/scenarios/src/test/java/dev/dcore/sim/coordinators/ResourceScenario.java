@@ -1,6 +1,5 @@
 package dev.dcore.sim.coordinators;
 
-import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 import java.time.Duration;
@@ -12,7 +11,6 @@ import java.util.Map;
 /// while resources are created, deleted, and claimed by several members at once. [OwnerChecker]
 /// checks safety throughout. After the faults end, each resource must run on its owner, and all
 /// members must see the same placement.
-@Internal
 public final class ResourceScenario {
   public static final String NAME = "resources";
 

@@ -1,6 +1,5 @@
 package dev.dcore.sim.coordinators;
 
-import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 import java.time.Duration;
@@ -11,7 +10,6 @@ import java.util.Map;
 /// external key-value server. Meanwhile, the programs crash, pause and lose their connections.
 /// [LockChecker] checks safety throughout. After the faults end, every contender must acquire the
 /// lock.
-@Internal
 public final class ContentionScenario {
   public static final String NAME = "contention";
 

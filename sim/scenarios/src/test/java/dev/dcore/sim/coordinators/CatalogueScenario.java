@@ -1,6 +1,5 @@
 package dev.dcore.sim.coordinators;
 
-import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 import java.time.Duration;
@@ -14,7 +13,6 @@ import java.util.Map;
 /// - A removed service never reappears on any node unless it is registered again.
 /// - After the faults end, every node sees exactly the registered instances, with their current
 ///   health, and the store contains nothing else.
-@Internal
 public final class CatalogueScenario {
   public static final String NAME = "catalogue";
 
