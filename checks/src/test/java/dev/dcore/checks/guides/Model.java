@@ -59,6 +59,6 @@ final class Model {
 
   /// Takes the time of a holder's or a handler's own work.
   void work() throws InterruptedException {
-    Thread.sleep(readers.workTime());
+    readers.work();
   }
 }

@@ -5,10 +5,17 @@ import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.assembly.MemberNode;
 import dev.dcore.node.client.DcoreClient;
+import dev.dcore.sim.chaos.FaultKind;
+import dev.dcore.sim.chaos.FaultPlan;
+import dev.dcore.sim.chaos.FaultSchedule;
+import dev.dcore.sim.files.DiskUser;
 import dev.dcore.sim.machines.ProgramFaults;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.SimProcess;
+import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.SimThread;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,14 +50,19 @@ public final class Readers {
   /// Covers a restored store's wait, a visibility timeout and a minute's backoff in a row.
   private static final Duration WAIT_MAX = Duration.ofMinutes(3);
 
+  private static final List<FaultKind> ABSENCES =
+      List.of(FaultKind.PAUSE, FaultKind.SUSPEND, FaultKind.DEAF_OR_MUTE);
+
+  /// Longer than a session and a visibility timeout.
+  private static final Duration ABSENCE_MAX = Duration.ofSeconds(45);
+
   private static final Duration POLL = Duration.ofMillis(250);
   private static final int WORK_MILLIS_MAX = 3_000;
 
   /// Times the number of programs, so that each subject has about one round in two seconds.
   private static final int THINK_MILLIS_MAX = 4_000;
 
-  /// The client is switched off for a longer wait, since its retries would be most of the run.
-  private static final Duration CLIENT_WAIT_MAX = Duration.ofHours(2);
+  private static final Duration LONG_OUTAGE = Duration.ofHours(2);
 
   private final Map<Subject, Guide> guides = new TreeMap<>();
   private final List<Model> models = new ArrayList<>();
@@ -62,6 +74,7 @@ public final class Readers {
   private Phase phase = Phase.FREE;
   private boolean isEstablished;
   private boolean hasConsumers = true;
+  private boolean isAbsenceDue;
   private int era;
   private long busyUntilNanos;
 
@@ -133,9 +146,16 @@ public final class Readers {
     busyUntilNanos = Simulated.nanos();
   }
 
-  public void onWait(Duration time) {
-    if (time.compareTo(CLIENT_WAIT_MAX) > 0) {
+  /// Keeps an outage of hours cheap. The client would retry throughout, and so would the threads
+  /// that the simulator leaves to a killed node.
+  public void onWait(Duration time) throws InterruptedException {
+    if (exist() && time.compareTo(LONG_OUTAGE) > 0) {
+      Thread.sleep(Duration.ofMinutes(1));
       end(CLIENT);
+      Thread.sleep(Duration.ofMinutes(1));
+      Carrier.current().threads().stream()
+          .filter(thread -> thread.home() instanceof DiskUser process && !process.isAlive())
+          .forEach(SimThread::freeze);
     }
   }
 
@@ -153,8 +173,8 @@ public final class Readers {
     ledgers().forEach(Ledger::onMajorityLost);
   }
 
-  /// Lets the simulator's random faults strike all machines, and waits until those run again. Half
-  /// of the time, one process is also paused throughout, which outlasts every default timeout.
+  /// Lets the simulator's random faults strike all machines, and waits until those run again. The
+  /// first program that is at [work][#work] also has a long absence.
   ///
   /// @param restart starts the named member again
   public void sufferFaults(Duration time, Restart restart) throws Exception {
@@ -164,13 +184,9 @@ public final class Readers {
     }
     ProgramFaults faults = World.current().programFaults();
     faults.beginFor(time);
-    if (random.nextBoolean() && !running.isEmpty()) {
-      String victim = running().get(random.nextInt(running.size())).name();
-      World.current().simulation().processes().stream()
-          .filter(process -> process.name().equals(victim) && process.running())
-          .forEach(SimProcess::pause);
-    }
+    isAbsenceDue = true;
     Thread.sleep(time);
+    isAbsenceDue = false;
     faults.end();
     while (!faults.left().isZero()) {
       Thread.sleep(POLL);
@@ -267,8 +283,22 @@ public final class Readers {
     return random;
   }
 
-  Duration workTime() {
-    return Duration.ofMillis(phase == Phase.FREE ? random.nextInt(WORK_MILLIS_MAX) : 0);
+  void work() throws InterruptedException {
+    if (isAbsenceDue) {
+      isAbsenceDue = false;
+      beginAbsence(Carrier.current().home().name());
+    }
+    Thread.sleep(phase == Phase.FREE ? random.nextInt(WORK_MILLIS_MAX) : 0);
+  }
+
+  private void beginAbsence(String machine) {
+    Simulation simulation = World.current().simulation();
+    SimProcess victim =
+        simulation.processes().stream().filter(it -> it.name().equals(machine)).findFirst().get();
+    FaultKind kind = ABSENCES.get(random.nextInt(ABSENCES.size()));
+    long nanos = random.nextLong(ABSENCE_MAX.toNanos() / 5, ABSENCE_MAX.toNanos());
+    new FaultSchedule(simulation, FaultPlan.ofConsensus(0, busyUntilNanos))
+        .strike(kind, victim, nanos, simulation.choices("absence"));
   }
 
   Duration thinkTime() {
