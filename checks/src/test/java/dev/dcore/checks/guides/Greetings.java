@@ -75,6 +75,7 @@ final class Greetings implements Guide {
         model.expect(first.equals(List.of(10, 11, 12)), "a stream begins with " + first);
       }
       prices.publish(new Price("tea", ++published)).join();
+      Unmet.unless(!heard.isEmpty(), "no plain message arrives");
     };
   }
 

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A semaphore's holders write no more often at the same time than it has permits. A holder whose
+/// No more holders of a semaphore overlap, and then write, than it has permits. A holder whose
 /// write succeeds has held its permit from the grant until that call.
 final class Permits implements Guide {
   private static final int PERMITS = 2;
@@ -15,10 +15,12 @@ final class Permits implements Guide {
   private record Held(long fromNanos, long untilNanos) {}
 
   private final Model model;
+  private final Ledger reports;
   private final List<Held> confirmed = new ArrayList<>();
 
   Permits(Model model) {
     this.model = model;
+    reports = model.ledger("report");
   }
 
   @Override
@@ -31,11 +33,14 @@ final class Permits implements Guide {
             long fromNanos = Simulated.nanos();
             model.work();
             Held held = new Held(fromNanos, Simulated.nanos());
-            dcore.keyValues().put("reports/" + reader.name(), "written");
+            reports.record(id -> dcore.keyValues().put("reports/" + id, id));
             confirmed.add(held);
           }
         },
-        () -> confirmed.forEach(held -> expectFewAt(held.fromNanos())));
+        () -> {
+          reports.awaitAll(dcore.keyValues().list("reports/").values());
+          confirmed.forEach(held -> expectFewAt(held.fromNanos()));
+        });
   }
 
   private void expectFewAt(long nanos) {

@@ -44,6 +44,7 @@ final class Presence implements Guide {
         },
         () -> {
           Unmet.unless(online.size() == 0, "an entry does not expire");
+          Unmet.unless(heard.containsKey(reader.name()), "the listener misses an entry");
           Unmet.unless(!heard.containsValue(true), "the listener misses an expiry: " + heard);
           long samples = latency.get().samples().value();
           int least = model.members().stream().mapToInt(acknowledged::get).sum();

@@ -31,13 +31,16 @@ class GuidePatternsTest {
   /// tests and codecs.
   private static final Set<String> WITHOUT_PATTERN = Set.of("membership", "testing", "values");
 
-  /// These start a node or a client, or return a handle. The operator's cluster takes their place.
+  /// These start a node or a client, return a handle, or stage a fault, as the page on locks does
+  /// by deleting a lock's keys. The operator's cluster takes their place.
   private static final Pattern SET_UP =
       Pattern.compile(
-          "dev/dcore/node/(LocalCluster|NodeBuilder|Node|Dcore)\\..*|.*/DcoreClient\\.(?!publish).*");
+          "dev/dcore/node/((LocalCluster|NodeBuilder|Node|Dcore)\\.|TextKeyValues\\.bytes"
+              + "|KeyValues\\.deleteAll|client/DcoreClient\\.(?!publish)).*");
 
-  /// These are the JDK's methods, on a type of the product.
-  private static final Set<String> INHERITED = Set.of("close", "equals", "getMessage", "toString");
+  /// These inspect a result, or are the JDK's methods on a type of the product.
+  private static final Set<String> GENERAL =
+      Set.of("close", "code", "equals", "getMessage", "toString");
 
   private static final Pattern PRODUCT = Pattern.compile("dev/dcore/(kernel|io|node)/.*");
 
@@ -110,7 +113,7 @@ class GuidePatternsTest {
         String call = member.owner().asInternalName() + "." + member.name() + " " + member.type();
         if (PRODUCT.matcher(call).matches()
             && !SET_UP.matcher(call).matches()
-            && !INHERITED.contains(name(call))) {
+            && !GENERAL.contains(name(call))) {
           calls.add(call.replaceAll("(\\w+/)+", ""));
         }
       }
