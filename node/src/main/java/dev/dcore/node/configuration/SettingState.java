@@ -41,6 +41,8 @@ public final class SettingState<T> {
   /// Whether [#value] is a stored value, or the default of a key that was found to be unset.
   private volatile boolean known;
 
+  private volatile boolean refused;
+
   /// The fields of the current value that this program's record type does not have.
   private volatile Set<String> unknownFields = Set.of();
 
@@ -75,7 +77,7 @@ public final class SettingState<T> {
 
   /// Returns whether the store has answered, even if with an invalid value or a denial.
   boolean isAnswered() {
-    return !NOT_LOADED.equals(problem);
+    return known || refused;
   }
 
   /// Returns whether there is a value to use.
@@ -182,17 +184,16 @@ public final class SettingState<T> {
           unknown);
     }
     unknownFields = unknown;
-    known = true; // First, so that no thread finds an answer without its value.
     problem = null;
+    known = true;
     return true;
   }
 
   /// Records why the stored value cannot be used. An earlier value stays in effect.
   void refuse(String reason) {
-    if (!reason.equals(problem)) {
-      problem = reason;
-      LOG.warn("the value of \"{}\" in the configuration is not used, because {}", key, reason);
-    }
+    problem = reason;
+    refused = true;
+    LOG.warn("the value of \"{}\" in the configuration is not used, because {}", key, reason);
   }
 
   private static boolean ignore(String field, Set<String> ignored) {
