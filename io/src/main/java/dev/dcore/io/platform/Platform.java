@@ -52,6 +52,19 @@ public class Platform {
     return finder == null ? REAL : finder.get();
   }
 
+  /// Whether the caller runs in a simulation. That includes a simulated process with its own copy
+  /// of this class, which uses [#REAL] on a simulated JDK.
+  public static boolean isSimulated() {
+    for (ClassLoader loader = Platform.class.getClassLoader();
+        loader != null;
+        loader = loader.getParent()) {
+      if (loader.getClass().getName().startsWith("dev.dcore.sim.")) {
+        return true;
+      }
+    }
+    return !current().equals(REAL);
+  }
+
   /// Installs the simulator's implementation of [#current].
   ///
   /// @param finder returns the calling thread's platform, which is [#REAL] outside a simulation

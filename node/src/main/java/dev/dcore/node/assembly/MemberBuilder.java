@@ -692,9 +692,7 @@ public final class MemberBuilder extends NodeBuilder {
   /// Returns the key for a node without credentials, or null if the node is insecure or has no port
   /// that another user could reach.
   private @Nullable LoopbackKey loopbackKey() throws NodeFailed {
-    if (insecure
-        || transport == TransportKind.IN_PROCESS
-        || !Platform.current().equals(Platform.REAL)) {
+    if (insecure || transport == TransportKind.IN_PROCESS || Platform.isSimulated()) {
       return null;
     }
     try {

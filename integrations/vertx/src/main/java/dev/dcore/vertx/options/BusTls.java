@@ -46,7 +46,7 @@ public final class BusTls {
       return;
     }
     VertxOptions given = vertx.options();
-    if (given.getEventBusOptions().isSsl() || !Platform.current().equals(Platform.REAL)) {
+    if (given.getEventBusOptions().isSsl() || Platform.isSimulated()) {
       OFFERED.set(new BusTls(null));
       return;
     }

@@ -7,6 +7,7 @@ import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.node.Node;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.program.Simulated;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +46,26 @@ final class NodesInProcessesTest {
           Thread.sleep(PAUSE.plusMillis(500));
 
           assertTrue(said.contains("members: 1"), said::toString);
+        });
+  }
+
+  static final class OnLoopback {
+    void main() throws Exception {
+      System.setProperty("user.home", "/home/simulated");
+      Node.builder().name("one").dataDirectory(Path.of("data")).start().halt();
+      Trials.say("key: " + Files.exists(Path.of("/home/simulated/.config/dcore/loopback.pem")));
+    }
+  }
+
+  @Test
+  void aNodeOnLoopbackUsesNoKeyOfTheUser() {
+    Trials.passes(
+        said -> {
+          var _ = Simulated.machine("one").start(OnLoopback.class);
+          while (said.isEmpty()) {
+            Thread.sleep(10);
+          }
+          assertEquals(List.of("key: false"), said);
         });
   }
 
