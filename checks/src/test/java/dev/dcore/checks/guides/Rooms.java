@@ -21,7 +21,7 @@ final class Rooms implements Guide {
 
   record Say(String text) {}
 
-  private final class Handler implements ResourceHandler {
+  private static final class Handler implements ResourceHandler {
     private final Map<String, String> texts = new TreeMap<>();
     private final Lock saving = new ReentrantLock();
 

@@ -161,6 +161,10 @@ final class Members {
           Files.delete(file);
         }
       }
+      if (readers.exist()) {
+        // Their machines lose power, which would undo deletions that are not synced.
+        simulation.processes().get(processes.get(name)).disk().wipe();
+      }
     }
   }
 
