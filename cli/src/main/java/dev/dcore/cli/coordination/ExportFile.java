@@ -57,13 +57,13 @@ final class ExportFile {
   /// The largest number that a [TokenBase] holds.
   private static final long TOKEN_MAX = 999_999_999_999_999_999L;
 
-  /// Three ranges that together cover all keys: those before, in and after the service catalogue. A
+  /// Three ranges that together cover all keys: those before, after and in the service catalogue. A
   /// standalone store returns the catalogue's keys only if their range is scanned separately.
   private static final List<KeyRange> AROUND_SERVICES =
       List.of(
           new KeyRange(new byte[0], CatalogueKeys.ALL.from()),
-          CatalogueKeys.ALL,
-          new KeyRange(Objects.requireNonNull(CatalogueKeys.ALL.to()), null));
+          new KeyRange(Objects.requireNonNull(CatalogueKeys.ALL.to()), null),
+          CatalogueKeys.ALL);
 
   private ExportFile() {}
 
@@ -114,8 +114,11 @@ final class ExportFile {
     long skipped = 0;
     try (BufferedWriter out = Files.newBufferedWriter(file)) {
       line(out, new JsonObject().with("format", FORMAT).with("content", "keys and values"));
+      long revision = 0; // All pages are read at the revision of the first.
       for (KeyRange remaining : ranges) {
-        long revision = 0; // All pages are read at the revision of the first.
+        if (remaining.equals(CatalogueKeys.ALL)) {
+          revision = 0; // Gossip serves these keys, with revisions of its own.
+        }
         KvAnswer.Found page;
         do {
           page =
