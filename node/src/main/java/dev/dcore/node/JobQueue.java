@@ -130,10 +130,6 @@ public abstract class JobQueue<T> {
   /// Returns a job to the queue without counting the attempt. Use this when the job is not at
   /// fault, for example because the worker is stopping or cannot run any job.
   ///
-  /// While any replica still runs release 0.2, the attempt does count. If it was the job's last
-  /// attempt, the result then depends on the delay. With a zero delay, the job's attempts are
-  /// reset. With any other delay, the job is dead-lettered once the delay has passed.
-  ///
   /// @param delay how long until a worker may take the job
   /// @return false if the receipt is no longer valid; see [#ack]
   public abstract CompletableFuture<Boolean> giveBack(String receipt, Duration delay);
@@ -158,7 +154,7 @@ public abstract class JobQueue<T> {
   ///
   /// @param job the job's number
   /// @return empty if there is no such job, or no failure was recorded. Failures are not recorded
-  ///   while the store is full, or while any replica still runs release 0.3
+  ///   while the store is full
   public CompletableFuture<Optional<String>> lastFailure(long job) {
     throw new UnsupportedOperationException("lastFailure");
   }
@@ -183,8 +179,7 @@ public abstract class JobQueue<T> {
   /// @return the number of jobs deleted
   public abstract CompletableFuture<Long> deleteDead();
 
-  /// Deletes all jobs that were added before this call, whatever their state. The call fails if any
-  /// replica still runs release 0.2.
+  /// Deletes all jobs that were added before this call, whatever their state.
   ///
   /// @return the number of jobs deleted
   public abstract CompletableFuture<Long> deleteAll();

@@ -77,8 +77,7 @@ public abstract class KeptTopic<T> {
   ///
   /// The transaction writes nothing and fails with [dev.dcore.kernel.errors.ErrorCode#CONFLICT] if
   /// the message is already acknowledged, another program has taken over, the subscriber was moved
-  /// or deleted, or the store was restored. It fails with `UNSUPPORTED` if any replica still runs
-  /// release 0.3.
+  /// or deleted, or the store was restored.
   ///
   /// @throws IllegalStateException if the message is not currently being handled by a named
   ///   subscriber of this topic
@@ -134,8 +133,7 @@ public abstract class KeptTopic<T> {
   ///
   /// The future fails with [dev.dcore.kernel.errors.ErrorCode#FAILED_PRECONDITION] if the
   /// subscriber has not reached the message, and with [dev.dcore.kernel.errors.ErrorCode#NOT_FOUND]
-  /// if the subscriber or the message does not exist. It fails with `UNSUPPORTED` if any replica
-  /// still runs release 0.3.
+  /// if the subscriber or the message does not exist.
   ///
   /// @param number the message's number ([KeptMessage#number])
   /// @return false if the subscriber is already past the message

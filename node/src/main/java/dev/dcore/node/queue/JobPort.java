@@ -39,13 +39,11 @@ public interface JobPort {
 
   /// Returns a job to its queue, so that it is attempted again after `delay`.
   ///
-  /// @param failure why the attempt failed. This text is not stored if the store is full, or if the
-  ///   cluster still has an agent of release 0.3 or earlier
+  /// @param failure why the attempt failed. This text is not stored if the store is full
   CompletableFuture<Boolean> release(
       String queue, Receipt receipt, Duration delay, @Nullable String failure);
 
-  /// Like [#release], but does not count the attempt. A store of release 0.2 does not support this.
-  /// There, the job is released normally, and requeued if that used up its last attempt.
+  /// Like [#release], but does not count the attempt.
   CompletableFuture<Boolean> giveBack(String queue, Receipt receipt, Duration delay);
 
   /// Restarts the visibility timeout.
