@@ -132,7 +132,7 @@ class CrdtMutantsTest {
               PACKAGE + "Operations.java",
               "fetched -> fetched.repair(successCallback(answer, agreed(key, fetched)), failed),",
               "fetched -> successCallback(answer, agreed(key, fetched)).run(),",
-              27),
+              41),
           new Mutant(
               "expires-a-concurrent-write-too",
               PACKAGE + "Expiry.java",
@@ -144,7 +144,7 @@ class CrdtMutantsTest {
               PACKAGE + "Expiry.java",
               "replica.setAges(this);",
               "",
-              66),
+              121),
           new Mutant(
               "keeps-the-rows-of-deleted-keys",
               PACKAGE + "Residuals.java",
