@@ -4,7 +4,6 @@ import dev.dcore.kernel.annotations.Api;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.stable.StableView;
-import dev.dcore.kernel.reconciliation.Rule;
 import dev.dcore.node.base.Fakes;
 import java.time.Duration;
 import java.util.List;
@@ -35,34 +34,14 @@ public abstract class Cluster {
     return members().stream().filter(member -> member.name().equals(name)).findFirst();
   }
 
-  /// Returns the zone and network coordinates of each member. The call queries every member, and
-  /// waits up to two seconds for members that do not respond.
+  /// Returns which members can reach each other directly. The call queries every member, and waits
+  /// up to two seconds for members that do not respond.
   ///
   /// @return a future that fails with `IllegalStateException` if the node is stopped or has too
   ///   many queries in flight
   /// @hidden
   @Internal
-  public CompletableFuture<Topology> topology() {
-    throw Fakes.notOverridden(this);
-  }
-
-  /// Returns which members can reach each other directly. Like [#topology], it queries every
-  /// member, and it fails for the same reasons.
-  ///
-  /// @hidden
-  @Internal
   public CompletableFuture<Reachability> reachability() {
-    throw Fakes.notOverridden(this);
-  }
-
-  /// Returns the round-trip time between two members, given by name or ID. Only these two members
-  /// are queried.
-  ///
-  /// @return a future that fails with `NoSuchElementException` if a member is unknown, and
-  ///   otherwise for the same reasons as [#topology]
-  /// @hidden
-  @Internal
-  public CompletableFuture<RoundTrip> roundTrip(String from, String to) {
     throw Fakes.notOverridden(this);
   }
 
@@ -84,36 +63,6 @@ public abstract class Cluster {
   /// @return a subscription; close it to remove the value
   /// @throws IllegalArgumentException if the name is already in use
   public abstract Subscription report(String name, Supplier<?> supplier);
-
-  /// Merges keys that have diverged between nodes in a cluster without a shared store, and sends
-  /// the result to all members. The call is idempotent. Each call processes at most 1,000 keys, so
-  /// call it in a loop:
-  ///
-  /// ```java
-  /// Rule longest =
-  ///     copies ->
-  ///         copies.values().stream()
-  ///             .map(Copy::value)
-  ///             .max(Comparator.comparingInt(value -> value.length))
-  ///             .orElseThrow();
-  /// byte[] after = {};
-  /// do {
-  ///   after = node.cluster().reconcile("notes/".getBytes(UTF_8), after, longest, true).join().next();
-  /// } while (after.length > 0);
-  /// ```
-  ///
-  /// @param prefix the key prefix; empty for all keys
-  /// @param after the key to resume after, or empty to start at the beginning
-  /// @param rule a [dev.dcore.kernel.reconciliation.StandardRule], or your own
-  /// @param write false for a dry run
-  /// @return a future that fails with `IllegalStateException` if the nodes share a store, because
-  ///   their keys cannot diverge
-  /// @hidden
-  @Internal
-  public CompletableFuture<Reconciled> reconcile(
-      byte[] prefix, byte[] after, Rule rule, boolean write) {
-    throw Fakes.notOverridden(this);
-  }
 
   /// Returns this node's current stable view: a numbered member list that changes rarely. All nodes
   /// agree on the members of the view with a given number. Use [StableView#contains] to find out

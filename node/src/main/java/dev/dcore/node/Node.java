@@ -15,7 +15,6 @@ import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.monitoring.Tracer;
 import dev.dcore.kernel.queue.QueueAnswer;
 import dev.dcore.kernel.restore.StagedRestore;
-import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.topic.TopicAnswer;
 import dev.dcore.kernel.transport.Address;
@@ -219,15 +218,6 @@ public abstract class Node implements Dcore {
     throw Fakes.notOverridden(this);
   }
 
-  /// Changes how strictly this node requires encryption (see [NodeBuilder#protection]).
-  ///
-  /// @throws IllegalStateException if this node has no credentials
-  /// @hidden
-  @Internal
-  public void protect(Protection protection) {
-    throw Fakes.notOverridden(this);
-  }
-
   /// Returns the ID of the node in this data directory, and creates one if there is none yet. This
   /// lets you name the voters of a group before any of them has started.
   ///
@@ -330,18 +320,6 @@ public abstract class Node implements Dcore {
   ///
   /// @throws IllegalStateException if the node is closed
   public abstract Subscription subscribeStableView(Consumer<StableView> listener);
-
-  /// Returns the evidence for this node's view of a member. It may fetch evidence from another
-  /// node.
-  ///
-  /// @param member a name or an ID
-  /// @return empty if this node does not know the member. The future fails with
-  ///   `IllegalStateException` if the node is stopped
-  /// @hidden
-  @Internal
-  public CompletableFuture<Optional<Explanation>> explain(String member) {
-    throw Fakes.notOverridden(this);
-  }
 
   /// Sends a question to a protocol on this node (see [NodeBuilder#service]).
   ///

@@ -250,7 +250,7 @@ public abstract class NodeBuilder {
   public abstract NodeBuilder authorityDirectory(Path value);
 
   /// Sets how strictly a node with credentials requires encryption. The default is
-  /// [Protection#COMPLETE]. Use [Node#protect] to change it at run time.
+  /// [Protection#COMPLETE].
   ///
   /// @hidden
   @Internal

@@ -5,13 +5,13 @@ import dev.dcore.kernel.reconciliation.Decision;
 import java.util.List;
 import java.util.Map;
 
-/// The result of one [Cluster#reconcile] call. In a cluster without a replicated store, each member
-/// has its own standalone store, so members can hold different values for a key. A call compares
+/// The result of one step of a reconciliation. In a cluster without a replicated store, each member
+/// has its own standalone store, so members can hold different values for a key. A step compares
 /// one page of keys across the members, and merges the values that differ.
 ///
 /// @param decisions the merge decision for each key on which the members differed
 /// @param agreed the number of keys on which all members agreed
-/// @param next the paging cursor: the next call resumes after this key. Empty if no keys are left
+/// @param next the paging cursor: the next step resumes after this key. Empty if no keys are left
 /// @param silent the members that could not be queried, as a map from member name to error message
 /// @param failures the merged values that could not be delivered to a member
 @Internal

@@ -149,7 +149,8 @@ class NodeTest {
   @Test
   void anUnknownMemberHasNoExplanation() throws Exception {
     try (Node node = builder("n1").start()) {
-      assertTrue(node.explain("nobody").get(PATIENCE_SECONDS, TimeUnit.SECONDS).isEmpty());
+      assertTrue(
+          Parts.members(node).explain("nobody").get(PATIENCE_SECONDS, TimeUnit.SECONDS).isEmpty());
     }
   }
 
@@ -157,7 +158,7 @@ class NodeTest {
   void aNodeExplainsThatItHasNoEvidenceAboutItself() throws Exception {
     try (Node node = builder("n1").start()) {
       Explanation explanation =
-          node.explain("n1").get(PATIENCE_SECONDS, TimeUnit.SECONDS).orElseThrow();
+          Parts.members(node).explain("n1").get(PATIENCE_SECONDS, TimeUnit.SECONDS).orElseThrow();
       assertEquals(MemberState.ALIVE, explanation.state());
       assertTrue(explanation.own().isEmpty());
       assertFalse(explanation.note().isEmpty());
@@ -173,7 +174,11 @@ class NodeTest {
 
       Topology topology =
           Awaited.value(
-              () -> first.cluster().topology().get(PATIENCE_SECONDS, TimeUnit.SECONDS),
+              () ->
+                  Parts.members(first)
+                      .surveyor()
+                      .topology()
+                      .get(PATIENCE_SECONDS, TimeUnit.SECONDS),
               it -> !it.roundTrips().isEmpty());
       assertEquals(List.of("", "a"), topology.places().stream().map(Topology.Place::zone).toList());
       assertEquals(1, topology.roundTrips().size());
@@ -189,7 +194,11 @@ class NodeTest {
 
       RoundTrip roundTrip =
           Awaited.value(
-              () -> first.cluster().roundTrip("n2", "n1").get(PATIENCE_SECONDS, TimeUnit.SECONDS),
+              () ->
+                  Parts.members(first)
+                      .surveyor()
+                      .roundTrip("n2", "n1")
+                      .get(PATIENCE_SECONDS, TimeUnit.SECONDS),
               it -> it.estimated() != null);
       assertTrue(roundTrip.estimated() != null && roundTrip.estimated() > 0, roundTrip::toString);
     }

@@ -173,11 +173,6 @@ public final class Claim implements Protocol<HolderInput, HolderEffect> {
   /// Why this contender is leaving the queue, or null if the caller asked it to.
   private @Nullable String leaveReason;
 
-  /// Creates a claim for a store whose watches may skip changes.
-  public Claim(Place place, int otherClaims) {
-    this(place, otherClaims, Guarantees.Watches.LATEST_CHANGE);
-  }
-
   /// @param otherClaims the number of other claims in the session; the more there are, the less
   ///   often each holder polls
   /// @param watches which changes the store's watches deliver

@@ -66,17 +66,12 @@ public final class MemoryKeys {
     return position;
   }
 
-  /// Returns an error message if the command cannot be executed, or an empty string if it can.
-  public String refusal(KvMutation command) {
-    return codedRefusal(command).sentence();
-  }
-
-  /// Like [#refusal], but with the error code.
+  /// Returns why the command cannot be executed. The refusal is empty if it can.
   public Refusal codedRefusal(KvMutation command) {
     return state.codedRefusal(operation(command), 0, abilities);
   }
 
-  /// Executes a command. The caller must first check that [#refusal] is empty.
+  /// Executes a command. The caller must first check that [#codedRefusal] is empty.
   public KvAnswer execute(long nowNanos, KvMutation command) {
     return execute(nowNanos, operation(command));
   }

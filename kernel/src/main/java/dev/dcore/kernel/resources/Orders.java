@@ -77,12 +77,6 @@ public final class Orders {
             : current.ownedBy(to, false, reason, knownRevision));
   }
 
-  /// Like [#move(String, Kept, String, String, long)], with the resource's own revision as the
-  /// latest known revision of the store.
-  public static KvMutation.Txn move(String name, Kept current, String to, String reason) {
-    return move(name, current, to, reason, current.revision());
-  }
-
   private static KvMutation.Txn change(String name, Kept current, Resource next) {
     byte[] key = ResourceKeys.resource(name);
     return new KvMutation.Txn(

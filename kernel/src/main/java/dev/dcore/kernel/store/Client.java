@@ -184,14 +184,6 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   private long nowNanos;
 
-  /// Creates a client with the default call timeout.
-  ///
-  /// @param hasReplica whether this node has a replica of its own
-  /// @param callIds a source of call ids that never repeat, even across restarts of the node
-  public Client(boolean hasReplica, Choices choices, LongSupplier callIds) {
-    this(hasReplica, choices, callIds, 0);
-  }
-
   /// Creates a client whose call timeout is at least the election timeout, because a leader may
   /// stall for that long.
   ///

@@ -72,15 +72,7 @@ public final class KvMachine implements StateMachine {
   ///
   /// @param limits the limits on proposals, which may differ between replicas
   public KvMachine(StoreLimits limits) {
-    this(limits, WatchLimits.DEFAULT);
-  }
-
-  /// Creates a state machine with the default limits on history.
-  ///
-  /// @param limits the limits on proposals, which may differ between replicas
-  /// @param watchLimits this replica's limits on watches, which may also differ between replicas
-  public KvMachine(StoreLimits limits, WatchLimits watchLimits) {
-    this(limits, watchLimits, HistoryLimits.DEFAULT);
+    this(limits, WatchLimits.DEFAULT, HistoryLimits.DEFAULT);
   }
 
   /// Creates a state machine with the given limits.

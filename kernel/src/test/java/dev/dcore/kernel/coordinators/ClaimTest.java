@@ -127,7 +127,11 @@ final class ClaimTest {
   @Test
   void aSeparateFirstReadOfTheQueueDoesNotProveThatItsKeyStayed() {
     KeyRange queue = KeyRange.ofPrefix(Bytes.utf8("q/w/"));
-    claim = new Claim(new Claim.Place(OWN, Bytes.utf8("guard"), OWN, queue, 1, lease, false), 0);
+    claim =
+        new Claim(
+            new Claim.Place(OWN, Bytes.utf8("guard"), OWN, queue, 1, lease, false),
+            0,
+            Guarantees.Watches.LATEST_CHANGE);
     claim.step(0, new HolderInput.Begin(), effects::add);
     var enqueue = (HolderEffect.Execute) effects.remove();
     KvAnswer created = keys.execute(0, enqueue.command());

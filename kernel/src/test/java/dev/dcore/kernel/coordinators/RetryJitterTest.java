@@ -27,7 +27,7 @@ final class RetryJitterTest {
   void claimsSpreadTheirRetries() {
     Claim.Place place =
         new Claim.Place(Bytes.utf8("q/1"), Bytes.utf8("guard"), new byte[0], QUEUE, 1, 7, true);
-    assertSpread(() -> new Claim(place, 0));
+    assertSpread(() -> new Claim(place, 0, Guarantees.Watches.LATEST_CHANGE));
   }
 
   private static void assertSpread(Supplier<Protocol<HolderInput, HolderEffect>> clients) {

@@ -21,7 +21,7 @@ class ClientTest {
       new ClientReply.Written(new Applied.Executed(2, new byte[0], List.of()));
 
   private long calls;
-  private final Client client = new Client(false, Choices.seeded(1, "client"), () -> ++calls);
+  private final Client client = new Client(false, Choices.seeded(1, "client"), () -> ++calls, 0);
   private final List<ClientEffect> effects = new ArrayList<>();
   private long nowNanos;
 
@@ -63,7 +63,7 @@ class ClientTest {
   /// A local read contacts no other node, so the error must not blame a missing majority.
   @Test
   void aLocalReadReportsWhyTheReplicaCannotAnswer() {
-    Client own = new Client(true, Choices.seeded(1, "client"), () -> ++calls);
+    Client own = new Client(true, Choices.seeded(1, "client"), () -> ++calls, 0);
     own.step(0, new ClientInput.Ask(8, new byte[1], ReadLevel.LOCAL, SECOND), effects::add);
     ClientEffect.Call call = (ClientEffect.Call) effects.get(effects.size() - 2);
     String damaged = "the replica has stopped: its log is damaged";

@@ -159,15 +159,6 @@ public abstract class Routes implements RequestHandler, AutoCloseable {
     return json(200, json);
   }
 
-  /// Returns a 202 (Accepted) response. Use it when the agent has started an operation but does not
-  /// wait for the outcome.
-  ///
-  /// @hidden
-  @Internal
-  public static Answer begun(JsonObject json) {
-    return json(202, json);
-  }
-
   /// Like [#json(Object)], with an explicit HTTP status.
   public static Answer json(int status, Object json) {
     return Answer.of(status, "application/json", JsonLine.of(json));

@@ -36,7 +36,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
@@ -243,10 +242,6 @@ public final class RouteTable extends Routes {
     public void confirm() throws RequestRefused {
       access.confirm();
     }
-  }
-
-  Set<Endpoint<?, ?>> endpoints() {
-    return featureByEndpoint.keySet();
   }
 
   JsonObject openApi() {

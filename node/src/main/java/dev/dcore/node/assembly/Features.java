@@ -59,7 +59,6 @@ final class Features implements Feature {
   final ChaosFeature chaos;
   final SecurityFeature security;
   final TracingFeature tracing;
-  final ReconciliationFeature reconciliation;
   final QueueFeature queues;
   final TopicsFeature topics;
   final CrdtFeature crdts;
@@ -126,7 +125,7 @@ final class Features implements Feature {
             new SecurityFeature(
                 context, store, setup.loop, setup.options, messages, setup.credentials, audit));
     tracing = add(new TracingFeature(context, store, messages, setup.times));
-    reconciliation = add(new ReconciliationFeature(context, store, messages));
+    add(new ReconciliationFeature(context, store, messages));
     queues = add(new QueueFeature(context, store, messaging.payloads(), members.reports()));
     topics = add(new TopicsFeature(context, store, messaging.payloads(), members.reports()));
     crdts = add(new CrdtFeature(context, messaging.payloads()));

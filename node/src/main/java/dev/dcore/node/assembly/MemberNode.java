@@ -12,7 +12,6 @@ import dev.dcore.kernel.cluster.stable.StableView;
 import dev.dcore.kernel.etcd.EtcdLimits;
 import dev.dcore.kernel.monitoring.Tracer;
 import dev.dcore.kernel.queue.QueueAnswer;
-import dev.dcore.kernel.secrets.Protection;
 import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.topic.TopicAnswer;
 import dev.dcore.kernel.transport.Address;
@@ -23,7 +22,6 @@ import dev.dcore.node.Cluster;
 import dev.dcore.node.Configuration;
 import dev.dcore.node.Coordinator;
 import dev.dcore.node.Crdts;
-import dev.dcore.node.Explanation;
 import dev.dcore.node.Group;
 import dev.dcore.node.JobQueue;
 import dev.dcore.node.KeptTopic;
@@ -83,9 +81,7 @@ public final class MemberNode extends Node {
     lifecycle = new Lifecycle(context, features);
     loop = setup.loop();
     store = features.store;
-    cluster =
-        new ObservedCluster(
-            context, setup.options().cluster(), features.members, features.reconciliation);
+    cluster = new ObservedCluster(context, setup.options().cluster(), features.members);
     chaos = new BroadcastChaos(features.chaos);
     writeTraces = new RecordedTraces(features.tracing);
   }
@@ -289,11 +285,6 @@ public final class MemberNode extends Node {
   }
 
   @Override
-  public void protect(Protection protection) {
-    features.security.protect(protection);
-  }
-
-  @Override
   public Phase phase() {
     return context.phase();
   }
@@ -346,11 +337,6 @@ public final class MemberNode extends Node {
   @Override
   public Subscription subscribeStableView(Consumer<StableView> listener) {
     return context.subscribe(cluster.stableViewEvents(), listener);
-  }
-
-  @Override
-  public CompletableFuture<Optional<Explanation>> explain(String member) {
-    return features.members.explain(member);
   }
 
   @Override

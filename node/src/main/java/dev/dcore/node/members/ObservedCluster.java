@@ -2,19 +2,14 @@ package dev.dcore.node.members;
 
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.stable.StableView;
-import dev.dcore.kernel.reconciliation.Rule;
 import dev.dcore.node.Cluster;
 import dev.dcore.node.ClusterEvents;
 import dev.dcore.node.MemberChange;
 import dev.dcore.node.Overview;
 import dev.dcore.node.Reachability;
-import dev.dcore.node.Reconciled;
-import dev.dcore.node.RoundTrip;
 import dev.dcore.node.Subscription;
-import dev.dcore.node.Topology;
 import dev.dcore.node.Watch;
 import dev.dcore.node.context.NodeContext;
-import dev.dcore.node.reconciliation.ReconciliationFeature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,14 +22,11 @@ public final class ObservedCluster extends Cluster {
   private final NodeContext context;
   private final String label;
   private final MembersFeature feature;
-  private final ReconciliationFeature reconciler;
 
-  public ObservedCluster(
-      NodeContext context, String label, MembersFeature feature, ReconciliationFeature reconciler) {
+  public ObservedCluster(NodeContext context, String label, MembersFeature feature) {
     this.context = context;
     this.label = label;
     this.feature = feature;
-    this.reconciler = reconciler;
   }
 
   @Override
@@ -48,18 +40,8 @@ public final class ObservedCluster extends Cluster {
   }
 
   @Override
-  public CompletableFuture<Topology> topology() {
-    return feature.surveyor().topology();
-  }
-
-  @Override
   public CompletableFuture<Reachability> reachability() {
     return feature.surveyor().reachability();
-  }
-
-  @Override
-  public CompletableFuture<RoundTrip> roundTrip(String from, String to) {
-    return feature.surveyor().roundTrip(from, to);
   }
 
   @Override
@@ -70,12 +52,6 @@ public final class ObservedCluster extends Cluster {
   @Override
   public Subscription report(String name, Supplier<?> valueSupplier) {
     return feature.reports().add(name, valueSupplier);
-  }
-
-  @Override
-  public CompletableFuture<Reconciled> reconcile(
-      byte[] prefix, byte[] after, Rule rule, boolean write) {
-    return reconciler.step(prefix.clone(), after.clone(), rule, write);
   }
 
   @Override

@@ -71,23 +71,17 @@ public final class ReconciliationFeature implements Feature, Served {
     request.expectAnswer(Reconciled.STEP_BYTES);
     byte[] prefix = Objects.requireNonNullElse(params.prefix(), new byte[0]);
     byte[] after = Objects.requireNonNullElse(params.after(), new byte[0]);
-    return new Step(
-        store.origin(), Comparison.of(Routes.await(step(prefix, after, params.rule(), write))));
+    Rule rule = params.rule();
+    CompletableFuture<Reconciled> page =
+        CompletableFuture.supplyAsync(
+            () -> reconcilePage(prefix, after, rule, write), context.scheduler());
+    return new Step(store.origin(), Comparison.of(Routes.await(page)));
   }
 
   /// Reconciles one page of keys.
   ///
   /// @param after the last key of the previous page, or empty
   /// @param write whether to write the result to the members; false for a preview
-  public CompletableFuture<Reconciled> step(byte[] prefix, byte[] after, Rule rule, boolean write) {
-    if (store.sharesKeyValues()) {
-      return CompletableFuture.failedFuture(
-          new IllegalStateException("all agents share one store, so nothing can diverge"));
-    }
-    return CompletableFuture.supplyAsync(
-        () -> reconcilePage(prefix, after, rule, write), context.scheduler());
-  }
-
   private Reconciled reconcilePage(byte[] prefix, byte[] after, Rule rule, boolean write) {
     Map<String, String> skippedMembers = new TreeMap<>();
     Map<String, String> idsByName = new TreeMap<>();

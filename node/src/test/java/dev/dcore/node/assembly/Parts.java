@@ -2,6 +2,7 @@ package dev.dcore.node.assembly;
 
 import dev.dcore.node.Node;
 import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.members.MembersFeature;
 import dev.dcore.node.members.Reports;
 import dev.dcore.node.messaging.MessageBus;
 import dev.dcore.node.topics.Topics;
@@ -20,6 +21,10 @@ public final class Parts {
 
   public static Reports reports(Node node) {
     return MemberNode.of(node).features.members.reports();
+  }
+
+  public static MembersFeature members(Node node) {
+    return MemberNode.of(node).features.members;
   }
 
   public static Topics topics(Node node) {

@@ -160,11 +160,6 @@ public sealed interface SwimMessage {
     public JoinRefused(Optional<Address> seed, String reason, boolean foreign) {
       this(seed, reason, foreign, false);
     }
-
-    /// Creates a refusal from a seed of the receiver's own cluster.
-    JoinRefused(Address seed, String reason) {
-      this(Optional.of(seed), reason, false);
-    }
   }
 
   /// A query or reply between two nodes with the same id, see [IdentityConflicts].

@@ -91,7 +91,7 @@ class JoiningTest {
 
   @Test
   void aRefusedJoinAcceptsNoWelcome() {
-    SwimMessage refusal = new SwimMessage.JoinRefused(SEED, "no room");
+    SwimMessage refusal = new SwimMessage.JoinRefused(Optional.of(SEED), "no room", false);
 
     var _ = requestSeconds(new SwimInput.Received(Claims.id(2), 1, SEED, refusal));
 
@@ -117,7 +117,7 @@ class JoiningTest {
     for (SwimMessage reply :
         List.of(
             new SwimMessage.Welcome(List.of(other.stateEntry())),
-            new SwimMessage.JoinRefused(elsewhere, "no room"))) {
+            new SwimMessage.JoinRefused(Optional.of(elsewhere), "no room", false))) {
       List<Long> sent = requestSeconds(new SwimInput.Received(other.id(), 1, elsewhere, reply));
 
       assertEquals(10, sent.size(), reply::toString);

@@ -7,7 +7,6 @@ import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.campaign.seeds.Assumption;
 import dev.dcore.sim.campaign.seeds.SeedProperties;
 import dev.dcore.sim.campaign.seeds.SeedRunner;
-import dev.dcore.sim.campaign.seeds.ShellWords;
 import dev.dcore.sim.campaign.seeds.Workers;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,20 +50,10 @@ public final class ParallelSeeds {
     void check(long seed) throws Throwable;
   }
 
-  /// Checks a property for seeds 1 to `count` on all cores, or only for the seed in
-  /// `-Ddcore.seed=N`. Use this in a `main` method, and [dev.dcore.sim.junit.Seeds] in a test.
-  ///
-  /// @throws AssertionError listing each failing seed with the command that replays it
-  public static void check(int count, Property property) {
-    check(
-        checkedProperties().seedsForBudget(1, count),
-        ParallelSeeds::commandOfThisProgram,
-        property);
-  }
-
-  /// Like [#check(int, Property)], for the given seeds.
+  /// Checks a property for the given seeds, on all cores.
   ///
   /// @param replay returns the command that replays one seed
+  /// @throws AssertionError listing each failing seed with the command that replays it
   public static void check(List<Long> seeds, LongFunction<String> replay, Property property) {
     SeedProperties properties = SeedProperties.ofSystem();
     SeedRunner runner = new SeedRunner(properties.scope(seeds), !properties.isQuiet());
@@ -142,28 +131,9 @@ public final class ParallelSeeds {
   ///   text.
   /// - `-Ddcore.seeds.shard=I/N` keeps only one shard, which may be empty.
   public static List<Long> chosen(long first, int count) {
-    return new ArrayList<>(checkedProperties().seeds(first, count));
-  }
-
-  private static SeedProperties checkedProperties() {
     SeedProperties properties = SeedProperties.ofSystem();
     properties.checkNames(Warnings::printOnce);
-    return properties;
-  }
-
-  private static String commandOfThisProgram(long seed) {
-    String property = "-D" + SEED_PROPERTY + "=";
-    ProcessHandle.Info java = ProcessHandle.current().info();
-    if (java.arguments().isEmpty()) { // Linux reports at most 4 KB of arguments.
-      return "the same command, with " + property + seed + " after java";
-    }
-    return java.command().orElse("java")
-        + " "
-        + property
-        + seed
-        + " "
-        + ShellWords.join(
-            Stream.of(java.arguments().get()).filter(word -> !word.startsWith(property)).toList());
+    return new ArrayList<>(properties.seeds(first, count));
   }
 
   /// Runs the seeds on all cores.

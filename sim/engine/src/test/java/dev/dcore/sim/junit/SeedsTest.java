@@ -164,7 +164,11 @@ final class SeedsTest {
     AssertionError all =
         assertThrows(
             AssertionError.class,
-            () -> ParallelSeeds.check(4, seed -> fail("order " + seed + "\033[2J\nexcerpt")));
+            () ->
+                ParallelSeeds.check(
+                    ParallelSeeds.range(1, 4),
+                    Long::toString,
+                    seed -> fail("order " + seed + "\033[2J\nexcerpt")));
 
     StringWriter printed = new StringWriter();
     all.printStackTrace(new PrintWriter(printed));

@@ -58,7 +58,7 @@ final class StoreServer {
 
   KvAnswer execute(KvMutation command) {
     requests++;
-    String refusal = keys.refusal(command);
+    String refusal = keys.codedRefusal(command).sentence();
     Invariant.check(refusal.isEmpty(), refusal);
     KvAnswer answer = keys.execute(clock.nowNanos(), command);
     expireAndNotify();
