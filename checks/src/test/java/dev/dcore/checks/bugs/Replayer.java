@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import dev.dcore.checks.postgres.OrdinaryPostgres;
 import dev.dcore.cli.Dcore;
 import dev.dcore.kernel.testing.Programs;
 import dev.dcore.testbed.cluster.ThisHost;
 import dev.dcore.testbed.maven.OutsideProject;
-import dev.dcore.testbed.process.OrdinaryPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

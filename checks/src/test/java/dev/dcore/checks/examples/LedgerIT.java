@@ -5,10 +5,10 @@ import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.checks.postgres.OrdinaryPostgres;
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.testbed.cluster.ThisHost;
 import dev.dcore.testbed.process.Child;
-import dev.dcore.testbed.process.OrdinaryPostgres;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;

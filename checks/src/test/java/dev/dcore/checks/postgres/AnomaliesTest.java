@@ -10,7 +10,6 @@ import dev.dcore.postgres.SimulatedPostgres;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.testbed.cluster.ThisHost;
 import dev.dcore.testbed.process.Child;
-import dev.dcore.testbed.process.OrdinaryPostgres;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;

@@ -8,7 +8,6 @@ import dev.dcore.kernel.testing.Needs;
 import dev.dcore.postgres.SimulatedPostgres;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.testbed.cluster.ThisHost;
-import dev.dcore.testbed.process.OrdinaryPostgres;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;

@@ -1,5 +1,8 @@
-package dev.dcore.testbed.process;
+package dev.dcore.checks.postgres;
 
+import dev.dcore.testbed.process.Child;
+import dev.dcore.testbed.process.OnExit;
+import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
