@@ -45,16 +45,8 @@ public abstract class Resources {
   ///   no limit
   public abstract void type(String type, ResourceHandler handler, long capacity);
 
-  /// Lets this node own resources of any type for which no program has registered a handler.
-  ///
-  /// @hidden
-  @Internal
-  public void takeAny() {
-    throw Fakes.notOverridden(this);
-  }
-
-  /// Like [#takeAny], but takes effect only once the first resource exists. A cluster that uses no
-  /// resources therefore has no overhead.
+  /// Lets this node own resources of any type for which no program has registered a handler. It
+  /// takes effect once the first resource exists, so a cluster without any has no overhead.
   ///
   /// @hidden
   @Internal

@@ -84,11 +84,6 @@ public final class PlacedResources extends Resources {
   }
 
   @Override
-  public void takeAny() {
-    host.offerAny();
-  }
-
-  @Override
   public void takeAnyWhenUsed() {
     host.offerAnyWhenUsed();
   }

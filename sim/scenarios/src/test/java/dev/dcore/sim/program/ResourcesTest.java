@@ -218,7 +218,7 @@ final class ResourcesTest {
     List<CompletableFuture<String>> outcomes = new ArrayList<>();
     for (int i = 0; i < 12; i++) {
       Resources resources = nodes().get(i % 3).resources();
-      resources.takeAny();
+      resources.takeAnyWhenUsed();
       String name = "few-" + i;
       outcomes.add(
           Scheduler.SYSTEM
