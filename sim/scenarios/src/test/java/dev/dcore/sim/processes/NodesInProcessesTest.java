@@ -51,9 +51,9 @@ final class NodesInProcessesTest {
 
   static final class OnLoopback {
     void main() throws Exception {
-      System.setProperty("user.home", "/home/simulated");
+      System.setProperty("user.home", "/simulated");
       Node.builder().name("one").dataDirectory(Path.of("data")).start().halt();
-      Trials.say("key: " + Files.exists(Path.of("/home/simulated/.config/dcore/loopback.pem")));
+      Trials.say("key: " + Files.exists(Path.of("/simulated/.config/dcore/loopback.pem")));
     }
   }
 
