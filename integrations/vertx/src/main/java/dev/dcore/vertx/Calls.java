@@ -30,6 +30,7 @@ final class Calls {
   private final Executor executor;
   private final Semaphore queuePermits = new Semaphore(WAITING_MAX);
   private final CallOrder order;
+  private final LockHolders holders;
 
   interface Call<T extends @Nullable Object> {
     T run() throws DcoreException, InterruptedException;
@@ -43,8 +44,9 @@ final class Calls {
     }
   }
 
-  Calls(Vertx vertx, Threads threads) {
+  Calls(Vertx vertx, Threads threads, LockHolders holders) {
     this.vertx = vertx;
+    this.holders = holders;
     this.executor = threads.executor("call", RUNNING_MAX);
     this.order = new CallOrder(executor);
   }
@@ -70,13 +72,14 @@ final class Calls {
     CompletableFuture<T> result = new CompletableFuture<>();
     Future<T> future = onContext(result);
     long deadlineNanos = System.nanoTime() + WAIT_MAX.toNanos();
+    Runnable task = holders.asHolder(() -> call.runInto(result), result);
     queue.accept(
         () -> {
           queuePermits.release();
           if (System.nanoTime() - deadlineNanos > 0) {
             result.completeExceptionally(overloaded("the call was queued for over a minute"));
           } else {
-            call.runInto(result);
+            task.run();
           }
         });
     return future;

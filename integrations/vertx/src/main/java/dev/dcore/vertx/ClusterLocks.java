@@ -4,9 +4,11 @@ import dev.dcore.io.coordinators.Grant;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.vertx.LockHolders.Held;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.shareddata.Lock;
 import java.time.Duration;
 import java.util.Map;
@@ -26,13 +28,15 @@ final class ClusterLocks {
 
   private final LinearizableStore session;
   private final Threads threads;
+  private final LockHolders holders;
   private final Semaphore waiterPermits = new Semaphore(WAITERS_MAX);
 
   /// The releases still in progress, by lock name. A new request for the same lock waits for the
   /// release first. Otherwise a caller could time out on a lock that it has just released itself.
   private final Map<String, CompletableFuture<Void>> releases = new ConcurrentHashMap<>();
 
-  ClusterLocks(LinearizableStore session, Threads threads) {
+  ClusterLocks(LinearizableStore session, Threads threads, LockHolders holders) {
+    this.holders = holders;
     this.session = session;
     this.threads = threads;
   }
@@ -47,10 +51,22 @@ final class ClusterLocks {
               ErrorCode.OVERLOADED, WAITERS_MAX + " requests are already waiting for locks"));
       return;
     }
-    Thread _ = threads.start("lock", () -> await(name, timeout, context, result));
+    Object caller = LockHolders.caller();
+    CompletableFuture<Held> granted = new CompletableFuture<>();
+    var _ = granted.thenAccept(lock -> holders.add(caller, lock));
+    if (caller instanceof Thread && result instanceof Promise<Lock> promise) {
+      // Vert.x has made a new context for the thread's handlers, which are added after this one.
+      var _ = promise.future().onSuccess(_ -> holders.add(LockHolders.caller(), granted.join()));
+    }
+    Thread _ = threads.start("lock", () -> await(name, timeout, context, granted, result));
   }
 
-  private void await(String name, Duration timeout, Context context, Completable<Lock> result) {
+  private void await(
+      String name,
+      Duration timeout,
+      Context context,
+      CompletableFuture<Held> granted,
+      Completable<Lock> result) {
     Grant grant;
     try {
       CompletableFuture<Void> release = releases.get(name);
@@ -72,12 +88,17 @@ final class ClusterLocks {
           }
           lost.complete(null);
         });
+    grant.disown();
+    Held lock = new Held(name, grant);
+    granted.complete(lock);
     result.succeed(
         new DcoreLock(
-            grant, Future.fromCompletionStage(lost, context), () -> release(name, grant)));
+            grant,
+            Future.fromCompletionStage(lost, context),
+            () -> release(name, grant, holders.remove(lock))));
   }
 
-  private void release(String name, Grant grant) {
+  private void release(String name, Grant grant, CompletableFuture<?> earlierCalls) {
     CompletableFuture<Void> release = new CompletableFuture<>();
     releases.put(name, release);
     Thread _ =
@@ -85,6 +106,7 @@ final class ClusterLocks {
             "unlock",
             () -> {
               try {
+                var _ = earlierCalls.join();
                 grant.close();
               } finally {
                 releases.remove(name, release);

@@ -216,6 +216,7 @@ public final class DcoreClusterManager implements ClusterManager {
             store, backing.keys(), self, threads, () -> nodeListener, registrationListener);
     // Use a separate session, so that leaving releases only this instance's locks.
     LinearizableStore session = new LinearizableStore(store.store(), dcore.name(), lease);
+    LockHolders holders = new LockHolders();
     Instance joining =
         new Instance(
             backing,
@@ -225,9 +226,9 @@ public final class DcoreClusterManager implements ClusterManager {
             threads,
             membership,
             session,
-            new ClusterLocks(session, threads),
+            new ClusterLocks(session, threads, holders),
             new ExpiryLeases(store),
-            new Calls(owner, threads),
+            new Calls(owner, threads, holders),
             owner.getOrCreateContext());
     instance = joining;
     try {

@@ -10,6 +10,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// instance loses its locks if it is paused or cut off for longer than its lease. Vert.x's [Lock]
 /// interface cannot report such a loss. Cast the lock to this class to detect the loss, or to get a
 /// fencing token. Thread-safe; no method blocks.
+///
+/// Until the release, the context or thread that requested the lock writes to Vert.x's maps and
+/// counters as its holder. Those writes fail if the lock is lost.
 @Api
 public final class DcoreLock implements Lock {
   private final Grant grant;
@@ -42,7 +45,7 @@ public final class DcoreLock implements Lock {
     return lost;
   }
 
-  /// Releases the lock. It has no effect if the lock is already released or lost.
+  /// Releases the lock, after its holder's earlier calls. A lost lock must be released too.
   @Override
   public void release() {
     if (released.compareAndSet(false, true)) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.testing.Soak;
@@ -16,9 +17,11 @@ import dev.dcore.node.LocalCluster;
 import dev.dcore.node.junit.DcoreCluster;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.AsyncMap;
+import io.vertx.core.shareddata.Lock;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InvalidClassException;
@@ -32,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,6 +88,37 @@ class MapsTest {
     assertTrue(leases <= count / 500, leases + " leases");
     map.clear().await();
     assertEquals(List.of(), stored());
+  }
+
+  @Test
+  void aCallerThatHasLostItsLockWritesNothingUntilItReleasesIt() throws Exception {
+    Lock lock = vertx.sharedData().getLock("l").await();
+    Future<Void> inFlight = map.put("k", "held");
+    lock.release();
+    inFlight.await();
+
+    lock = vertx.sharedData().getLock("l").await();
+    assertEquals(1, store.deleteAll(Bytes.utf8("dcore/lock/"), 9).get().keys());
+    assertEquals(ErrorCode.LOCK_LOST, ErrorCode.of(failure(map.put("k", "lost"))));
+    Future<Long> sum = vertx.sharedData().getCounter("c").await().addAndGet(1);
+    assertEquals(ErrorCode.LOCK_LOST, ErrorCode.of(failure(sum)));
+    CompletableFuture.runAsync(() -> map.put("other", 1).await(), Thread::startVirtualThread).get();
+    inFlight = map.put("k", "lost");
+    lock.release();
+    assertEquals(ErrorCode.LOCK_LOST, ErrorCode.of(failure(inFlight)));
+    assertEquals("held", map.get("k").await());
+    map.put("k", "free").await();
+
+    Supplier<Future<Void>> late =
+        () ->
+            Future.fromCompletionStage(
+                    store.deleteAll(Bytes.utf8("dcore/lock/"), 9), vertx.getOrCreateContext())
+                .compose(_ -> map.put("k", "lost"));
+    assertEquals(
+        ErrorCode.LOCK_LOST, ErrorCode.of(failure(vertx.sharedData().withLock("m", late))));
+    Promise<Void> onContext = Promise.promise();
+    vertx.runOnContext(_ -> vertx.sharedData().withLock("m", late).onComplete(onContext));
+    assertEquals(ErrorCode.LOCK_LOST, ErrorCode.of(failure(onContext.future())));
   }
 
   @BeforeAll

@@ -30,12 +30,15 @@ public record FenceComparisons(KvStore store, Fence fence) {
   /// The keys that one transaction deletes. Their paths fit into one request of ZooKeeper.
   private static final int DELETED_MAX = 100;
 
+  /// The most keys that a blind write compares. The rest of a transaction's limit is to spare.
+  private static final int COMPARED_MAX = 32;
+
   /// Executes a command in the built-in store, which gets the fence with the command. An agent of
   /// release 0.7 ignores that, so a put or a deletion also compares the keys. Those are the writes
   /// that would overwrite the next holder's unseen.
   public static CompletableFuture<KvAnswer> withBlindWriteCompared(
       KvMutation command, Fence fence, Function<KvMutation, CompletableFuture<KvAnswer>> execute) {
-    return command instanceof KvOp write && !fence.isEmpty()
+    return command instanceof KvOp write && !fence.isEmpty() && fence.keys().size() <= COMPARED_MAX
         ? step(write, fence, execute)
         : execute.apply(command);
   }

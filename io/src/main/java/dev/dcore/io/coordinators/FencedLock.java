@@ -18,9 +18,11 @@ import java.util.concurrent.locks.Condition;
 /// ```
 ///
 /// Unlike a local lock, it can be lost while it is held; see [Grant]. The thread is not
-/// interrupted, so it may still be running when the next holder starts. To guard against this, pass
-/// the [#fencingToken] to the resource that you change. After a loss:
+/// interrupted, so it may still be running when the next holder starts. To guard other systems,
+/// pass them the [#fencingToken]. After a loss:
 ///
+/// - The thread's writes to the store fail until it unlocks or locks again. So call [#unlock] even
+///   if the lock is no longer held.
 /// - [#isHeldByCurrentThread] is false, and the listeners of the [#grant] are called.
 /// - [#fencingToken] and each outstanding [#unlock] throw [LockLost].
 /// - An attempt to lock again throws [LockLost] if the thread has not learned of the loss in one of

@@ -47,7 +47,7 @@ public record FencedStore(KvStore plain, Holders holders) implements KvStore {
 
   @Override
   public CompletableFuture<KvAnswer> ask(KvQuery query, ReadLevel level) {
-    return plain.ask(query, level);
+    return holders.passOn(plain.ask(query, level));
   }
 
   @Override

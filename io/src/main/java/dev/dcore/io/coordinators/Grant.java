@@ -11,9 +11,10 @@ import java.time.Duration;
 /// deleted or its store is closed, the next holder may be admitted before the notification.
 /// Thread-safe.
 ///
-/// Until the grant is closed, the thread that acquired it writes as its holder. That thread's
-/// writes through the same node or client take effect only while the store has the grant. Otherwise
-/// they fail with [dev.dcore.kernel.errors.ErrorCode#LOCK_LOST].
+/// Until the grant is closed, the thread that acquired it writes as its holder, and so do the
+/// stages of its reads and writes. Their writes through the same node or client take effect only
+/// while the store has the grant. Otherwise they fail with
+/// [dev.dcore.kernel.errors.ErrorCode#LOCK_LOST].
 ///
 /// No other system knows of the grant, and a paused program cannot be notified in time. So pass the
 /// [#fencingToken] to such a system, and have it reject older tokens (see [FencedResource]).

@@ -6,6 +6,7 @@ import dev.dcore.kernel.store.Fence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -28,49 +29,88 @@ public final class Holders {
   @SuppressWarnings("ThreadLocalUsage") // Each store has its own, which is set only under a grant.
   private final ThreadLocal<@Nullable List<Holding>> ofThread = new ThreadLocal<>();
 
+  /// Whether any thread has had a grant. Until then, no call creates a thread's entry.
+  private volatile boolean used;
+
   /// Makes one write for the calling thread. It may consist of several commands, which all get the
-  /// same fence, whichever thread sends them.
+  /// same fence, whichever thread sends them. Its stages run [under the same grants][#passOn].
   ///
-  /// @param failure creates the exception for a grant that is already known to be lost
+  /// @param failure creates the exception for a write that is refused without asking the store
   public <T extends @Nullable Object> CompletableFuture<T> write(
       Function<Fence, CompletableFuture<T>> commands,
       BiFunction<ErrorCode, String, Exception> failure) {
-    List<Holding> holdings = current();
-    if (holdings.isEmpty()) {
+    List<Holding> open = current();
+    if (open.isEmpty()) {
       return commands.apply(Fence.NONE);
     }
-    holdings.forEach(Holding::beginWrite);
-    CompletableFuture<T> outcome = null;
+    // Another thread may close a grant now. It then waits for this write, or does not fence it.
+    CompletableFuture<T> ended = new CompletableFuture<>();
+    List<Holding> holdings = open.stream().filter(each -> each.admits(ended)).toList();
     try {
-      for (Holding each : holdings) {
-        String loss = each.loss();
-        if (loss != null) {
-          return CompletableFuture.failedFuture(
-              failure.apply(ErrorCode.LOCK_LOST, "the write had no effect, because " + loss));
-        }
-      }
-      outcome = commands.apply(fence(holdings));
-      return outcome;
-    } finally {
-      for (Holding each : holdings) {
-        each.endWrite(outcome);
-      }
+      CompletableFuture<T> outcome = start(holdings, commands, failure);
+      return passOn(holdings, outcome, (value, cause) -> settle(ended, value, cause));
+    } catch (RuntimeException | Error e) {
+      ended.completeExceptionally(e);
+      throw e;
     }
   }
 
-  /// If there are too many keys, the oldest and the newest stand for the rest. The locks of one
-  /// session expire together, and [#write] has already found those of earlier sessions lost.
-  private static Fence fence(List<Holding> holdings) {
+  private static <T extends @Nullable Object> CompletableFuture<T> start(
+      List<Holding> holdings,
+      Function<Fence, CompletableFuture<T>> commands,
+      BiFunction<ErrorCode, String, Exception> failure) {
     List<Fence.Key> keys = new ArrayList<>();
-    holdings.forEach(each -> keys.addAll(each.fence().keys()));
-    if (keys.size() > Fence.KEYS_MAX) {
-      keys.subList(Fence.KEYS_MAX / 2, keys.size() - Fence.KEYS_MAX / 2).clear();
+    for (Holding each : holdings) {
+      String loss = each.loss();
+      if (loss != null) {
+        return CompletableFuture.failedFuture(
+            failure.apply(ErrorCode.LOCK_LOST, "the write had no effect, because " + loss));
+      }
+      keys.addAll(each.fence().keys());
     }
-    return Fence.of(keys);
+    Fence fence = Fence.of(keys);
+    if (fence.bytes() > Fence.BYTES_MAX) {
+      return CompletableFuture.failedFuture(
+          failure.apply(
+              ErrorCode.LIMIT_EXCEEDED,
+              "the store cannot check all %d locks of this writer: hold fewer at a time"
+                  .formatted(holdings.size())));
+    }
+    return commands.apply(fence);
+  }
+
+  /// Returns a call's future, whose stages write under the calling thread's grants. Otherwise a
+  /// stage would be a holder's only if the future happened to be complete when it was added.
+  public <T extends @Nullable Object> CompletableFuture<T> passOn(CompletableFuture<T> call) {
+    List<Holding> holdings = current();
+    return holdings.isEmpty() ? call : passOn(holdings, call, (_, _) -> {});
+  }
+
+  /// @param first runs before the stages, which may close a grant
+  private <T extends @Nullable Object> CompletableFuture<T> passOn(
+      List<Holding> holdings, CompletableFuture<T> call, BiConsumer<T, @Nullable Throwable> first) {
+    CompletableFuture<T> passed = call.newIncompleteFuture();
+    var _ = passed.whenComplete((_, _) -> call.cancel(false));
+    var _ =
+        call.whenComplete(
+            (value, cause) -> {
+              first.accept(value, cause);
+              List<Holding> own = current();
+              List<Holding> lent = holdings.stream().filter(it -> !own.contains(it)).toList();
+              mutable().addAll(lent);
+              settle(passed, value, cause); // Never throws: a stage's exception fails that stage.
+              lent.forEach(this::remove);
+            });
+    return passed;
+  }
+
+  private static <T extends @Nullable Object> void settle(
+      CompletableFuture<T> future, T value, @Nullable Throwable cause) {
+    boolean _ = cause == null ? future.complete(value) : future.completeExceptionally(cause);
   }
 
   private List<Holding> current() {
-    List<Holding> holdings = ofThread.get();
+    List<Holding> holdings = used ? ofThread.get() : null;
     if (holdings == null) {
       return List.of();
     }
@@ -81,13 +121,19 @@ public final class Holders {
     return List.copyOf(holdings);
   }
 
-  /// Puts the calling thread under a grant, which replaces any lost grant of the same lock.
-  void add(Holding holding) {
+  private List<Holding> mutable() {
     List<Holding> holdings = ofThread.get();
     if (holdings == null) {
+      used = true;
       holdings = new ArrayList<>();
       ofThread.set(holdings);
     }
+    return holdings;
+  }
+
+  /// Puts the calling thread under a grant, which replaces any lost grant of the same lock.
+  void add(Holding holding) {
+    List<Holding> holdings = mutable();
     holdings.removeIf(each -> each.isClosed() || (each.isLike(holding) && each.loss() != null));
     holdings.add(holding);
   }

@@ -22,9 +22,6 @@ public final class Holding {
   // The writes that may be in flight, oldest first. Guarded by this.
   private final Deque<CompletableFuture<?>> writes = new ArrayDeque<>(1);
 
-  /// How many threads are starting a write, which has no future yet.
-  private int starting;
-
   /// Whether a write has ended without a known outcome, and may still reach the store.
   private boolean inDoubt;
 
@@ -68,7 +65,7 @@ public final class Holding {
   /// Whether no write can reach the store any more.
   synchronized boolean isSettled() {
     dropEnded();
-    return starting == 0 && writes.isEmpty() && !inDoubt;
+    return writes.isEmpty() && !inDoubt;
   }
 
   void enter() {
@@ -102,17 +99,10 @@ public final class Holding {
     return fence.get();
   }
 
-  synchronized void beginWrite() {
-    starting++;
-  }
-
-  /// @param write the write that was started, or null if there is none
-  synchronized void endWrite(@Nullable CompletableFuture<?> write) {
-    starting--;
+  /// Counts a write as in flight until its future completes. Returns false if the grant is closed.
+  synchronized boolean admits(CompletableFuture<?> write) {
     dropEnded();
-    if (write != null) {
-      writes.add(write);
-    }
+    return !closed && writes.add(write);
   }
 
   private void dropEnded() {

@@ -89,8 +89,9 @@ final class SessionGrant extends Grant {
     return true;
   }
 
+  /// A closed grant stays in the store until the writes that it has admitted have ended.
   private @Nullable String loss() {
-    return isLost()
+    return isLost() && !closed
         ? "this thread has lost the lock " + name + " and has not released it: " + whyEnded()
         : null;
   }

@@ -17,11 +17,6 @@ final class ThreadHolds {
   /// Interval between sweeps. It bounds how long a dead thread's lock stays held.
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
-  /// Number of sweeps for which a lost lock's entry is retained after the loss has been reported to
-  /// the thread. The entry is then dropped, because a pooled thread that never calls `unlock` could
-  /// never write again. A later `unlock` still throws, but cannot say why the lock was lost.
-  private static final int REPORTED_SWEEPS_MAX = 60;
-
   private record Key(Thread thread, String lock) {}
 
   private final SessionLoop loop;
@@ -43,10 +38,7 @@ final class ThreadHolds {
     private final SessionGrant grant;
     private int reads;
     private int writes;
-    private volatile boolean lossReported;
-
-    /// Number of sweeps since the loss was reported. Confined to the [SessionLoop].
-    private int reportedSweeps;
+    private boolean lossReported;
 
     private Hold(Key key, String name, SessionGrant grant) {
       this.key = key;
@@ -131,8 +123,6 @@ final class ThreadHolds {
               "releasing the lock {} because {} ended without unlocking it", hold.name, thread);
         }
         hold.grant.forfeit("its thread has ended");
-      } else if (hold.lossReported && ++hold.reportedSweeps > REPORTED_SWEEPS_MAX) {
-        remove(hold);
       }
     }
     sweeping = !holds.isEmpty();

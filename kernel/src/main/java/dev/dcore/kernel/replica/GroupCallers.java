@@ -136,6 +136,10 @@ final class GroupCallers {
   /// Whether a command from [#limitHistory] is proposed and not answered yet.
   private boolean historyProposed;
 
+  /// Whether an unapplied entry may be the expiry of a lease. A fence that only the leader checks
+  /// must then wait, or its write could follow the end of its grant in the log.
+  private boolean expiryInFlight;
+
   /// The proposals of the next batch, in order of arrival.
   private List<Proposal> pending = new ArrayList<>();
 
@@ -333,6 +337,8 @@ final class GroupCallers {
     List<RaftInput.Proposal> allowed = new ArrayList<>(batch.size());
     long bytes = bytesInFlight;
     results.beginBatch(bytes);
+    expiryInFlight = !companionLeads || (expiryInFlight && bytes > 0);
+    boolean draining = false;
     for (Proposal each : batch) {
       if (!leads) {
         allowed.add(new RaftInput.Proposal(each.caller, NO_COMMAND));
@@ -343,11 +349,17 @@ final class GroupCallers {
         order.onProposed(each.operation);
       } else if (versionRises && waitsForVersion(each, bytes, commonAbilities)) {
         pending.add(each);
+      } else if (!each.internal
+          && blockedReason.isEmpty()
+          && (draining || (expiryInFlight && state.hasUnsupportedFence(each.operation)))) {
+        draining = true; // Later writes wait too, or the log might never be applied to its end.
+        postpone(each);
       } else if (!results.admits(each.operation, bytes)
           && !each.internal
           && blockedReason.isEmpty()) {
         postpone(each);
       } else {
+        expiryInFlight |= each.internal;
         Operation valid = validate(nowNanos, each, bytes, commonAbilities, blockedReason);
         if (valid == null || rejectIfOutOfOrder(each)) {
           continue;
@@ -454,7 +466,7 @@ final class GroupCallers {
       refusal = delay;
     }
     if (valid != null) {
-      valid = state.withSupportedFence(valid, companionLeads);
+      valid = state.withSupportedFence(valid);
       refusal = Fence.LOST;
     }
     if (valid == null) {

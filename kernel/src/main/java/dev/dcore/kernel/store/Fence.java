@@ -22,8 +22,10 @@ public record Fence(List<Key> keys) {
   /// The fence of a write that is made under no grant.
   public static final Fence NONE = new Fence(List.of());
 
-  /// The maximum number of keys. A coordinator's transaction needs room for them and the write.
-  public static final int KEYS_MAX = 16;
+  /// The maximum of [#bytes], which each write adds to the log. It is enough for 1,000 locks.
+  public static final int BYTES_MAX = 128 << 10;
+
+  private static final int KEY_OVERHEAD_BYTES = 16;
 
   public static final Refusal LOST =
       new Refusal(
@@ -103,6 +105,15 @@ public record Fence(List<Key> keys) {
     return keys.isEmpty();
   }
 
+  /// Returns roughly the encoded size.
+  public long bytes() {
+    long bytes = 0;
+    for (Key key : keys) {
+      bytes += KEY_OVERHEAD_BYTES + key.name.length + key.valuePrefix.length;
+    }
+    return bytes;
+  }
+
   /// Returns whether the command needs a holder's fence. Reads do not, and neither do commands on
   /// leases, with which a former holder cleans up.
   public static boolean covers(KvMutation command) {
@@ -134,8 +145,8 @@ public record Fence(List<Key> keys) {
   /// @return this fence
   /// @throws IllegalArgumentException if it names any other key, or too many
   public Fence requireOnlyLocks() {
-    if (keys.size() > KEYS_MAX) {
-      throw new IllegalArgumentException("a write can name at most " + KEYS_MAX + " grants");
+    if (bytes() > BYTES_MAX) {
+      throw new IllegalArgumentException("the write names too many grants");
     }
     for (Key key : keys) {
       if (key.created <= 0

@@ -255,18 +255,22 @@ public final class ReplicatedState {
     return refusal.isEmpty() || isRepeated(execute) ? Refusal.NONE : refusal;
   }
 
-  /// Returns the operation as the log's command version allows it. Below [Fence#VERSION], some
-  /// replica would ignore a fence, so the leader checks it against the applied state and drops it.
+  /// Returns whether the operation has a fence that some replica would ignore.
+  public boolean hasUnsupportedFence(Operation operation) {
+    return version < Fence.VERSION
+        && operation instanceof Operation.Execute execute
+        && !execute.fence().isEmpty();
+  }
+
+  /// Returns the operation as the log's command version allows it. The leader checks an
+  /// [unsupported fence][#hasUnsupportedFence] against the applied state, and drops it.
   ///
-  /// @param isCurrent whether the state has every committed entry of earlier leaders
   /// @return null if the fence has failed
-  public @Nullable Operation withSupportedFence(Operation operation, boolean isCurrent) {
-    if (version >= Fence.VERSION
-        || !(operation instanceof Operation.Execute execute)
-        || execute.fence().isEmpty()) {
+  public @Nullable Operation withSupportedFence(Operation operation) {
+    if (!(operation instanceof Operation.Execute execute && hasUnsupportedFence(execute))) {
       return operation;
     }
-    return isCurrent && !execute.fence().holds(reader()) && !isRepeated(execute)
+    return !execute.fence().holds(reader()) && !isRepeated(execute)
         ? null
         : new Operation.Execute(
             execute.session(), execute.sequence(), execute.firstIncomplete(), execute.command());

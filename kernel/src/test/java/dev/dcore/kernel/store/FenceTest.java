@@ -70,12 +70,12 @@ final class FenceTest {
   @Test
   void beforeAllReplicasKnowFencesTheLeaderChecksThemAndLogsNone() throws Exception {
     acquire(Fence.VERSION - 1);
-    var logged = (Operation.Execute) replica.state.withSupportedFence(put(1), true);
+    var logged = (Operation.Execute) replica.state.withSupportedFence(put(1));
     assertEquals(Fence.NONE, logged.fence());
     var _ = replica.apply(logged);
     var _ = replica.write(KvOp.Delete.of(LOCK));
-    assertNotNull(replica.state.withSupportedFence(put(1), true), "a retry keeps its outcome");
-    assertNull(replica.state.withSupportedFence(put(2), true));
+    assertNotNull(replica.state.withSupportedFence(put(1)), "a retry keeps its outcome");
+    assertNull(replica.state.withSupportedFence(put(2)));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.dcore.node.configuration;
 
 import dev.dcore.io.coordinators.Control;
+import dev.dcore.io.coordinators.FencedStore;
 import dev.dcore.io.coordinators.KvStoreFailed;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.io.coordinators.StoreCalls;
@@ -13,8 +14,10 @@ import dev.dcore.kernel.configuration.KeyState;
 import dev.dcore.kernel.configuration.Proposal;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvEra;
+import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.ChangeRefused;
 import dev.dcore.node.context.Scheduler;
@@ -25,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Connects one program (a member or a client) to the shared configuration. Thread-safe.
@@ -138,6 +142,7 @@ public final class ConfigurationSession {
     if (!deletes) {
       validateUnlessVoting(key, value, enteredByHand);
     }
+    requireGrants();
     long previousNumber = state.inEra(era).decided();
     // The sign of the id passes `enteredByHand` to the voters. Positive means true, because earlier
     // releases use only positive ids.
@@ -170,6 +175,20 @@ public final class ConfigurationSession {
       pendingProposals.remove(id);
       boolean _ = control().run(() -> duty.forget(proposal));
     }
+  }
+
+  /// Has the store check the calling thread's grants, after the key's state was read. A proposal
+  /// applies only to that state, so it never replaces a later holder's change.
+  private void requireGrants() throws KvStoreFailed, InterruptedException {
+    FencedStore keys = FencedStore.of(store.store());
+    KvMutation nothing = new KvMutation.Txn(List.of(), List.of(), List.of());
+    Function<Fence, CompletableFuture<KvAnswer>> check =
+        fence ->
+            fence.isEmpty()
+                ? CompletableFuture.completedFuture(new KvAnswer.Decided(0, true, List.of()))
+                : keys.plain().execute(nothing, fence);
+    var _ =
+        StoreCalls.await(keys.holders().write(check, KvStoreFailed::new), KvAnswer.Decided.class);
   }
 
   /// Runs this program's validators on its own change, if the vote will not run them. That is the

@@ -26,6 +26,11 @@ record RemoteStorePort(CallPipeline pipeline, Duration timeout, Holders holders,
   }
 
   @Override
+  public CompletableFuture<byte[]> passOn(CompletableFuture<byte[]> read) {
+    return holders.passOn(read);
+  }
+
+  @Override
   public CompletableFuture<byte[]> submit(String machine, byte[] command) {
     return pipeline.send(new Call(Kind.SUBMIT, machine, command.clone()).under(fence), timeout);
   }

@@ -96,6 +96,12 @@ public final class LocalStorePort implements StorePort {
     return others == null ? fenced.get() : others.write(_ -> fenced.get(), GroupFailed::new);
   }
 
+  @Override
+  public CompletableFuture<byte[]> passOn(CompletableFuture<byte[]> read) {
+    Holders others = elsewhere;
+    return (others == null ? replica.holders() : others).passOn(read);
+  }
+
   /// Submits a command for a client, whose grants are where the node has its keys.
   public CompletableFuture<byte[]> submitForClient(String machine, byte[] command, Fence fence) {
     return submit(machine, command, elsewhere == null ? fence : Fence.NONE);

@@ -29,6 +29,11 @@ public interface StorePort {
     return commands.apply(this);
   }
 
+  /// Returns a user's read, whose stages write under the calling thread's grants.
+  default CompletableFuture<byte[]> passOn(CompletableFuture<byte[]> read) {
+    return read;
+  }
+
   /// Reads the machine's state.
   CompletableFuture<byte[]> ask(String machine, byte[] query, ReadLevel level);
 

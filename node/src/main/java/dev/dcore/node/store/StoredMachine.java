@@ -25,12 +25,12 @@ public final class StoredMachine extends ReplicatedMachine {
 
   @Override
   public CompletableFuture<byte[]> query(byte[] query, ReadLevel level) {
-    return handedOut(store.ask(name, query.clone(), level));
+    return handedOut(store.passOn(store.ask(name, query.clone(), level)));
   }
 
   @Override
   public CompletableFuture<byte[]> askLeader(byte[] question) {
-    return handedOut(store.askLeader(name, question.clone()));
+    return handedOut(store.passOn(store.askLeader(name, question.clone())));
   }
 
   @Override

@@ -10,8 +10,8 @@ final class HolderMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "trusts-the-holders-own-clock",
               "io/src/main/java/dev/dcore/io/coordinators/Holders.java",
-              "outcome = commands.apply(fence(holdings));",
-              "outcome = commands.apply(Fence.NONE);",
+              "return commands.apply(fence);",
+              "return commands.apply(Fence.NONE);",
               1));
 
   HolderMutantsTest() {

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.dcore.io.coordinators.FencedLock;
 import dev.dcore.io.coordinators.FencedReadWriteLock;
 import dev.dcore.io.coordinators.Grant;
 import dev.dcore.io.coordinators.LinearizableStore;
@@ -20,6 +19,8 @@ import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvMessages;
 import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.KvQuery;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.node.Application;
 import dev.dcore.node.ApplicationContext;
@@ -44,6 +45,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -142,6 +144,57 @@ final class HolderWritesTest {
   }
 
   @Test
+  void theStagesOfAHoldersCallsAreTheHoldersToo() throws Exception {
+    onAMemberAndAClient(
+        dcore -> {
+          var keys = dcore.keyValues().bytes();
+          byte[] key = utf8("k");
+          byte[] query = KvMessages.QUERIES.encode(new KvQuery.Get(key, 0));
+          try (Grant _ = dcore.locks().lock("l").acquire(SOON)) {
+            keys.get(key).thenCompose(_ -> keys.put(key, utf8("held"))).get();
+            revoke(dcore, "dcore/lock/");
+            List<Supplier<CompletableFuture<?>>> calls =
+                List.of(
+                    () -> keys.get(key).thenCompose(_ -> keys.get(key)),
+                    () -> keys.put(key, key).handle((_, _) -> true),
+                    () -> dcore.stateMachine("own").query(query, ReadLevel.LINEARIZABLE));
+            for (var call : calls) {
+              assertStoreRefuses("stage", call.get().thenCompose(_ -> keys.put(key, key))::get);
+            }
+            elsewhere(() -> keys.get(key).thenCompose(_ -> keys.put(utf8("other"), key)).get());
+          }
+          assertEquals(Optional.of("held"), dcore.keyValues().get("k"));
+        });
+  }
+
+  @Test
+  void theStoreChecksEachOfManyLocks() throws Exception {
+    onAMemberAndAClient(
+        dcore -> {
+          List<Grant> grants = new ArrayList<>();
+          for (int i = 0; i < 130; i++) {
+            grants.add(dcore.locks().lock("l" + i).acquire(SOON));
+          }
+          dcore.keyValues().put("k", "held");
+          revoke(dcore, "dcore/lock/l64/");
+          assertLost(() -> dcore.keyValues().put("k", "lost"));
+          grants.forEach(Grant::close);
+        });
+  }
+
+  @Test
+  void aFormerHolderChangesNoSetting() throws Exception {
+    onAMemberAndAClient(
+        dcore -> {
+          try (Grant _ = dcore.locks().lock("l").acquire(SOON)) {
+            dcore.configuration().set("mode", utf8("held"));
+            revoke(dcore, "dcore/lock/");
+            assertStoreRefuses("set", () -> dcore.configuration().set("mode", utf8("lost")));
+          }
+        });
+  }
+
+  @Test
   void aHolderNeedsNoFurtherRightAndGainsNone() throws Exception {
     try (DcoreClient team = CallOrder.startWithClient(new SecuredAgents());
         Grant _ = team.locks().lock("team/lock").acquire(SOON)) {
@@ -185,6 +238,7 @@ final class HolderWritesTest {
           assertStoreRefuses("at once", () -> dcore.keyValues().put("k", "lost"));
           Thread.sleep(SOON);
           assertFalse(lock.readLock().isHeldByCurrentThread());
+          Thread.sleep(LONG.plus(SOON));
           assertLost(() -> dcore.keyValues().put("k", "lost"));
           assertThrows(LockLost.class, lock.readLock()::unlock);
           dcore.keyValues().put("k", "free");
@@ -196,12 +250,8 @@ final class HolderWritesTest {
     try (Node node = start("n1")) {
       Grant closedElsewhere = node.locks().lock("a").acquire(SOON);
       Grant _ = node.locks().lock("acquired again").acquire(SOON);
-      FencedLock neverUnlocked = node.locks().lock("b").asJavaLock();
-      neverUnlocked.lock();
       revoke(node, "dcore/lock/");
       Thread.sleep(SOON);
-      assertFalse(neverUnlocked.isHeldByCurrentThread());
-      Thread.sleep(LONG.plus(SOON));
       node.locks().lock("acquired again").acquire(SOON).close();
       assertLost(() -> node.keyValues().put("k", "lost"));
       elsewhere(
