@@ -168,8 +168,9 @@ record ScheduledName(String text, String unqualified) {
     }
 
     @Override
-    public void runAsHolder(Runnable work) {
-      leadership.runAsHolder(() -> vacancy.runAsHolder(work));
+    public void own() {
+      leadership.own();
+      vacancy.own();
     }
 
     @Override

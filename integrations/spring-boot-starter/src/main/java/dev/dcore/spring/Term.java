@@ -40,9 +40,11 @@ final class Term {
       }
       worker = Thread.currentThread();
     }
+    grant.own();
     try {
-      grant.runAsHolder(work);
+      work.run();
     } finally {
+      grant.disown();
       finish();
     }
   }

@@ -48,18 +48,24 @@ final class LockHolders {
   ///
   /// @param ended completes when the task has ended or is dropped
   synchronized Runnable asHolder(Runnable task, CompletableFuture<?> ended) {
-    Runnable fenced = task;
-    for (Held lock : held.getOrDefault(caller(), Map.of()).values()) {
-      lock.unfinished.add(ended);
-      var _ = ended.whenComplete((_, _) -> forget(lock, ended));
-      Runnable inner = fenced;
-      fenced = () -> lock.grant.runAsHolder(inner);
+    List<Held> locks = List.copyOf(held.getOrDefault(caller(), Map.of()).values());
+    if (locks.isEmpty()) {
+      return task;
     }
-    return fenced;
+    locks.forEach(lock -> lock.unfinished.add(ended));
+    var _ = ended.whenComplete((_, _) -> forget(locks, ended));
+    return () -> {
+      locks.forEach(lock -> lock.grant.own());
+      try {
+        task.run();
+      } finally {
+        locks.forEach(lock -> lock.grant.disown());
+      }
+    };
   }
 
-  private synchronized void forget(Held lock, CompletableFuture<?> call) {
-    lock.unfinished.remove(call);
+  private synchronized void forget(List<Held> locks, CompletableFuture<?> call) {
+    locks.forEach(lock -> lock.unfinished.remove(call));
   }
 
   /// Frees a lock's callers, and returns the end of the calls that they have made under it.

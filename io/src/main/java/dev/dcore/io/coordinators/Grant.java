@@ -48,19 +48,17 @@ public abstract class Grant implements AutoCloseable {
     return Fence.NONE;
   }
 
-  /// Frees the calling thread, which has acquired the grant only for other threads.
+  /// Frees the calling thread, whose writes no longer count as the holder's.
   ///
   /// @hidden
   @Internal
   public void disown() {}
 
-  /// Runs a callback on the calling thread, whose writes meanwhile count as the holder's.
+  /// Makes the calling thread's writes count as the holder's, until [#disown].
   ///
   /// @hidden
   @Internal
-  public void runAsHolder(Runnable work) {
-    work.run();
-  }
+  public void own() {}
 
   /// Releases the grant, once the holder's writes in flight have ended. Any thread may call this,
   /// and a lost grant must be closed too. Never fails: if the store does not respond, the grant is

@@ -131,8 +131,13 @@ public final class Holders {
     return holdings;
   }
 
-  /// Puts the calling thread under a grant, which replaces any lost grant of the same lock.
+  /// Puts the calling thread under a grant.
   void add(Holding holding) {
+    mutable().add(holding);
+  }
+
+  /// Like [#add], for a new grant, which replaces any lost grant of the same lock.
+  void acquired(Holding holding) {
     List<Holding> holdings = mutable();
     holdings.removeIf(each -> each.isClosed() || (each.isLike(holding) && each.loss() != null));
     holdings.add(holding);

@@ -111,13 +111,8 @@ final class SessionGrant extends Grant {
   }
 
   @Override
-  public void runAsHolder(Runnable work) {
-    boolean _ =
-        holding.call(
-            () -> {
-              work.run();
-              return true;
-            });
+  public void own() {
+    holding.enter();
   }
 
   private boolean isOver() {

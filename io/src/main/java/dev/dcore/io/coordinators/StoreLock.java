@@ -150,7 +150,7 @@ final class StoreLock extends Lock {
       awaitAdmission(turn, deadline);
       SessionGrant grant = acquire(turn, deadline);
       turn.granted();
-      grant.holding().enter();
+      loop.holders().acquired(grant.holding());
       return grant;
     }
   }

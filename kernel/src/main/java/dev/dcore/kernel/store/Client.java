@@ -420,7 +420,9 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     operation.target = chooseTarget(operation);
     byCall.put(operation.call, operation);
     operation.callBytes =
-        (long) operation.body.length + (answerBytes > LARGE_ANSWER_BYTES ? answerBytes : 0);
+        operation.body.length
+            + operation.fence.bytes()
+            + (answerBytes > LARGE_ANSWER_BYTES ? answerBytes : 0);
     callsBytes += operation.callBytes;
     if (operation.backlog != null) {
       operation.backlog.inFlight++;
