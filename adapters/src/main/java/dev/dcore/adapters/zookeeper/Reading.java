@@ -1,8 +1,8 @@
 package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
+import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
-import dev.dcore.kernel.etcd.EtcdKeys;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
@@ -144,8 +144,13 @@ final class Reading {
     }
   }
 
+  /// The product's own features tolerate a listing that is no snapshot.
   private static boolean needsNoSnapshot(KeyRange range) {
-    return KvOp.isOnly(range) || EtcdKeys.visible(range).isEmpty();
+    KeyRange own = KeyRange.ofPrefix(Bytes.utf8("dcore/"));
+    return KvOp.isOnly(range)
+        || (own.contains(range.from())
+            && range.to() != null
+            && Arrays.compareUnsigned(range.to(), own.to()) <= 0);
   }
 
   /// Returns true if no key in the range has changed after revision `since`. Returns false if a key
