@@ -91,6 +91,7 @@ module dev.dcore.kernel {
   exports dev.dcore.kernel.upstream to
       dev.dcore.node;
   exports dev.dcore.kernel.voters to
+      dev.dcore.cli,
       dev.dcore.node,
       dev.dcore.sim;
   exports dev.dcore.kernel.durablekeys to
