@@ -1,13 +1,13 @@
 package dev.dcore.adapters.zookeeper;
 
 import dev.dcore.io.coordinators.KvStoreFailed;
-import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.KvQuery;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -146,7 +146,7 @@ final class Reading {
 
   /// The product's own features tolerate a listing that is no snapshot.
   private static boolean needsNoSnapshot(KeyRange range) {
-    KeyRange own = KeyRange.ofPrefix(Bytes.utf8("dcore/"));
+    KeyRange own = KeyRange.ofPrefix("dcore/".getBytes(StandardCharsets.UTF_8));
     return KvOp.isOnly(range)
         || (own.contains(range.from())
             && range.to() != null

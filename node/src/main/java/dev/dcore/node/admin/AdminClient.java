@@ -523,14 +523,14 @@ public record AdminClient(
     }
   }
 
-  /// Writes a request to the socket.
-  ///
-  /// @param extraHeaders additional header lines, each preceded by a line break; may be empty
   private static String grantsHeader(String method) {
     String grants = method.equals("GET") ? "" : InheritedGrants.ofThisProcess();
     return grants.isEmpty() ? "" : "\r\n" + InheritedGrants.HEADER + ": " + grants;
   }
 
+  /// Writes a request to the socket.
+  ///
+  /// @param extraHeaders additional header lines, each preceded by a line break; may be empty
   private void write(
       Socket socket, String method, String target, byte[] requestBody, String extraHeaders)
       throws IOException {
