@@ -3,8 +3,12 @@ package dev.dcore.sim.leaderless;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.cluster.swim.Swim;
 import dev.dcore.kernel.crdt.Consistency;
+import dev.dcore.kernel.former.WriteOff;
 import dev.dcore.kernel.leaderless.Questions;
+import dev.dcore.kernel.runtime.NodeConfig;
+import dev.dcore.kernel.transport.Address;
 import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.chaos.FaultPlan;
 import dev.dcore.sim.leaderless.Data.Row;
@@ -15,6 +19,7 @@ import dev.dcore.sim.scenario.Faults;
 import dev.dcore.sim.scenario.Nemesis;
 import dev.dcore.sim.scenario.Operator;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
@@ -76,6 +81,10 @@ final class CrdtNemesis implements Nemesis {
 
   /// Long enough for the others to declare a member dead, forget it, and retire its writers.
   private static final long ABSENCE_NANOS_MAX = Duration.ofSeconds(15).toNanos();
+
+  /// How long after the faults the operator lets a member wait for its first copy. By then, the
+  /// members have reconnected.
+  private static final long PATIENCE_NANOS = Duration.ofSeconds(45).toNanos();
 
   private final CrdtCluster cluster;
   private final Simulation simulation;
@@ -139,7 +148,37 @@ final class CrdtNemesis implements Nemesis {
       }
       if (!other.member && other.process.starts() > 0) {
         forget(other, members.getFirst());
+        if (simulation.queue().nowNanos() > endNanos + PATIENCE_NANOS) {
+          members.forEach(member -> endWaitFor(other, member));
+        }
       }
+    }
+  }
+
+  /// Does what the error of a member without a first copy asks for, if it names a machine that is
+  /// permanently gone. The member cannot tell that machine from one that is cut off with the data.
+  private void endWaitFor(Replica gone, Replica member) {
+    SimProcess process = member.process;
+    List<String> reasons = new ArrayList<>();
+    if (process.prompt()) {
+      process.ask(new Questions.AskMissingCopy(), it -> it.ifPresent(m -> reasons.add(m.reason())));
+    }
+    String reason = String.join("", reasons);
+    if (reason.contains("the seed " + gone.process.address()) && process.running()) {
+      NodeConfig old = process.config();
+      Swim.Settings it = old.settings();
+      List<Address> seeds = new ArrayList<>(it.seeds());
+      seeds.remove(gone.process.address());
+      process.kill();
+      process.configure(
+          new NodeConfig(
+              old.cluster(),
+              old.swim(),
+              new Swim.Settings(
+                  it.name(), it.address(), it.metadata(), seeds, false, it.protocol())));
+      cluster.start(member);
+    } else if (reason.contains("the former member " + gone.name()) && process.running()) {
+      process.ask(new WriteOff(gone.name(), null), _ -> {});
     }
   }
 

@@ -73,6 +73,11 @@ class CrdtScenarioTest {
   }
 
   @Test
+  void emptyMembersBeginOnceTheirLostSeedsAreRemoved() {
+    assertEquals(List.of(), run(99, 3, true).violations());
+  }
+
+  @Test
   void theSameSeedGivesTheSameRun() {
     String first = run(1, 3, false).traceHash();
     assertEquals(first, run(1, 3, false).traceHash());
