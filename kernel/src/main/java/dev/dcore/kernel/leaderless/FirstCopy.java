@@ -3,6 +3,7 @@ package dev.dcore.kernel.leaderless;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
 import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.cluster.marks.Mark;
 import dev.dcore.kernel.crdt.Consistency;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
@@ -342,6 +343,8 @@ final class FirstCopy {
       return;
     }
     List<Member> others = others();
+    // A member that has left with its data must not pass for one that knows there is none.
+    replies.entrySet().removeIf(it -> it.getValue().hasFlags(HAS_DATA) && hasLeft(it.getKey()));
     List<Member> sources = new ArrayList<>();
     for (Member member : others) {
       Reply reply = replies.get(member.id());
@@ -362,6 +365,11 @@ final class FirstCopy {
     } else if (sources.isEmpty() && hasEnoughReplies(others)) {
       complete();
     }
+  }
+
+  private boolean hasLeft(NodeId id) {
+    Member member = host.member(id);
+    return member == null || member.state() == MemberState.LEFT;
   }
 
   boolean hasReachedSeeds() {
@@ -387,7 +395,7 @@ final class FirstCopy {
     // A member that expects a store may be a recreated seed, which the others have yet to find.
     boolean awaitsVoters =
         all.isEmpty()
-            ? 2 * (1 + live.size()) <= config.voters()
+            ? 2 * runningThatCount() <= config.voters()
             : !silent.stream().allMatch(host::isWrittenOff);
     return !awaitsVoters && hasReachedSeeds() && !awaitsFormerMembers(others);
   }
@@ -398,8 +406,18 @@ final class FirstCopy {
     return others.stream()
             .map(Member::id)
             .anyMatch(id -> !replies.containsKey(id) && !goneBeforeStart.contains(id))
-        || (!(config.sized() && 1 + live(others).size() >= config.replicasMin())
+        || (!(config.sized() && runningThatCount() >= config.replicasMin())
             && !unreachable.formerMembers().get().isEmpty());
+  }
+
+  /// Temporary members and those without a replica do not take the place of absent ones.
+  private long runningThatCount() {
+    List<Member> listed = new ArrayList<>(others());
+    listed.add(host.members().getFirst());
+    Mark weakest = config.weakestCounted(listed.stream().map(Mark::of).toList());
+    return listed.stream()
+        .filter(it -> it.state().participates() && Mark.of(it).isAtLeast(weakest))
+        .count();
   }
 
   /// Returns the index of the next candidate in round-robin order. Each node starts at a different

@@ -266,10 +266,11 @@ public final class Leaderless implements Service {
   }
 
   /// Answers with a snapshot of the stored keys. They are consistent after each write, so this also
-  /// works while the replica is loading, or after it has stopped.
+  /// works while the replica is loading, or after it has stopped. A running replica waits for its
+  /// [FirstCopy], so that a backup does not silently lack data.
   private void onSnapshot(
       Questions.Snapshot question, Consumer<Answer<Optional<StateReader>>> answer) {
-    if (opened) {
+    if (opened && (state != State.RUNNING || firstCopy.missing().isEmpty())) {
       answer.accept(Answer.of(Optional.of(keys.snapshot())));
     } else {
       new Call<>(answer, ErrorCode.UNAVAILABLE)

@@ -72,6 +72,38 @@ class FirstCopyTest {
   }
 
   @Test
+  void enoughNewMembersStillWaitForASeedUntilItIsRemoved() throws Exception {
+    filled(member(1)).halt();
+    try (Node second = member(2, 1, 2, 3).crdtReplicas(2).start()) {
+      try (Node third = member(3, 1, 2, 3).crdtReplicas(2).start()) {
+        assertThrows(DcoreException.class, () -> carts(third).get("ann"));
+      }
+      try (Node third = member(3, 2, 3).crdtReplicas(2).start()) {
+        assertEquals(0, carts(third).size());
+        assertEquals(0, carts(second).size());
+      }
+    }
+  }
+
+  @Test
+  void membersThatCannotVoteDoNotStandInForTheVoters() throws Exception {
+    try (Node seed = member(1).coordinator(Coordinators.raft()).expect(3).start();
+        Node _ = member(2, 1).coordinator(Coordinators.raft()).expect(3).temporary().start()) {
+      assertThrows(DcoreException.class, () -> carts(seed).get("ann"));
+    }
+  }
+
+  @Test
+  void aMemberWithOnlyItsOwnWritesGivesNoSnapshotForABackup() throws Exception {
+    filled(member(1)).halt();
+    try (Node second = member(2, 1, 2).sharedKeys(true).start()) {
+      assertThrows(DcoreException.class, () -> second.keyValues().get("early"));
+      second.keyValues().put("early", "write");
+      assertFalse(second.ask(new Questions.Snapshot()).get().ok());
+    }
+  }
+
+  @Test
   void membersThatStartTogetherBeginEmptyAndStayDormant() throws Exception {
     List<Node> all = new ArrayList<>();
     for (int number = 1; number <= 3; number++) {
