@@ -55,7 +55,7 @@ import dev.dcore.node.store.StoreFeature;
 import dev.dcore.node.store.StorePort;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.lang.reflect.Method;
+import java.lang.reflect.Field;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -84,7 +84,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.platform.commons.support.ReflectionSupport;
 
 /// Checks the isolation of two teams that share an agent. The requests are generated from the
 /// OpenAPI document, so new operations are covered automatically.
@@ -166,11 +165,16 @@ final class TeamsTest {
     shopsLease = fill(granted("shop", "shop"), "shop");
   }
 
-  /// Uses reflection because `RouteTable.endpoints` is package-private.
+  /// Uses reflection because the table keeps its endpoints private.
   private static List<Endpoint<?, ?>> endpointsOf(RouteTable table) {
-    Method list = ReflectionSupport.findMethod(RouteTable.class, "endpoints").orElseThrow();
-    Set<?> all = (Set<?>) ReflectionSupport.invokeMethod(list, table);
-    return all.stream().<Endpoint<?, ?>>map(each -> (Endpoint<?, ?>) each).toList();
+    try {
+      Field field = RouteTable.class.getDeclaredField("featureByEndpoint");
+      field.setAccessible(true);
+      Set<?> all = ((Map<?, ?>) field.get(table)).keySet();
+      return all.stream().<Endpoint<?, ?>>map(each -> (Endpoint<?, ?>) each).toList();
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError(e.getMessage(), e);
+    }
   }
 
   /// Waits until the new store accepts the newest commands, shortly after its first write.
@@ -278,7 +282,6 @@ final class TeamsTest {
     }
   }
 
-  /// Only the store learns of the revocation, as if the agent were partitioned.
   @Test
   void theRoleMetricsReadsNothingElseAndOnlyAnAdministratorGetsHashes() throws Exception {
     AdminClient scraper = client(owner.post("/v1/access", "name", "scraper", "role", "metrics"));
@@ -294,6 +297,7 @@ final class TeamsTest {
     assertForbidden(() -> operator.post("/v1/store/backup"));
   }
 
+  /// Only the store learns of the revocation, as if the agent were partitioned.
   @Test
   void theStoreRefusesAWithdrawnTokenThatTheAgentStillAccepts() throws Exception {
     AdminClient team = granted("late", "late");
