@@ -82,7 +82,8 @@ final class FirstCopy {
   }
 
   /// A call that waits to be admitted.
-  private record Held(Consistency level, Runnable action, Consumer<String> failed) {}
+  private record Held(
+      Consistency level, boolean writes, Runnable action, Consumer<String> failed) {}
 
   private final Host host;
   private final Storage storage;
@@ -108,6 +109,9 @@ final class FirstCopy {
   private int cursor;
   private boolean complete;
   private boolean partial;
+
+  /// Whether the replica is complete, and its copy is on disk. Local reads see only saved rows.
+  private boolean readable;
 
   /// @param activateReplica a function that activates the local replica and returns its components,
   ///   or null if the replica is not running
@@ -159,23 +163,29 @@ final class FirstCopy {
   }
 
   /// Returns whether a call at this level can run now, without overtaking an earlier one.
-  boolean admits(Consistency level) {
-    return held.isEmpty() && knowsEnoughFor(level);
+  boolean admits(Consistency level, boolean writes) {
+    return held.isEmpty() && knowsEnoughFor(level, writes);
   }
 
   /// A majority has all that such a call must see, so it only needs proof that this member has
   /// found the cluster, and not just other new members.
-  private boolean knowsEnoughFor(Consistency level) {
-    return complete
-        || ((level.equals(Consistency.MAJORITY) || level.equals(Consistency.ALL))
-            && anyReplyHas(COMPLETE));
+  private boolean knowsEnoughFor(Consistency level, boolean writes) {
+    if (level.equals(Consistency.MAJORITY) || level.equals(Consistency.ALL)) {
+      return complete || anyReplyHas(COMPLETE);
+    }
+    return writes ? complete : readable;
   }
 
   /// Holds a call until the replica [#admits] it.
   ///
   /// @param failed receives the reason if the timeout comes first
-  void admit(Consistency level, long timeoutNanos, Runnable action, Consumer<String> failed) {
-    Held call = new Held(level, action, failed);
+  void admit(
+      Consistency level,
+      boolean writes,
+      long timeoutNanos,
+      Runnable action,
+      Consumer<String> failed) {
+    Held call = new Held(level, writes, action, failed);
     held.add(call);
     deadlines.set(call, timeoutNanos);
     hurry();
@@ -184,7 +194,7 @@ final class FirstCopy {
 
   /// Runs the calls that no longer need to wait, in their order.
   void release() {
-    while (!held.isEmpty() && knowsEnoughFor(held.getFirst().level())) {
+    while (!held.isEmpty() && knowsEnoughFor(held.getFirst().level(), held.getFirst().writes())) {
       Held call = held.removeFirst();
       deadlines.cancel(call);
       call.action().run();
@@ -201,7 +211,7 @@ final class FirstCopy {
   }
 
   Optional<Questions.MissingCopy> missing() {
-    return complete
+    return readable
         ? Optional.empty()
         : Optional.of(new Questions.MissingCopy(describeWait(), anyReplyHas(HAS_DATA)));
   }
@@ -237,6 +247,13 @@ final class FirstCopy {
     if (partial) {
       partial = false;
       storage.put(Formats.PARTIAL_KEY, null);
+      storage.whenSaved(
+          () -> {
+            readable = true;
+            release();
+          });
+    } else {
+      readable = true;
     }
     complete = true;
     waiting.forEach(Runnable::run);

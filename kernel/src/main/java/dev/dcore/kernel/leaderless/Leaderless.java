@@ -358,7 +358,8 @@ public final class Leaderless implements Service {
     /// @param ifDormant the answer to give at once if the replica is dormant, or null if the call
     ///   must wake the replica
     void run(Refusal refusal, @Nullable T ifDormant, Consumer<Call<T>> action) {
-      Consistency heldAt = level == null || firstCopy.admits(level) ? null : level;
+      boolean writes = ifInterrupted == ErrorCode.INDETERMINATE;
+      Consistency heldAt = level == null || firstCopy.admits(level, writes) ? null : level;
       if (!refusal.isEmpty()) {
         answer.accept(Answer.refused(refusal));
       } else if (state == State.DORMANT && ifDormant != null && heldAt == null) {
@@ -375,7 +376,7 @@ public final class Leaderless implements Service {
         if (heldAt == null) {
           begin(ifDormant, action);
         } else {
-          firstCopy.admit(heldAt, waitNanos, () -> begin(ifDormant, action), this::refuse);
+          firstCopy.admit(heldAt, writes, waitNanos, () -> begin(ifDormant, action), this::refuse);
         }
       }
     }
