@@ -7,6 +7,7 @@ import dev.dcore.kernel.base.EffectQueue;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberEvent;
+import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.seeding.MembersSnapshot;
 import dev.dcore.kernel.cluster.stable.ViewFactory;
 import dev.dcore.kernel.cluster.swim.DecodedClaim;
@@ -364,8 +365,10 @@ public final class NodeRuntime implements Loop {
         }
         deliver(new Delivery.ForcedToLeave(ticket, target));
       }
-      case Command.UseSeeds(var seeds, String trouble) ->
-          membership.toSwim(new SwimInput.SeedsFound(seeds, trouble));
+      case Command.UseSeeds(var seeds, String trouble) -> {
+        membership.toSwim(new SwimInput.SeedsFound(seeds, trouble));
+        skipWrittenOffSeeds();
+      }
       case Command.ListMembers(long ticket) ->
           deliver(new Delivery.Members(ticket, swim.members()));
       case Command.AskHealth(long ticket) ->
@@ -433,6 +436,7 @@ public final class NodeRuntime implements Loop {
       services.ask(new Survivors.Attach(former, changes::submit), _ -> {});
       services.ask(new NamedVoters.Attach(group), group::use);
       seeds.remember(snapshot);
+      skipWrittenOffSeeds();
       services.ask(
           new Questions.SetUnreachableNodes(seeds::unreachedSeeds, seeds::formerMembers), _ -> {});
       services.startAll(nodeIdentity);
@@ -476,6 +480,12 @@ public final class NodeRuntime implements Loop {
     resignations.onMember(event);
   }
 
+  private void skipWrittenOffSeeds() {
+    if (swim.phase() == Phase.JOINING && seeds.areAllWrittenOff()) {
+      membership.toSwim(new SwimInput.SeedsWrittenOff());
+    }
+  }
+
   private boolean isWrittenOff(NodeId id) {
     return former.isWrittenOff(id);
   }
@@ -494,6 +504,7 @@ public final class NodeRuntime implements Loop {
     @Override
     public void onWrittenOff(Fate.Notice notice, boolean byOperator) {
       services.ask(notice, _ -> {});
+      skipWrittenOffSeeds();
       Member member = swim.member(notice.id());
       if (member != null) {
         MemberEvent event = new MemberEvent(MemberEvent.Kind.UPDATED, member);

@@ -112,6 +112,24 @@ final class SeedCheck {
         .toList();
   }
 
+  /// Returns whether there are seeds, and each is the address of written-off members only.
+  boolean areAllWrittenOff() {
+    return !swim.awaitsSeeds()
+        && !swim.seeds().isEmpty()
+        && swim.seeds().stream().allMatch(this::isWrittenOffAt);
+  }
+
+  private boolean isWrittenOffAt(Address seed) {
+    List<NodeId> known = new ArrayList<>();
+    swim.members().stream()
+        .filter(it -> it.address().equals(seed))
+        .forEach(it -> known.add(it.id()));
+    missingMembers.stream()
+        .filter(it -> it.address().equals(seed))
+        .forEach(it -> known.add(it.id()));
+    return !known.isEmpty() && known.stream().allMatch(isWrittenOff);
+  }
+
   /// Describes the seeds that are unreached, or are now suspected or dead.
   List<String> silentSeeds() {
     List<String> silent = unreachedSeeds();

@@ -71,6 +71,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   private final PingResponder responder;
   private final Gossiper gossiper;
   private final AntiEntropy antiEntropy;
+  private boolean seedsWrittenOff;
 
   /// The settings of one node.
   ///
@@ -175,6 +176,10 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
       case SwimInput.Join(Address member) -> onJoin(step, member);
       case SwimInput.Drain(boolean on) -> onDrain(step, on);
       case SwimInput.ForceLeave(NodeId member) -> view.forceLeave(step, member);
+      case SwimInput.SeedsWrittenOff _ -> {
+        seedsWrittenOff = true;
+        step.timerIn(new SwimTimer.JoinAlone(), ALONE_AFTER_NANOS);
+      }
       case SwimInput.StableMark(int mark) -> self.stableMark(mark);
       case SwimInput.Leave _ -> onLeave(step);
     }
@@ -348,6 +353,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   }
 
   private void onSeedsFound(Step step, SwimInput.SeedsFound found) {
+    seedsWrittenOff = false;
     boolean gotFirstSeeds = seeds.found(found.seeds(), found.trouble().isEmpty());
     step.trace(new SwimTrace.SeedsFound(found.seeds().size(), found.trouble()));
     if (!self.started()) {
@@ -506,7 +512,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
   /// can be empty here, because members that have already made contact are removed from it.
   private void onJoinAlone(Step step) {
     if (self.phase() == Phase.JOINING
-        && (seeds.onlyRemembered() || seeds.isEmpty())
+        && (seeds.onlyRemembered() || seeds.isEmpty() || seedsWrittenOff)
         && !antiEntropy.stopsIfExcluded(step)) {
       finishJoining(step);
     }

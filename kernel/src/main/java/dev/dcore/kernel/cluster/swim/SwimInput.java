@@ -46,6 +46,9 @@ public sealed interface SwimInput {
   ///   problem
   record SeedsFound(List<Address> seeds, String trouble) implements SwimInput {}
 
+  /// Every current seed is written off, so a joining node continues as if it had none.
+  record SeedsWrittenOff() implements SwimInput {}
+
   /// An operator asks this node to join the cluster of the member at this address.
   record Join(Address member) implements SwimInput {
     /// How long the request is retried. `dcore join` waits equally long, so that no request is sent

@@ -69,6 +69,38 @@ class TakeOverTest {
   }
 
   @Test
+  void aSoleSurvivorRestartsWithoutItsWrittenOffSeeds() throws Exception {
+    List<Node> old = start("old", 3);
+    old.getFirst().keyValues().put("k", "1");
+    Node survivor = member("new").start();
+    assertEquals(Optional.of("1"), survivor.keyValues().get("k"));
+    stop(old);
+    Dcore.await(survivor.group().orElseThrow().takeOver());
+    Thread.sleep(Duration.ofSeconds(5)); // The member list is saved with a delay.
+    stop(List.of(survivor));
+
+    Node restarted = member("new").start();
+    Thread.sleep(Duration.ofSeconds(10));
+    assertEquals(List.of(), Health.ready(restarted).reasons());
+  }
+
+  @Test
+  void aSurvivorWaitsForItsSeedsUntilTheTakeoverWritesThemOff() throws Exception {
+    List<Node> old = start("old", 3);
+    Node survivor = member("new").start();
+    survivor.keyValues().put("k", "1");
+    stop(old);
+    stop(List.of(survivor));
+    Node restarted = member("new").start();
+    Thread.sleep(Duration.ofSeconds(10));
+    assertEquals(List.of("new is joining"), Health.ready(restarted).reasons());
+
+    Dcore.await(restarted.group().orElseThrow().takeOver());
+    Thread.sleep(Duration.ofSeconds(10));
+    assertEquals(List.of(), Health.ready(restarted).reasons());
+  }
+
+  @Test
   void oldVotersThatReturnServeNothingAndDisturbNobody() throws Exception {
     List<Node> old = start("old", 3);
     old.getFirst().keyValues().put("k", "1");
