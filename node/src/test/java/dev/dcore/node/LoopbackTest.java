@@ -2,13 +2,16 @@ package dev.dcore.node;
 
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.io.identity.SelfSigned;
 import dev.dcore.io.runtime.TransportKind;
+import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.secrets.Protection;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,13 +28,30 @@ class LoopbackTest {
     return Node.builder().name(name).dataDirectory(directory.resolve(name));
   }
 
-  @Test
-  void aNodeWithoutTheUsersKeyStaysOut() throws Exception {
+  private Path foreignCredentials() throws Exception {
     Path theirs = Files.createDirectory(directory.resolve("theirs"));
     String pem = SelfSigned.generate("loopback");
     for (String file : List.of("node.pem", "node-key.pem", "authority.pem")) {
       Files.writeString(theirs.resolve(file), pem);
     }
+    return theirs;
+  }
+
+  @Test
+  void aCallSaysThatItsNodeLacksACertificate() throws Exception {
+    try (Node seed = node("seed").credentials(foreignCredentials()).start().awaitUp(PATIENCE);
+        Node keyed = node("keyed").seeds(seed.address().toString()).start()) {
+      var _ = Awaited.value(keyed::phaseDetail, text -> text.contains("loopback key"));
+      CrdtCounter visits = keyed.crdts().within(Duration.ofMillis(100)).counter("visits");
+
+      String error = String.valueOf(assertThrows(DcoreException.class, visits::get).getMessage());
+      assertTrue(error.contains("restart it to get a certificate"), error);
+    }
+  }
+
+  @Test
+  void aNodeWithoutTheUsersKeyStaysOut() throws Exception {
+    Path theirs = foreignCredentials();
     try (Node mine = node("mine").start().awaitUp(PATIENCE)) {
       String seed = mine.address().toString();
 

@@ -9,6 +9,7 @@ import dev.dcore.kernel.transport.TransportEvent;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /// Detects when peers reject this node's connections, for example because they distrust its
 /// certificate. To the cluster's protocols, a rejection looks like a network failure, so this class
@@ -19,6 +20,7 @@ final class Rejection {
   private volatile @Nullable Address rejectedBy;
   private boolean joining;
   private boolean reasonReported;
+  private boolean warned;
 
   /// Creates a detector.
   ///
@@ -47,7 +49,12 @@ final class Rejection {
     // While joining, report only the first rejection. Other peers would give the same reason.
     if (joining && !reasonReported) {
       reasonReported = true;
-      outlet.accept(new Delivery.PhaseChanged(Phase.JOINING, peer + ": " + withAdvice(reason)));
+      String detail = peer + ": " + withAdvice(reason);
+      outlet.accept(new Delivery.PhaseChanged(Phase.JOINING, detail));
+      if (key != null && !warned) {
+        warned = true;
+        LoggerFactory.getLogger(Rejection.class).warn("The node cannot join {}", detail);
+      }
     }
   }
 
@@ -57,7 +64,8 @@ final class Rejection {
         : reason
             + ". This node has only its user's loopback key, in "
             + key.place()
-            + ": run it as the cluster's user, or give it the cluster's --authority-dir,"
+            + ": if it started before a cluster that has a CA, restart it to get a certificate;"
+            + " otherwise run it as the cluster's user, or give it the cluster's --authority-dir,"
             + " --join-token-file or --insecure";
   }
 

@@ -133,6 +133,14 @@ public final class NodeContext {
     return router.phaseDetail();
   }
 
+  /// Adds to the reason for a failed call why this node has not joined, if that is known.
+  public String withJoinProblem(String reason) {
+    String detail = phaseDetail();
+    return phase() == Phase.JOINING && !detail.isEmpty()
+        ? reason + ". The node cannot join: " + detail
+        : reason;
+  }
+
   public OrderlyStop orderlyStop() {
     return router.orderlyStop();
   }

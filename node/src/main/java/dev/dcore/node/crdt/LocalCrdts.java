@@ -209,10 +209,13 @@ final class LocalCrdts implements CrdtPort {
     return context.ask(question, answer -> reader.apply(valueOf(answer)), failure);
   }
 
-  private static <T> T valueOf(Answer<T> answer) {
+  private <T> T valueOf(Answer<T> answer) {
     if (!answer.ok()) {
+      ErrorCode code = answer.refusal().code();
+      String reason = answer.refusal().sentence();
       throw new CompletionException(
-          new DcoreException(answer.refusal().code(), answer.refusal().sentence()));
+          new DcoreException(
+              code, code == ErrorCode.UNAVAILABLE ? context.withJoinProblem(reason) : reason));
     }
     return answer.get();
   }

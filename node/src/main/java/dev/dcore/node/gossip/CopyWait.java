@@ -91,6 +91,6 @@ final class CopyWait {
 
   /// Returns the error for a call whose wait timed out.
   KvStoreFailed timeoutError() {
-    return new KvStoreFailed(ErrorCode.UNAVAILABLE, reason);
+    return new KvStoreFailed(ErrorCode.UNAVAILABLE, context.withJoinProblem(reason));
   }
 }
