@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,18 @@ public final class Holders {
   /// Whether any thread has had a grant. Until then, no call creates a thread's entry.
   private volatile boolean used;
 
+  private final BooleanSupplier refusesAll;
+
+  public Holders() {
+    this(() -> false);
+  }
+
+  /// @param refusesAll whether the node or client is closed. A holder then gets the same error as
+  ///   any other caller
+  public Holders(BooleanSupplier refusesAll) {
+    this.refusesAll = refusesAll;
+  }
+
   /// Makes one write for the calling thread. It may consist of several commands, which all get the
   /// same fence, whichever thread sends them. Its stages run [under the same grants][#passOn].
   ///
@@ -40,7 +53,7 @@ public final class Holders {
       Function<Fence, CompletableFuture<T>> commands,
       BiFunction<ErrorCode, String, Exception> failure) {
     List<Holding> open = current();
-    if (open.isEmpty()) {
+    if (open.isEmpty() || refusesAll.getAsBoolean()) {
       return commands.apply(Fence.NONE);
     }
     // Another thread may close a grant now. It then waits for this write, or does not fence it.

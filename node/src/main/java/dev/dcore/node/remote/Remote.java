@@ -27,7 +27,8 @@ public final class Remote implements AutoCloseable {
   private final Failover failover;
   private final Scheduler scheduler;
   private final CallPipeline pipeline;
-  private final Holders holders = new Holders();
+  private volatile boolean closed;
+  private final Holders holders = new Holders(() -> closed);
   private final Set<RemoteKvStore> stores = new OrderedSet<>();
 
   /// Creates the transport without connecting.
@@ -94,6 +95,7 @@ public final class Remote implements AutoCloseable {
   @Override
   public void close() {
     pipeline.close();
+    closed = true;
     stores.forEach(RemoteKvStore::close);
     failover.close();
   }

@@ -77,7 +77,7 @@ public final class ReplicaClient {
   private final NodeContext context;
   private final Backups backups;
   private final QueuedBytes queued = new QueuedBytes();
-  private final Holders holders = new Holders();
+  private final Holders holders;
 
   /// Supplies the error with which a request fails, or [Refusal#NONE] if requests are allowed.
   private final Supplier<Refusal> guard;
@@ -100,6 +100,7 @@ public final class ReplicaClient {
       StoreTiming timing) {
     this.backups = backups;
     this.context = context;
+    this.holders = new Holders(context::isDown);
     this.timing = timing;
     this.timeout = timing.outlastingFailover(Group.TIMEOUT);
     this.guard = guard;
