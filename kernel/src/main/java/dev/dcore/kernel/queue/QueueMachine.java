@@ -316,7 +316,7 @@ public final class QueueMachine implements StateMachine, Metered {
                 put.body().length,
                 2,
                 state,
-                "let workers finish some, or delete dead ones"))
+                "finish or delete jobs, or free other space, such as a topic's backlog"))
         : refusal;
   }
 
