@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// - with one partner at a time after it has joined, until it has caught up;
 /// - with a peer whose digest keeps differing although there is nothing left to gossip;
 /// - with a peer that has restarted;
+/// - with members from before its restart, if others restarted at the same time;
 /// - periodically with a dead member or a missing seed, so that partitions heal.
 ///
 /// A join request carries the node's *claim*, which is SWIM's Alive message. A seed answers with a
@@ -73,6 +74,9 @@ final class AntiEntropy {
   /// died last. With fewer, the random choice soon covers them all.
   private static final int FEW_LOST = 2;
 
+  /// The most members that [#onJoined] contacts. Any one that kept running knows the others.
+  private static final int MISSED_MAX = 4;
+
   private final SwimConfig config;
   private final Self self;
   private final View view;
@@ -102,7 +106,10 @@ final class AntiEntropy {
   private List<Address> unmetBefore = List.of();
 
   /// The members that were alive when this node last stopped.
-  private final Set<NodeId> livingBefore = new LinkedHashSet<>();
+  private final Map<NodeId, Address> livingBefore = new LinkedHashMap<>();
+
+  /// Whether this node has admitted another before it was admitted itself.
+  private boolean admittedWhileJoining;
 
   private final Admission admission;
 
@@ -336,7 +343,19 @@ final class AntiEntropy {
     if (correction != null) {
       toRefute.add(correction);
     }
+    admittedWhileJoining |= self.phase() == Phase.JOINING;
     welcome(step, sender, joiner.profile().address(), toRefute);
+  }
+
+  /// Contacts remembered members that are still missing. Nodes that restart together can admit each
+  /// other, and those that kept running would otherwise stay cut off until a reconnect round.
+  void onJoined(Step step) {
+    if (admittedWhileJoining) {
+      livingBefore.values().stream()
+          .filter(each -> !each.equals(self.profile().address()) && !isListed(each))
+          .limit(MISSED_MAX)
+          .forEach(each -> reconnect(step, each));
+    }
   }
 
   private void welcome(
@@ -632,7 +651,7 @@ final class AntiEntropy {
   /// Adds the members that were alive when this node last stopped to the seed list.
   void remember(List<MembersSnapshot.Living> living) {
     seeds.remember(living.stream().map(MembersSnapshot.Living::address).toList());
-    living.forEach(each -> livingBefore.add(each.id()));
+    living.forEach(each -> livingBefore.put(each.id(), each.address()));
   }
 
   /// Removes from the seed list the remembered members that are back in the member table, or whose
@@ -644,7 +663,8 @@ final class AntiEntropy {
     MemberTable table = view.table();
     Set<Address> known = new LinkedHashSet<>();
     for (int slot = 0; slot < table.slots(); slot++) {
-      if (table.has(slot) && (table.participates(slot) || livingBefore.contains(table.id(slot)))) {
+      if (table.has(slot)
+          && (table.participates(slot) || livingBefore.containsKey(table.id(slot)))) {
         known.add(table.address(slot));
       }
     }

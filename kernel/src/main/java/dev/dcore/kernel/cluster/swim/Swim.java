@@ -450,6 +450,7 @@ public final class Swim implements Protocol<SwimInput, SwimEffect>, Members {
     if (self.phase() == Phase.JOINING) {
       finishJoining(step);
       step.cancel(new SwimTimer.JoinAlone());
+      antiEntropy.onJoined(step);
     } else if (!merging) {
       return;
     }

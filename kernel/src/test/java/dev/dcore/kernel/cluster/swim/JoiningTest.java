@@ -9,6 +9,7 @@ import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.kernel.cluster.ProtocolRange;
 import dev.dcore.kernel.cluster.seeding.MembersSnapshot;
 import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.transport.Address;
 import java.time.Duration;
@@ -198,6 +199,39 @@ class JoiningTest {
             "turned away: the name n1 belongs to another live member, at [::1]:7000: give this"
                 + " node another name, or stop that one"),
         progress());
+  }
+
+  @Test
+  void nodesThatRestartTogetherContactAMemberThatKeptRunningAtOnce() {
+    Address running = new Address("127.0.0.1", 7002);
+    Claim other =
+        Claims.self(
+                new NodeIdentity(Claims.id(2), 2),
+                new Profile("n2", SEED, Metadata.EMPTY, false, ProtocolRange.OURS))
+            .claim();
+    var living =
+        List.of(
+            new MembersSnapshot.Living(other.id(), other.incarnation(), "n2", SEED),
+            new MembersSnapshot.Living(Claims.id(3), other.incarnation(), "n3", running));
+    var snapshot = new MembersSnapshot(living, List.of(), MembersSnapshot.EMPTY.own());
+    step(1, new SwimInput.Start(new NodeIdentity(Claims.id(1), 2), snapshot, true));
+    step(1, new SwimInput.Received(other.id(), 2, SEED, new SwimMessage.Join(other, false)));
+    effects.clear();
+
+    var entry = new SwimMessage.StateEntry(other, other.state(), NodeId.NONE);
+    var welcome = new SwimMessage.Welcome(List.of(entry));
+    step(1, new SwimInput.Received(other.id(), 2, SEED, welcome));
+
+    assertEquals(
+        List.of(running),
+        effects.stream()
+            .<Address>mapMulti(
+                (effect, contacted) -> {
+                  if (effect instanceof SwimEffect.Trace(SwimTrace.ReconciliationSent sent)) {
+                    contacted.accept(sent.to());
+                  }
+                })
+            .toList());
   }
 
   @Test
