@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// thread's writes their [Fence]. Every write of the public API begins in [#write]. The library's
 /// own writes do not, so a lost grant never holds them up. Thread-safe.
 ///
-/// Invariant: a thread stays under a grant that is lost. Only closing the grant, acquiring the same
-/// lock again, or the end of the callback frees it.
+/// Invariant: a thread stays under a grant that is lost. Only closing the grant or its store,
+/// acquiring the same lock again, or the end of the callback frees it.
 @Internal
 public final class Holders {
   /// A connection to a store that shares its holders with the other connections of its node or
@@ -154,6 +154,11 @@ public final class Holders {
     List<Holding> holdings = mutable();
     holdings.removeIf(each -> each.isClosed() || (each.isLike(holding) && each.loss() != null));
     holdings.add(holding);
+  }
+
+  /// Frees the calling thread from the grants of a loop that it closes, which releases them.
+  void removeAll(SessionLoop closing) {
+    current().stream().filter(each -> closing.equals(each.loop)).forEach(this::remove);
   }
 
   /// Frees the calling thread from a grant.

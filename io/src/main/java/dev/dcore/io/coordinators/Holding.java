@@ -19,6 +19,9 @@ public final class Holding {
   private final Supplier<@Nullable String> loss;
   private volatile boolean closed;
 
+  /// The loop whose session has the grant, or null if it is not known. Set before first use.
+  @Nullable SessionLoop loop;
+
   // The writes that may be in flight, oldest first. Guarded by this.
   private final Deque<CompletableFuture<?>> writes = new ArrayDeque<>(1);
 

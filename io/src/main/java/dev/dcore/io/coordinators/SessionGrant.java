@@ -47,6 +47,7 @@ final class SessionGrant extends Grant {
     this.token = token;
     this.name = lock.name();
     this.holding = new Holding(loop.holders(), lock.id(), this::fence, this::loss);
+    holding.loop = loop;
     endWith(claim);
   }
 

@@ -440,6 +440,7 @@ final class SessionLoop implements AutoCloseable {
   /// Ends the session and all its claims, and waits briefly for the store to revoke the lease.
   @Override
   public void close() {
+    holders.removeAll(this);
     closing.complete(true);
     CompletableFuture<CompletableFuture<?>> last = new CompletableFuture<>();
     if (!run(() -> last.complete(endNow()))) {
