@@ -57,7 +57,7 @@ class UnpipelinedCallsTest {
   @BeforeEach
   void start() throws IOException {
     agent = new ScriptedAgent();
-    agent.routes.clear();
+    agent.routes.keySet().retainAll(List.of("/v1/proof"));
     agent.routes.put("/v1/coordinator", _ -> json(COORDINATOR.replace("LEASES", leases.name())));
     agent.routes.put("/v1/coordinator/ask", _ -> stored());
     agent.routes.put("/v1/coordinator/keep-alive", this::keepAlive);
