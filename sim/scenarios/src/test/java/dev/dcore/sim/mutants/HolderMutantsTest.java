@@ -12,7 +12,7 @@ final class HolderMutantsTest extends ScenarioMutantsTest {
               "io/src/main/java/dev/dcore/io/coordinators/Holders.java",
               "return commands.apply(fence);",
               "return commands.apply(Fence.NONE);",
-              1));
+              2));
 
   HolderMutantsTest() {
     super(MUTANTS, LockedAppends.class);

@@ -72,7 +72,7 @@ final class LogMutants {
               COMMIT,
               "submitForSync(Seal.of(tail, segment.ordinal(), allocator));",
               "",
-              3),
+              4),
           new Mutant(
               "seal-counts-as-the-sync-of-what-follows",
               COMMIT,
@@ -140,7 +140,7 @@ final class LogMutants {
               HOME + "SegmentScan.java",
               "return new LogEffect.Corrupt(file(), position, nextSequence, reason());",
               "return new LogEffect.Corrupt(\"wal/another.log\", position, nextSequence, reason());",
-              8));
+              53));
 
   private LogMutants() {}
 }

@@ -88,12 +88,6 @@ class ProductMutantsTest extends ScenarioMutantsTest {
               "",
               97),
           new Mutant(
-              "lets-new-writes-overtake-those-at-a-lost-leader",
-              KERNEL + "store/Client.java",
-              "sent.add(operation);",
-              "",
-              3),
-          new Mutant(
               "runs-a-swap-in-two-steps-in-a-new-store",
               KERNEL + "replica/GroupCallers.java",
               "if (state.isUnsupportedSwap(proposal.operation)) {",

@@ -18,6 +18,10 @@ public final class FocusedRun {
     return run(seed, log, runState -> List.of(new JobBursts(runState)));
   }
 
+  public static ScenarioResult ofPipelines(long seed, RunChoices log) {
+    return run(seed, log, _ -> List.of(new Pipelines()));
+  }
+
   public static ScenarioResult ofTopics(long seed, RunChoices log) {
     return run(
         seed,
