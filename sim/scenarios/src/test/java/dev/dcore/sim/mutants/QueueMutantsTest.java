@@ -23,9 +23,9 @@ class QueueMutantsTest {
           new Mutant(
               "job-that-a-worker-has-is-given-to-the-next",
               STATE,
-              "return new KeyRange(order(queue, dead, 0, 5), order(queue, dead, nowNanos + 1, 0));",
+              "return new KeyRange(order(queue, dead, 0, 0), order(queue, dead, nowNanos + 1, 0));",
               "return new KeyRange(order(queue, dead, 0, 0), order(queue, dead, nowNanos * 2, 0));",
-              4),
+              5),
           new Mutant(
               "id-of-a-finished-job-is-forgotten",
               STATE,
