@@ -38,6 +38,7 @@ public record MachineCalls<C, Q, A>(
   }
 
   /// Returns a copy that uses another port, such as the one of [StorePort#write].
+  @SuppressWarnings("ReferenceEquality") // Only saves a copy.
   public MachineCalls<C, Q, A> through(StorePort port) {
     return port == store ? this : new MachineCalls<>(port, machine, commands, queries, answers);
   }
