@@ -112,6 +112,7 @@ class OnOneInstanceTest {
 
     @Scheduled(cron = "@yearly", zone = "UTC")
     @OnOneInstance("deposed")
+    @SuppressWarnings("UnusedMethod") // Spring calls it.
     private void run() throws Exception {
       TextKeyValues keys = cluster.node(1).keyValues();
       keys.put("deposed", "as the leader");

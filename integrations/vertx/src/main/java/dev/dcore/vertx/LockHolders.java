@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// Knows which locks each *caller* holds, and fences its calls of maps and counters with them. A
 /// caller is a Vert.x context, or a thread that has none. Thread-safe.
+@SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
 final class LockHolders {
   /// The unreleased locks of each caller that has any, by name. Guarded by this.
   private final Map<Object, Map<String, Held>> held = new HashMap<>();

@@ -226,6 +226,7 @@ final class HolderWritesTest {
   }
 
   @Test
+  @SuppressWarnings("LockNotBeforeTry") // The order of the unlocks is what is tested.
   void aJavaLockCountsUntilItIsUnlockedAlsoAfterADowngrade() throws Exception {
     onAMemberAndAClient(
         dcore -> {
@@ -387,8 +388,10 @@ final class HolderWritesTest {
       var late = node.keyValues().bytes().put(utf8("k"), utf8("lost"));
       var _ =
           late.whenCompleteAsync(
-              (_, failure) ->
-                  node.keyValues().bytes().put(utf8("code"), utf8("" + ErrorCode.of(failure))),
+              (_, failure) -> {
+                var _ =
+                    node.keyValues().bytes().put(utf8("code"), utf8("" + ErrorCode.of(failure)));
+              },
               Thread::startVirtualThread);
       return "";
     }
