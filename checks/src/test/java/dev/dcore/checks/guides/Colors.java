@@ -70,6 +70,7 @@ final class Colors implements Guide {
         id -> Unmet.unless(store.compareAndSet(CHAIN, old, old + id + " ").set(), "a swap loses"));
   }
 
+  @SuppressWarnings("AssignmentExpression") // The usual form of a loop that reads.
   private static void follow(Watch<KeyChange> watch, Map<String, String> mirror)
       throws InterruptedException {
     for (Optional<KeyChange> next; (next = watch.next(Duration.ofMillis(10))).isPresent(); ) {
