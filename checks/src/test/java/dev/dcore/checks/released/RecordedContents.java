@@ -192,9 +192,8 @@ record RecordedContents(Calls calls, String name, JsonObject facts) {
   }
 
   private void jobsWork(String queue, boolean fromBackup) throws IOException {
-    for (String id : List.of("done", "dead", "in-flight", "retried", "ready", "delayed")) {
-      JsonObject put = calls.send("POST", "/v1/queue/put", id, "queue", queue, "id", id);
-      assertFalse(put.flag("added"), "the id " + id + " is known");
+    for (String id : List.of("done", "in-flight", "retried", "ready", "delayed")) {
+      assertKnown(queue, id);
     }
     List<JsonObject> due = calls.complete(queue);
     assertEquals(List.of("retried", "ready"), values(due, "body"));
@@ -206,8 +205,14 @@ record RecordedContents(Calls calls, String name, JsonObject facts) {
     assertEquals(!fromBackup, acked.flag("acked"));
     assertEquals(1, calls.post("/v1/queue/retry", "queue", queue).number("retried"));
     assertEquals(List.of("dead"), values(calls.complete(queue), "body"));
+    assertKnown(queue, "dead"); // Only now, because a put would have revived it.
     long newest = due.getLast().number("job");
     assertTrue(calls.send("POST", "/v1/queue/put", "new", "queue", queue).number("job") > newest);
+  }
+
+  private void assertKnown(String queue, String id) throws IOException {
+    JsonObject put = calls.send("POST", "/v1/queue/put", id, "queue", queue, "id", id);
+    assertFalse(put.flag("added"), "the id " + id + " is known");
   }
 
   private void topicWorks(String topic, boolean fromBackup) throws IOException {
