@@ -86,15 +86,15 @@ class ReleasedDataIT {
     opened.forEach((name, each) -> assertAll(name, () -> assertCoordinationAndJoin(name, each)));
   }
 
-  /// Starts the cluster as an operator would. The agents run the application that the release
-  /// compiled.
+  /// Starts the cluster as an operator would. The application is recompiled, as the changelog asks.
   @ParameterizedTest
   @ValueSource(strings = STARTED_BY_UP)
   void upStartsAClusterWithEverything(String name) throws Exception {
     Dcore dcore = new Dcore(directory);
     try (Recording recording = new Recording(directory)) {
       recording.unpack(name);
-      dcore.run("up", "--detach").succeeded();
+      Path shop = Path.of("src/test/java", Shop.class.getName().replace('.', '/') + ".java");
+      dcore.run("up", "--detach", "--app=" + shop.toAbsolutePath()).succeeded();
       assertData(name, recording);
       assertCoordinationAndJoin(name, recording);
     } finally {
