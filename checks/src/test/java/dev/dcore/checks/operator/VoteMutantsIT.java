@@ -1,5 +1,6 @@
 package dev.dcore.checks.operator;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.checks.operator.Complaint.Kind;
@@ -32,9 +33,17 @@ class VoteMutantsIT {
     assertCaught(4, VOTERS, "!changing && hasCaughtUp(raft, heir.id())", "false");
   }
 
+  /// Few random plans leave a temporary member under a voter's name for long enough.
   @Test
   void aTemporaryMemberTakesTheVote() throws Exception {
-    assertCaught(68, VOTERS, "it.alive() && mayVote(it)", "it.alive()");
+    Plan plan =
+        Plan.parse(
+            "voters=3 kind=unmarked seeds=all election=500 grace=3600; check; crash m2; delete m2;"
+                + " add m2 temporary 2 seeds-only; wait 45; check");
+    try (Stage stage = stage(VOTERS, "it.alive() && mayVote(it)", "it.alive()")) {
+      assertEquals(
+          Optional.of(Kind.WRONG_VOTERS), stage.rehearse(plan, 1, false).map(Complaint::kind));
+    }
   }
 
   @Test
@@ -54,6 +63,15 @@ class VoteMutantsIT {
   /// @param seed one that has caught the mutant. If it no longer does, the next ones may
   private void assertCaught(long seed, String file, String text, String replacement)
       throws Exception {
+    try (Stage stage = stage(file, text, replacement)) {
+      Optional<Complaint> complaint = stage.firstComplaint(seed, SEEDS_MAX);
+      complaint.ifPresent(IO::println);
+
+      assertTrue(complaint.filter(it -> it.kind() != Kind.FAILURE).isPresent());
+    }
+  }
+
+  private Stage stage(String file, String text, String replacement) throws Exception {
     Path original =
         ProjectRoot.find().resolve("kernel/src/main/java/dev/dcore/kernel").resolve(file);
     String source = Files.readString(original);
@@ -63,11 +81,6 @@ class VoteMutantsIT {
     Path changed = directory.resolve(original.getFileName());
     Files.writeString(changed, source.replace(text, replacement));
     Javac.compile(List.of(changed), directory, List.of());
-    try (Stage stage = new Stage(directory)) {
-      Optional<Complaint> complaint = stage.firstComplaint(seed, SEEDS_MAX);
-      complaint.ifPresent(IO::println);
-
-      assertTrue(complaint.filter(it -> it.kind() != Kind.FAILURE).isPresent());
-    }
+    return new Stage(directory);
   }
 }
