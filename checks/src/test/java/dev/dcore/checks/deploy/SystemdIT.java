@@ -1,6 +1,7 @@
 package dev.dcore.checks.deploy;
 
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
+import static java.nio.file.StandardOpenOption.APPEND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -124,6 +125,8 @@ class SystemdIT {
         lost.keyValues().put("key", "value");
         peer.keyValues().put("key", "value");
       }
+      // Without a seed, the agent would learn of the store only when the peer next looks for it.
+      Files.writeString(directory.resolve("agent.conf"), "join = " + peer.address(), APPEND);
       Process agent = startAgent(notices);
       try {
         for (int i = 0; i < 13; i++) { // These take longer than a first start waits.
