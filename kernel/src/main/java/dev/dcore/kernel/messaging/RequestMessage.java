@@ -10,12 +10,18 @@ public sealed interface RequestMessage {
   /// The largest body: an eighth of what one stream frame may hold.
   int BODY_BYTES_MAX = 2 << 20;
 
+  /// The addressee of a message for whichever node listens at the address.
+  long ANY_NODE = 0;
+
   /// A request that expects a [Reply].
   ///
   /// @param id a number that is unique among the requests that the requester has sent since it
   ///   started
   /// @param subject the name that selects the server's handler
-  record Request(long id, String subject, Address replyTo, byte[] body) implements RequestMessage {
+  /// @param addressee the low half of the server's node id, or [#ANY_NODE]. Another node may have
+  ///   taken the server's address, and must not serve the request
+  record Request(long id, String subject, Address replyTo, byte[] body, long addressee)
+      implements RequestMessage {
     private static final int SUBJECT_MAX = 64;
 
     /// @throws IllegalArgumentException if the subject is empty or too long, or the body too large
@@ -34,7 +40,9 @@ public sealed interface RequestMessage {
   }
 
   /// A one-way message that gets no response.
-  record Notice(String subject, byte[] body) implements RequestMessage {
+  ///
+  /// @param addressee as in a [Request]
+  record Notice(String subject, byte[] body, long addressee) implements RequestMessage {
     public Notice {
       Request.require(subject, body);
     }

@@ -15,13 +15,15 @@ public final class RequestMessages {
           .text(2, RequestMessage.Request::subject)
           .record(3, AddressCodec.ADVERTISED, RequestMessage.Request::replyTo)
           .bytes(4, RequestMessage.Request::body)
+          .fixed(5, RequestMessage.Request::addressee)
           .build(
               in ->
                   new RequestMessage.Request(
                       in.number(1),
                       in.text(2),
                       in.record(3, AddressCodec.ADVERTISED),
-                      in.bytes(4)));
+                      in.bytes(4),
+                      in.number(5)));
 
   private static final RecordCodec<RequestMessage.Reply> REPLY =
       RecordCodec.<RequestMessage.Reply>of("reply")
@@ -42,7 +44,8 @@ public final class RequestMessages {
       RecordCodec.<RequestMessage.Notice>of("notice")
           .text(1, RequestMessage.Notice::subject)
           .bytes(2, RequestMessage.Notice::body)
-          .build(in -> new RequestMessage.Notice(in.text(1), in.bytes(2)));
+          .fixed(3, RequestMessage.Notice::addressee)
+          .build(in -> new RequestMessage.Notice(in.text(1), in.bytes(2), in.number(3)));
 
   /// Codes are append-only: a number that was used is never given to another message.
   public static final MessageTable<RequestMessage> TABLE =

@@ -332,7 +332,8 @@ public final class NodeRuntime implements Loop {
   private void onRequest(NodeId sender, RequestMessage message) {
     seeds.onMessage(sender, message);
     if (!swim.isSelf(sender)) {
-      requests.onMessage(sender, message);
+      requests.onMessage(
+          sender, identity == null ? NodeId.NONE : identity.identity().id(), message);
     }
   }
 

@@ -107,8 +107,10 @@ final class Requests implements Part {
     track(
         new Pending(to, address, done),
         timeoutNanos,
-        id ->
-            sender(subject).send(address, id, new RequestMessage.Request(id, subject, self, body)));
+        id -> {
+          var request = new RequestMessage.Request(id, subject, self, body, to.low());
+          sender(subject).send(address, id, request);
+        });
   }
 
   /// Like [#call], for a request to this node itself. The timeout applies here too.
@@ -134,20 +136,34 @@ final class Requests implements Part {
   }
 
   /// Sends a one-way message, which gets no reply.
-  void tell(Address address, String subject, byte[] body) {
-    sender(subject).send(address, 0, new RequestMessage.Notice(subject, body));
+  void tell(NodeId to, Address address, String subject, byte[] body) {
+    sender(subject).send(address, 0, new RequestMessage.Notice(subject, body, to.low()));
   }
 
-  void onMessage(NodeId from, RequestMessage message) {
+  /// Ignores what is meant for an earlier node at this address.
+  ///
+  /// @param to this node
+  void onMessage(NodeId from, NodeId to, RequestMessage message) {
     switch (message) {
-      case RequestMessage.Request(long id, String subject, Address replyTo, byte[] body) ->
+      case RequestMessage.Request(
+              long id,
+              String subject,
+              Address replyTo,
+              byte[] body,
+              long addressee) -> {
+        if (isFor(to, addressee)) {
           serve(
               from,
               subject,
               body,
               outcome -> sender(subject).send(replyTo, 0, replyOf(id, outcome)));
-      case RequestMessage.Notice(String subject, byte[] body) ->
+        }
+      }
+      case RequestMessage.Notice(String subject, byte[] body, long addressee) -> {
+        if (isFor(to, addressee)) {
           serve(from, subject, body, _ -> {});
+        }
+      }
       case RequestMessage.Reply reply -> {
         Pending call = pending.get(reply.id());
         // Only the node that was asked may answer.
@@ -158,6 +174,10 @@ final class Requests implements Part {
         }
       }
     }
+  }
+
+  private static boolean isFor(NodeId node, long addressee) {
+    return addressee == RequestMessage.ANY_NODE || addressee == node.low();
   }
 
   @Override

@@ -266,7 +266,8 @@ final class SeedCheck {
     nextProbeNanos = loop.nowNanos() + PROBE_PERIOD_NANOS;
     for (Address seed : seeds) {
       long id = probeIds.computeIfAbsent(seed, _ -> router.nextRequest());
-      RequestMessage request = new RequestMessage.Request(id, SUBJECT, ownAddress, new byte[0]);
+      RequestMessage request =
+          new RequestMessage.Request(id, SUBJECT, ownAddress, new byte[0], RequestMessage.ANY_NODE);
       router.data(seed, 0, RequestMessages.TABLE, request);
     }
   }

@@ -452,7 +452,7 @@ final class Services implements Part {
       } else if (body.length > RequestMessage.BODY_BYTES_MAX) {
         return "the body has more than " + RequestMessage.BODY_BYTES_MAX + " bytes";
       } else {
-        requests.tell(member.address(), subject, body);
+        requests.tell(to, member.address(), subject, body);
       }
       return ""; // An empty error means success.
     }

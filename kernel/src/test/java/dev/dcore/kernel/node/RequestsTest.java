@@ -18,6 +18,7 @@ class RequestsTest {
   private static final Address SELF = new Address("self", 1);
   private static final Address PEER = new Address("peer", 2);
   private static final Address OTHER = new Address("other", 3);
+  private static final NodeId SELF_ID = new NodeId(0, 1);
   private static final NodeId PEER_ID = new NodeId(0, 2);
   private static final NodeId OTHER_ID = new NodeId(0, 3);
   private static final byte[] BODY = {1};
@@ -60,7 +61,8 @@ class RequestsTest {
   void requestsAndRepliesOfAJoinShareTheProtocolsStream() {
     Node node = new Node();
     node.requests.call(NodeId.NONE, SELF, "secrets", BODY, 50, _ -> {});
-    node.requests.onMessage(NodeId.NONE, new RequestMessage.Request(1, "secrets", SELF, BODY));
+    node.requests.onMessage(
+        NodeId.NONE, SELF_ID, new RequestMessage.Request(1, "secrets", SELF, BODY, 1));
     assertEquals(2, node.control.size());
     assertEquals(List.of(), node.sent);
   }
@@ -72,7 +74,7 @@ class RequestsTest {
     node.call(PEER_ID, PEER);
 
     assertEquals(List.of(PEER), node.to);
-    assertEquals(List.of(new RequestMessage.Request(1, "subject", SELF, BODY)), node.sent);
+    assertEquals(List.of(new RequestMessage.Request(1, "subject", SELF, BODY, 2)), node.sent);
     assertEquals(150, node.requests.deadlineNanos());
     node.wake(149);
     assertEquals(List.of(), node.outcomes);
@@ -85,8 +87,8 @@ class RequestsTest {
   void eachCallHasTheOutcomeOfWhatComesFirst() {
     List<Consumer<Node>> ends =
         List.of(
-            node -> node.requests.onMessage(PEER_ID, reply(true)),
-            node -> node.requests.onMessage(PEER_ID, reply(false)),
+            node -> node.requests.onMessage(PEER_ID, SELF_ID, reply(true)),
+            node -> node.requests.onMessage(PEER_ID, SELF_ID, reply(false)),
             node -> node.requests.onStreamFull(PEER, 1),
             node -> node.requests.onStreamClosed(PEER, "reset"),
             node -> node.wake(50));
@@ -131,9 +133,9 @@ class RequestsTest {
   void onlyTheNodeThatWasAskedMayAnswer() {
     Node node = new Node();
     node.call(PEER_ID, PEER);
-    node.requests.onMessage(OTHER_ID, reply(true));
+    node.requests.onMessage(OTHER_ID, SELF_ID, reply(true));
     assertEquals(List.of(), node.outcomes);
-    node.requests.onMessage(PEER_ID, reply(true));
+    node.requests.onMessage(PEER_ID, SELF_ID, reply(true));
     assertEquals(1, node.outcomes.size());
   }
 
@@ -152,8 +154,10 @@ class RequestsTest {
     Node node = new Node();
     assertTrue(
         node.requests.serve("known", (_, body, answer) -> answer.accept(new Outcome.Ok(body))));
-    node.requests.onMessage(PEER_ID, new RequestMessage.Request(5, "known", OTHER, BODY));
-    node.requests.onMessage(PEER_ID, new RequestMessage.Request(6, "unknown", PEER, BODY));
+    node.requests.onMessage(
+        PEER_ID, SELF_ID, new RequestMessage.Request(5, "known", OTHER, BODY, 1));
+    node.requests.onMessage(
+        PEER_ID, SELF_ID, new RequestMessage.Request(6, "unknown", PEER, BODY, 1));
 
     assertEquals(List.of(OTHER, PEER), node.to);
     RequestMessage.Reply served = (RequestMessage.Reply) node.sent.getFirst();
@@ -161,5 +165,21 @@ class RequestsTest {
     assertArrayEquals(BODY, served.body());
     RequestMessage.Reply refused = (RequestMessage.Reply) node.sent.getLast();
     assertTrue(refused.id() == 6 && refused.reason().contains("unknown"));
+  }
+
+  @Test
+  void whatIsSentToAnEarlierNodeAtTheSameAddressIsNotServed() {
+    Node sender = new Node();
+    for (NodeId to : List.of(OTHER_ID, PEER_ID)) {
+      sender.requests.call(to, PEER, "subject", new byte[] {(byte) to.low()}, 50, _ -> {});
+      sender.requests.tell(to, PEER, "subject", new byte[] {(byte) to.low()});
+    }
+    Node peer = new Node();
+    List<Long> served = new ArrayList<>();
+    assertTrue(peer.requests.serve("subject", (_, body, _) -> served.add((long) body[0])));
+
+    sender.sent.forEach(message -> peer.requests.onMessage(SELF_ID, PEER_ID, message));
+
+    assertEquals(List.of(PEER_ID.low(), PEER_ID.low()), served);
   }
 }

@@ -190,7 +190,7 @@ public final class Samples {
         Sample.of(
             "request",
             new Shape("request", Map.of(3, Shape.ADDRESS)),
-            new RequestMessage.Request(9, "evidence", ADDRESS, new byte[] {1, 2, 3}),
+            new RequestMessage.Request(9, "evidence", ADDRESS, new byte[] {1, 2, 3}, 0),
             RequestMessages.TABLE),
         Sample.of(
             "reply",
@@ -200,7 +200,7 @@ public final class Samples {
         Sample.of(
             "notice",
             new Shape("notice", Map.of()),
-            new RequestMessage.Notice("subject", new byte[] {6}),
+            new RequestMessage.Notice("subject", new byte[] {6}, 0),
             RequestMessages.TABLE));
   }
 
