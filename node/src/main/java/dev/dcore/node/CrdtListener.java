@@ -18,7 +18,6 @@ public interface CrdtListener<V> {
 
   /// Called before all current entries are delivered. This happens at the start, after the listener
   /// has fallen behind by 8 MiB of changes, and when a remote client switches to another server
-  /// (agent). Keys that were removed in the meantime are not reported, so a listener that keeps a
-  /// copy of the entries must clear that copy here.
+  /// (agent). The keys that were removed in the meantime are reported after those entries.
   default void resync() {}
 }

@@ -63,7 +63,8 @@ final class AgentSubscription implements Subscription {
         Changed changed = events.next(Long.MAX_VALUE);
         if (changed != null && !closed) {
           EntryInfo entry = changed.entry();
-          Failures.callLogged(listener, new Notice(object, entry == null ? null : entry.item()));
+          Item item = entry == null ? null : entry.item();
+          Failures.callLogged(listener, new Notice(object, item, changed.complete()));
         }
       }
     }

@@ -253,7 +253,9 @@ public final class CrdtApi {
                       + " when the stream starts, and whenever the client falls too far behind.",
               optional = true)
           boolean resync,
-      @Field(optional = true) @Nullable EntryInfo entry) {}
+      @Field(optional = true) @Nullable EntryInfo entry,
+      @Field(value = "If true, all entries have been sent since `resync`.", optional = true)
+          boolean complete) {}
 
   public record ListObjects(
       @Param("Lists only names that begin with this prefix.") @Nullable String prefix,

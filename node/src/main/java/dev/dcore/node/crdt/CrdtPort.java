@@ -23,7 +23,8 @@ public interface CrdtPort {
   ///
   /// @param item the item that changed, or null for a *resync*. A resync tells the subscriber to
   ///   start over, and is followed by a notice for each of the object's items
-  record Notice(ObjectId object, @Nullable Item item) {
+  /// @param complete whether this is the last notice of a resync
+  record Notice(ObjectId object, @Nullable Item item, boolean complete) {
     /// Omits keys and values, because the text is logged.
     @Override
     public String toString() {

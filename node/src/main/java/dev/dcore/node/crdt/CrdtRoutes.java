@@ -168,8 +168,8 @@ record CrdtRoutes(String agent, LocalCrdts replica, CrdtSession session) {
   private static Changed changed(Notice notice) {
     Item item = notice.item();
     return item == null
-        ? new Changed(true, null)
-        : new Changed(false, EntryInfo.of(notice.object().kind(), item));
+        ? new Changed(true, null, notice.complete())
+        : new Changed(false, EntryInfo.of(notice.object().kind(), item), notice.complete());
   }
 
   private ObjectPage list(CrdtApi.ListObjects list) throws RequestRefused {

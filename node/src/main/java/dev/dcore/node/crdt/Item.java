@@ -24,7 +24,9 @@ public record Item(
   private static final Comparator<Sibling> LATEST_FIRST =
       Comparator.comparingLong(Sibling::timestamp).thenComparing(Sibling::dot).reversed();
 
-  static final Item ABSENT = new Item("", 0, List.of(), List.of(), List.of());
+  static Item absent(String key) {
+    return new Item(key, 0, List.of(), List.of(), List.of());
+  }
 
   static Item of(Kind kind, Entry entry) {
     List<Sibling> visibleSiblings =

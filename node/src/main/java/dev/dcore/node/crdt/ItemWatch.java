@@ -43,9 +43,10 @@ final class ItemWatch implements Watch<Notice> {
   private final Consumer<ItemWatch> onClose;
   private final Questions.Subscribe subscription;
 
-  // Scanned items that have not been returned yet. This field and the next two are confined to the
-  // polling thread.
-  private final Queue<Item> scanned = new ArrayDeque<>();
+  // The notices of a resync that have not been returned yet. The last one is held back until it is
+  // known whether it completes the resync. This field and the next two are confined to the polling
+  // thread.
+  private final Queue<Notice> scanned = new ArrayDeque<>();
 
   /// The cursor of the next page to scan, or null if no scan is in progress.
   private byte @Nullable [] scanFrom;
@@ -118,22 +119,23 @@ final class ItemWatch implements Watch<Notice> {
       if (takeResync()) {
         scanned.clear();
         scanFrom = new byte[0];
-        // A notice without an item tells the watcher that a resync begins.
-        return new Notice(object, null);
-      } else if (!scanned.isEmpty()) {
-        return new Notice(object, scanned.remove());
+        scanned.add(new Notice(object, null, false));
+      } else if (scanned.size() > 1) {
+        return scanned.remove();
       } else if (from != null) {
         if (!scan(from)) {
           boolean _ = context.scheduler().await(this, backoff.next().toNanos(), () -> closed);
           return null;
         }
         backoff.reset();
+      } else if (!scanned.isEmpty()) {
+        return new Notice(object, scanned.remove().item(), true);
       } else if (!context.scheduler().await(this, timeout.toNanos(), this::shouldWake)) {
         return null;
       } else {
         Entry entry = takeChange();
         if (entry != null) {
-          return new Notice(object, Item.of(object.kind(), entry));
+          return new Notice(object, Item.of(object.kind(), entry), false);
         }
       }
     }
@@ -146,13 +148,13 @@ final class ItemWatch implements Watch<Notice> {
   private boolean scan(byte[] from) throws InterruptedException {
     try {
       Page<Item> page = replica.scan(object, from, ReplicatedObject.PAGE_ITEMS).get();
-      scanned.addAll(page.items());
+      page.items().forEach(item -> scanned.add(new Notice(object, item, false)));
       scanFrom = page.next();
       // An object without keys, such as a counter, has one item. Report it even if it is unset.
       if (!object.kind().keyed()) {
         scanFrom = null;
-        if (scanned.isEmpty()) {
-          scanned.add(Item.ABSENT);
+        if (page.items().isEmpty()) {
+          scanned.add(new Notice(object, Item.absent(ReplicatedObject.WHOLE), false));
         }
       }
       return true;

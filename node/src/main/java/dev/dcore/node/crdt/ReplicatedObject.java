@@ -222,10 +222,9 @@ public record ReplicatedObject(CrdtSession session, ObjectId id, long ttlMillis)
   public <V> Subscription onKeyChange(Reader<V> reader, CrdtListener<V> listener) {
     Objects.requireNonNull(listener, "the listener is null");
     AtomicBoolean subscribed = new AtomicBoolean(true);
-    Subscription notices =
-        session
-            .replica()
-            .subscribe(id, notice -> notifyListener(notice.item(), reader, listener, subscribed));
+    var complete =
+        new MissedRemovals(notice -> notifyListener(notice.item(), reader, listener, subscribed));
+    Subscription notices = session.replica().subscribe(id, complete);
     return () -> {
       subscribed.set(false);
       notices.close();

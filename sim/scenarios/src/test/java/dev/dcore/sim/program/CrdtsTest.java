@@ -336,7 +336,6 @@ final class CrdtsTest {
               @Override
               public void resync() {
                 resyncs.incrementAndGet();
-                copy.clear();
               }
             });
     converges(Map.of("removed", 1), () -> copy);
