@@ -187,6 +187,10 @@ final class Exchange implements Runnable {
     return host(connection.channel().remoteAddress());
   }
 
+  InetSocketAddress source() {
+    return (InetSocketAddress) connection.channel().remoteAddress();
+  }
+
   InetSocketAddress server() {
     return (InetSocketAddress) connection.channel().localAddress();
   }

@@ -49,6 +49,11 @@ public final class Request {
     return exchange.client();
   }
 
+  /// Returns the address and port from which the client connected.
+  public InetSocketAddress source() {
+    return exchange.source();
+  }
+
   /// Returns the address at which this server accepted the connection.
   public InetSocketAddress server() {
     return exchange.server();

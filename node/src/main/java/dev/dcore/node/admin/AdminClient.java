@@ -449,8 +449,7 @@ public record AdminClient(
     Path home = home();
     boolean needsThisConnection = true;
     if (home == null) {
-      InetSocketAddress listener = new InetSocketAddress(socket.getInetAddress(), socket.getPort());
-      needsThisConnection = AgentProof.requireKnows(token, listener, address, peer);
+      needsThisConnection = AgentProof.requireKnows(token, socket, address, peer);
     } else {
       AgentProof.require(home, address, peer);
     }

@@ -6,6 +6,7 @@ import dev.dcore.node.base.ProofApi;
 import dev.dcore.node.base.Tokens;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 
@@ -59,16 +60,19 @@ final class AgentProof {
 
   /// Verifies that an open connection leads to an agent that knows the token.
   ///
-  /// @param listener the address at the other end of the connection
   /// @return whether the proof is only for this connection. An insecure agent's also holds through
   ///   a proxy
   /// @throws IOException if the connection may lead to another program
-  static boolean requireKnows(String token, InetSocketAddress listener, Address address, Peer peer)
+  static boolean requireKnows(String token, Socket socket, Address address, Peer peer)
       throws IOException {
+    String connection =
+        ProofApi.connection(
+            new InetSocketAddress(socket.getLocalAddress(), socket.getLocalPort()),
+            new InetSocketAddress(socket.getInetAddress(), socket.getPort()));
     String challenge = Tokens.random();
     Object proof = peer.get(ProofApi.target(challenge, token)).get("proof");
     // The challenge is never used again, so the timing of these comparisons reveals nothing.
-    if (ProofApi.tokenProof(Tokens.hash(token), listener, challenge).equals(proof)) {
+    if (ProofApi.tokenProof(Tokens.hash(token), connection, challenge).equals(proof)) {
       return true;
     }
     if (ProofApi.tokenProof(Tokens.hash(token), null, challenge).equals(proof)) {

@@ -28,7 +28,7 @@ final class AgentApi {
               "The hex-encoded HMAC-SHA256 of the agent's admin address and the challenge, joined "
                   + "by a space. The address is the field `admin` in `agent.json`, and the HMAC "
                   + "key is the text of the field `proofKey`. With `tokenId`, the key is the token's "
-                  + "SHA-256, and the address is the hexadecimal IP address and the port of the "
-                  + "connection, or `*` at an insecure agent.")
+                  + "SHA-256. The address is then `*` at an insecure agent, and otherwise the "
+                  + "client's and the agent's end of the connection, each as `HEXADECIMAL-IP:PORT`.")
           String proof) {}
 }

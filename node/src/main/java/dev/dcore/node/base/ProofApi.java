@@ -36,17 +36,21 @@ public final class ProofApi {
 
   /// Returns the response of an agent that knows a token.
   ///
-  /// @param listener the address at which the agent accepted the connection, or null if the agent
-  ///   is insecure, and so may be reached through any proxy
-  public static String tokenProof(
-      String tokenHash, @Nullable InetSocketAddress listener, String challenge) {
-    String address =
-        listener == null
-            ? "*"
-            : HexFormat.of().formatHex(listener.getAddress().getAddress())
-                + ":"
-                + listener.getPort();
-    return Enrolment.proof(Bytes.utf8(tokenHash), Bytes.utf8(address + " " + challenge));
+  /// @param connection the [#connection] that carries the challenge, or null if the agent is
+  ///   insecure, and so may be reached through any proxy
+  public static String tokenProof(String tokenHash, @Nullable String connection, String challenge) {
+    String scope = connection == null ? "*" : connection;
+    return Enrolment.proof(Bytes.utf8(tokenHash), Bytes.utf8(scope + " " + challenge));
+  }
+
+  /// Names a connection by both its ends. The agent's end is not enough: a program that accepted
+  /// the connection during a restart could relay the challenge to the agent at the same address.
+  public static String connection(InetSocketAddress client, InetSocketAddress agent) {
+    return text(client) + " " + text(agent);
+  }
+
+  private static String text(InetSocketAddress end) {
+    return HexFormat.of().formatHex(end.getAddress().getAddress()) + ":" + end.getPort();
   }
 
   /// Returns the correct response to a challenge, for the agent with this key and admin address.

@@ -85,13 +85,10 @@ public final class Access {
     if (!MessageDigest.isEqual(Bytes.utf8(tokenId), Bytes.utf8(ProofApi.tokenId(hash)))) {
       var _ = Routes.await(passes.ready());
       hash =
-          passes
-              .hashes()
-              .filter(each -> ProofApi.tokenId(each).equals(tokenId))
-              .findFirst()
-              .orElseThrow(() -> new RequestRefused(401, "no token has this id"));
+          passes.hashOf(tokenId).orElseThrow(() -> new RequestRefused(401, "no token has this id"));
     }
-    return ProofApi.tokenProof(hash, insecure ? null : request.server(), challenge);
+    String connection = insecure ? null : ProofApi.connection(request.source(), request.server());
+    return ProofApi.tokenProof(hash, connection, challenge);
   }
 
   /// Checks with the store that the current caller's access has not been revoked. This catches a

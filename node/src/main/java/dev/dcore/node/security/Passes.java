@@ -5,6 +5,7 @@ import dev.dcore.kernel.access.Rights;
 import dev.dcore.kernel.secrets.SecretSharing;
 import dev.dcore.kernel.secrets.Secrets;
 import dev.dcore.node.Subscription;
+import dev.dcore.node.base.ProofApi;
 import dev.dcore.node.base.Tokens;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Pass;
@@ -54,10 +55,10 @@ public final class Passes {
 
   /// A snapshot of all valid grants.
   ///
-  /// @param byHash the grants by the hash of their token
+  /// @param byTokenId the grants by [ProofApi#tokenId]
   /// @param secrets the secrets that the grants were read from
   private record Snapshot(
-      SortedMap<String, ActiveGrant> byName, Map<String, ActiveGrant> byHash, Secrets secrets) {}
+      SortedMap<String, ActiveGrant> byName, Map<String, ActiveGrant> byTokenId, Secrets secrets) {}
 
   private final NodeContext context;
   private final boolean storeChecksVersions;
@@ -97,16 +98,19 @@ public final class Passes {
 
   /// Returns the pass that belongs to a token. The pass may have [expired][Pass#isValid].
   public Optional<Pass> ofToken(String token) {
-    Snapshot current = snapshot;
-    // This lookup need not take constant time. A timing attack could learn only a hash, which does
-    // not reveal the token.
-    return Optional.ofNullable(current == null ? null : current.byHash.get(hash(token)))
-        .map(ActiveGrant::pass);
+    return find(ProofApi.tokenId(hash(token))).map(ActiveGrant::pass);
   }
 
-  /// Returns the hashes of all tokens that have a pass.
-  Stream<String> hashes() {
-    return activeGrants().map(active -> active.grant.hash());
+  /// Returns the hash of the token with this id, if it has a pass.
+  Optional<String> hashOf(String tokenId) {
+    return find(tokenId).map(active -> active.grant.hash());
+  }
+
+  private Optional<ActiveGrant> find(String tokenId) {
+    Snapshot current = snapshot;
+    // This lookup need not take constant time. A timing attack could learn only an id, which does
+    // not reveal the token.
+    return Optional.ofNullable(current == null ? null : current.byTokenId.get(tokenId));
   }
 
   /// As [#ofToken], for an API that takes a name and a password. The token is the password.
@@ -198,18 +202,19 @@ public final class Passes {
     Snapshot previous = snapshot;
     SortedMap<String, ActiveGrant> old = previous == null ? new TreeMap<>() : previous.byName;
     SortedMap<String, ActiveGrant> byName = new TreeMap<>();
-    Map<String, ActiveGrant> byHash = new HashMap<>();
+    Map<String, ActiveGrant> byTokenId = new HashMap<>();
     for (Grant grant : storedIn(secrets)) {
-      ActiveGrant source = byHash.get(grant.source());
-      if (grant.source() == null || source != null) {
+      String parent = grant.source();
+      ActiveGrant source = parent == null ? null : byTokenId.get(ProofApi.tokenId(parent));
+      if (parent == null || source != null) {
         ActiveGrant active =
             activate(
                 grant, secrets.version(ENTRY_PREFIX + grant.name()), source, old.get(grant.name()));
         byName.put(grant.name(), active);
-        byHash.put(grant.hash(), active);
+        byTokenId.put(ProofApi.tokenId(grant.hash()), active);
       }
     }
-    snapshot = new Snapshot(byName, byHash, secrets);
+    snapshot = new Snapshot(byName, byTokenId, secrets);
     old.forEach(
         (name, active) -> {
           if (!active.equals(byName.get(name))) {

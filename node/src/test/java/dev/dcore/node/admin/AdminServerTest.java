@@ -19,6 +19,7 @@ import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +29,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -116,6 +119,38 @@ class AdminServerTest {
     }
     AdminClient wrong = new AdminClient("n1", genuine.address(), "access-1");
     assertEquals(401, assertThrows(AdminClient.Refused.class, () -> wrong.get("/")).status());
+  }
+
+  @Test
+  @Needs("linux")
+  void aProgramThatHeldThePortDuringARestartCannotRelayTheProof() throws Exception {
+    Address address = Address.parse(agent.facts().admin());
+    var port = new InetSocketAddress(address.host(), address.port());
+    agent.close();
+    token = "0123456789abcdef";
+    Files.writeString(directory.resolve(AdminServer.TOKEN_FILE), token);
+    AdminClient client = new AdminClient("n1", address, token).within(PATIENCE);
+    var connecting = new FutureTask<>(client::openSocket);
+    Socket misled;
+    try (ServerSocket squatter = new ServerSocket()) {
+      squatter.bind(port);
+      Thread.startVirtualThread(connecting);
+      misled = squatter.accept();
+    }
+    agent = Agent.start(Node.builder().name("n1"), directory, port);
+
+    try (misled;
+        Socket relay = new Socket(address.host(), address.port())) {
+      forward(misled, relay);
+      forward(relay, misled);
+      String error = assertThrows(ExecutionException.class, connecting::get).getMessage();
+      assertTrue(error.contains("the token was not sent"), error);
+    }
+  }
+
+  private static void forward(Socket from, Socket to) {
+    Thread.startVirtualThread(
+        new FutureTask<>(() -> from.getInputStream().transferTo(to.getOutputStream())));
   }
 
   @Test

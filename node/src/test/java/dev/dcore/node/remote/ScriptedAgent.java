@@ -46,7 +46,9 @@ final class ScriptedAgent implements RequestHandler, AutoCloseable {
         request -> {
           String proof =
               ProofApi.tokenProof(
-                  Tokens.hash("token"), request.server(), request.text("challenge"));
+                  Tokens.hash("token"),
+                  ProofApi.connection(request.source(), request.server()),
+                  request.text("challenge"));
           return Routes.json(new JsonObject().with("proof", proof));
         });
     port = HttpPort.take("scripted", any, HttpLimits.DEFAULT);
