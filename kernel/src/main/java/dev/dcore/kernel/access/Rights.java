@@ -21,6 +21,9 @@ import java.util.stream.Stream;
 /// directly. A right on such an object therefore includes the object's keys. A right on [Kind#KEYS]
 /// never includes keys below `dcore/`, whatever its range.
 ///
+/// The keys of a Vert.x cluster hold its web sessions and the private key of its event bus. Whoever
+/// reads them can act in that cluster, so reading them needs the right to write them.
+///
 /// Leases have no names. Instead, a lease's id contains a hash of the name of its *holder*, the
 /// caller that owns the lease:
 ///
@@ -32,6 +35,11 @@ public final class Rights {
   private static final int KINDS = Kind.values().length;
 
   private static final long RANDOM_BITS = 0xFFFF_FFFFL;
+
+  private static final List<KeyRange> KEYS_WITHOUT_VERTX =
+      List.of(
+          new KeyRange(new byte[0], Bytes.utf8("dcore/vertx/")),
+          new KeyRange(Bytes.utf8("dcore/vertx0"), null));
 
   public static final Rights NONE = new Builder().build();
   public static final Rights ALL = new Builder().all(Action.READ).all(Action.WRITE).build();
@@ -60,7 +68,7 @@ public final class Rights {
 
   /// Whether the action is allowed on everything, so that checks and filters can be skipped.
   public boolean allowsAll(Action action) {
-    return action == Action.READ ? readsAll : writesAll;
+    return writesAll && (action == Action.WRITE || readsAll);
   }
 
   /// Whether the action is allowed on the named object. Names of services and state machines cannot
@@ -90,7 +98,9 @@ public final class Rights {
 
   /// Returns the parts of a range of keys or names that may be read, in order.
   public List<KeyRange> readable(Kind kind, KeyRange range) {
-    return readsAll ? List.of(range) : names.get(index(Action.READ, kind)).within(range);
+    return allowsAll(Action.READ)
+        ? List.of(range)
+        : names.get(index(Action.READ, kind)).within(range);
   }
 
   /// Whether the holder may create leases. Any write permission allows that.
@@ -101,7 +111,8 @@ public final class Rights {
   /// Whether the holder may use a lease of the native API. `READ` covers listing the lease; `WRITE`
   /// covers renewing it, revoking it and attaching keys.
   public boolean allowsLease(Action action, long lease) {
-    return allowsAll(action) || (firstLease != 0 && (lease & ~RANDOM_BITS) == firstLease);
+    return (action == Action.READ ? readsAll : writesAll)
+        || (firstLease != 0 && (lease & ~RANDOM_BITS) == firstLease);
   }
 
   /// Returns the id for a new lease of this holder, or 0 if the store should choose the id.
@@ -134,10 +145,16 @@ public final class Rights {
       }
     }
 
-    /// Allows an action on everything, including the keys below `dcore/`.
+    /// Allows an action on everything, including the keys below `dcore/`. `READ` alone leaves out
+    /// the keys of Vert.x.
     public Builder all(Action action) {
       readsAll |= action == Action.READ;
       writesAll |= action == Action.WRITE;
+      for (Kind kind : Kind.values()) {
+        ranges
+            .get(index(action, kind))
+            .addAll(kind == Kind.KEYS ? KEYS_WITHOUT_VERTX : List.of(KeyRange.ALL));
+      }
       return this;
     }
 
@@ -160,8 +177,12 @@ public final class Rights {
           storagePrefixes(action, kind, prefix).forEach(each -> allowReservedPrefix(action, each));
         }
       }
-      if (scope.kind() == null) { // Only a scope for all kinds covers the keys of Vert.x.
-        FrameworkKeys.ofVertx(scope.prefix()).forEach(each -> allowReservedPrefix(action, each));
+      // Only a right to write all kinds covers the keys of Vert.x.
+      if (scope.kind() == null && action == Action.WRITE) {
+        for (String prefix : FrameworkKeys.ofVertx(scope.prefix())) {
+          allowReservedPrefix(Action.READ, prefix);
+          allowReservedPrefix(Action.WRITE, prefix);
+        }
       }
       // Every client may read the following keys, because it needs them to detect a restore from a
       // backup and to compute fencing tokens.

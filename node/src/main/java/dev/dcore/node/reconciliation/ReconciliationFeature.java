@@ -2,8 +2,11 @@ package dev.dcore.node.reconciliation;
 
 import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.access.Action;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
+import dev.dcore.kernel.etcd.EtcdKeys;
+import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.reconciliation.Copies;
 import dev.dcore.kernel.reconciliation.Decision;
 import dev.dcore.kernel.reconciliation.Edit;
@@ -15,6 +18,7 @@ import dev.dcore.node.admin.Routes;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.NodeContext;
+import dev.dcore.node.context.Pass;
 import dev.dcore.node.endpoints.Served;
 import dev.dcore.node.endpoints.Server;
 import dev.dcore.node.json.JsonRecords;
@@ -70,6 +74,9 @@ public final class ReconciliationFeature implements Feature, Served {
     }
     request.expectAnswer(Reconciled.STEP_BYTES);
     byte[] prefix = Objects.requireNonNullElse(params.prefix(), new byte[0]);
+    if (EtcdKeys.isReserved(prefix)) { // Any other prefix skips the product's own keys.
+      Server.require(Pass.current().refusal(Action.READ, KeyRange.ofPrefix(prefix)));
+    }
     byte[] after = Objects.requireNonNullElse(params.after(), new byte[0]);
     Rule rule = params.rule();
     CompletableFuture<Reconciled> page =

@@ -177,6 +177,9 @@ final class SecurityRoutes {
   private Granted dashboardAccess(SecurityApi.DashboardAccess request) throws RequestRefused {
     Role role =
         request.role() == null ? Objects.requireNonNull(Pass.current().role()) : request.role();
+    if (role == Role.METRICS) {
+      throw new RequestRefused(400, "the dashboard needs the role read, operate or administer");
+    }
     Server.require(Pass.current().refusal(role));
     String name = Grant.DASHBOARD + JoinToken.random(DASHBOARD_NAME_BYTES);
     Granted granted = grantAccess(new GrantAccess(name, role, List.of(), List.of(), DASHBOARD_TTL));

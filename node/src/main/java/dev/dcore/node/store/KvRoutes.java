@@ -4,6 +4,7 @@ import static dev.dcore.node.admin.Routes.await;
 
 import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestRefused;
+import dev.dcore.kernel.access.Action;
 import dev.dcore.kernel.etcd.EtcdRules;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.store.KvAnswer;
@@ -72,6 +73,8 @@ record KvRoutes(StoreFeature store) {
   private KvApi.Found get(KvApi.Get params, Request request)
       throws RequestRefused, InterruptedException {
     byte[] key = requireKey(params.key());
+    // The role `read` admits the request, but does not cover every key.
+    Server.require(Pass.current().refusal(Action.READ, key));
     // Reserve memory for the largest possible value, which is one written through etcd's API.
     request.expectAnswer(EtcdRules.REQUEST_BYTES_MAX);
     KvItem found = await(keys().get(key, params.read())).orElseThrow(() -> noKey(key));

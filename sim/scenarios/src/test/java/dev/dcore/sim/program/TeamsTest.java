@@ -419,11 +419,36 @@ final class TeamsTest {
   }
 
   @Test
+  void onlyAWriterOfAVertxClusterReadsTheKeyOfItsBus() throws Exception {
+    String key = "dcore/vertx/shop/bus-key";
+    owner.send("PUT", "/v1/kv", utf8("secret"), "key", key);
+    owner.send("PUT", "/v1/kv", utf8("public"), "key", "dcore/vertx0");
+    assertEquals("secret", granted("writer", "shop/").get("/v1/kv", "key", key).text("value"));
+    AdminClient team = client(owner.post("/v1/access", "name", "a", "read", "shop/"));
+    assertForbidden(() -> team.get("/v1/kv", "key", key));
+
+    AdminClient reader = client(owner.post("/v1/access", "name", "b", "role", "read"));
+    assertForbidden(() -> reader.get("/v1/kv", "key", key));
+    String listed = reader.get("/v1/kv/list", "prefix", "dcore/").toString();
+    assertTrue(listed.contains("public") && !listed.contains("bus-key"), listed);
+    try (var changes = reader.stream("/v1/kv/watch", "prefix", "dcore/v", "from", 1)) {
+      String watched = next(changes) + next(changes);
+      assertTrue(watched.contains("public") && !watched.contains("bus-key"), watched);
+    }
+    try (DcoreClient client = javaClient(reader)) {
+      assertForbidden(() -> client.keyValues().bytes().get(utf8(key)).get());
+      assertEquals(1, client.keyValues().list("dcore/v").size());
+    }
+  }
+
+  @Test
   void aDashboardTokenNeverExceedsItsMakers() throws Exception {
     JsonObject grant =
         owner.post("/v1/access", "name", "bob", "role", "operate", "expires", 60_000);
     AdminClient bob = client(grant);
     assertForbidden(() -> bob.post("/v1/access/dashboard", "role", "administer"));
+    Executable useless = () -> bob.post("/v1/access/dashboard", "role", "metrics");
+    assertEquals(400, assertThrows(AdminClient.Refused.class, useless).status());
     JsonObject derived = bob.post("/v1/access/dashboard");
     assertEquals(grant.exact("ends"), derived.exact("ends"));
     assertEquals("bob", passes().ofToken(derived.exact("token")).orElseThrow().name());
