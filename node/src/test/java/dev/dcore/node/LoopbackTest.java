@@ -5,16 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.io.coordinators.Lock;
+import dev.dcore.io.identity.Credentials;
 import dev.dcore.io.identity.SelfSigned;
 import dev.dcore.io.runtime.TransportKind;
 import dev.dcore.kernel.errors.DcoreException;
 import dev.dcore.kernel.secrets.Protection;
+import dev.dcore.kernel.testing.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -45,7 +52,32 @@ class LoopbackTest {
       CrdtCounter visits = keyed.crdts().within(Duration.ofMillis(100)).counter("visits");
 
       String error = String.valueOf(assertThrows(DcoreException.class, visits::get).getMessage());
-      assertTrue(error.contains("restart it to get a certificate"), error);
+      assertTrue(error.contains("run it as the cluster's user"), error);
+    }
+  }
+
+  @Test
+  void aNodeThatStartedBeforeItsClusterFailsAndJoinsAtItsNextStart() throws Exception {
+    String address = "127.0.0.1:" + Ports.free();
+    Path authority = directory.resolve("ca");
+    Credentials.makeAuthority(authority, "dcore");
+    try (Node early = node("early").seeds(address).start()) {
+      Configuration settings = early.configuration();
+      var reader = new FutureTask<>(() -> settings.setting("limit", Integer.class, 1).get());
+      Lock lock = early.locks().lock("a");
+      var contender = new FutureTask<>(() -> lock.acquire(Duration.ofDays(1)));
+      List.of(reader, contender).forEach(Thread::startVirtualThread);
+
+      try (Node seed = node("seed").bind(address).expect(1).authorityDirectory(authority).start()) {
+        String error = failureOf(reader);
+        assertTrue(error.contains("no certificate: start it again"), error);
+        var _ = failureOf(contender);
+        early.halt();
+
+        try (Node again = node("early").seeds(seed.address().toString()).start()) {
+          assertEquals(2, again.awaitUp(PATIENCE).members().size());
+        }
+      }
     }
   }
 
@@ -95,6 +127,11 @@ class LoopbackTest {
   private Node joined(Node seed, Protection level) throws Exception {
     NodeBuilder builder = node(level.name()).protection(level).seeds(seed.address().toString());
     return builder.start().awaitUp(PATIENCE);
+  }
+
+  private static String failureOf(FutureTask<?> call) {
+    Executable wait = () -> call.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    return assertThrows(ExecutionException.class, wait).getMessage();
   }
 
   private static void assertRefused(NodeBuilder builder, String reason) throws Exception {

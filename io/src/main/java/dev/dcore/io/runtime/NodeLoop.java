@@ -197,7 +197,8 @@ public final class NodeLoop implements AutoCloseable {
               thread,
               event -> step(new RuntimeInput.Storage(event)));
     }
-    this.rejection = new Rejection(options.outlet()::deliver, options.loopbackKey());
+    this.rejection =
+        new Rejection(options.outlet()::deliver, options.loopbackKey(), this::giveUpJoining);
     this.countingTransport = new CountedTransport(transport);
     this.timedDisk = new TimedDisk(faultyDisk == null ? disk.port() : faultyDisk, refused);
     Path credentials = options.credentials();
@@ -386,6 +387,17 @@ public final class NodeLoop implements AutoCloseable {
           SeedWatch.start(
               options.name(), options.seeds(), InetAddress::getAllByName, this::onSeeds);
     }
+  }
+
+  private void giveUpJoining(String reason) {
+    thread.later(
+        () -> {
+          if (rejection.isJoining() && !isStopped()) {
+            LOG.error("Node {} stopped: {}", options.name(), reason);
+            deliver(new Delivery.Failed(reason));
+            stop();
+          }
+        });
   }
 
   private final class RefusedStreams implements NodeTransport.Refusals {

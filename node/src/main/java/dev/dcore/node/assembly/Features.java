@@ -139,6 +139,7 @@ final class Features implements Feature {
                 coordinator -> coordinator.opening().open(node)));
     Sessions sessions = coordination.sessions();
     configuration = add(new ConfigurationFeature(sessions, context.scheduler(), store::gossips));
+    context.onFailure(this::endWaits);
     catalogue = add(CatalogueFeature.ofMember(context, sessions, store::gossips));
     resources = add(new ResourcesFeature(context, store, messaging, members, sessions));
     applications =
@@ -168,6 +169,13 @@ final class Features implements Feature {
         () -> store.group().isPresent() ? store.sharesMachines() : store.replica().isPresent(),
         setup.options.credentials(),
         authority == null ? null : authority.path());
+  }
+
+  /// Ends the waits for settings and locks. A failed node stays open until its program closes it,
+  /// and the program may be in such a wait.
+  private void endWaits(Throwable failure) {
+    configuration.onNodeFailed(failure);
+    coordination.halt();
   }
 
   private <F extends Feature> F add(F feature) {

@@ -3,6 +3,7 @@ package dev.dcore.node.configuration;
 import dev.dcore.io.coordinators.LinearizableStore;
 import dev.dcore.kernel.base.Occupancy;
 import dev.dcore.node.Configuration;
+import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.Scheduler;
 import dev.dcore.node.coordination.Sessions;
@@ -23,6 +24,9 @@ public final class ConfigurationFeature implements Feature, Served {
   private @Nullable LinearizableStore session;
   private volatile @Nullable VersionedConfiguration configuration;
 
+  /// Why the node has stopped, or null unless it has failed. Guarded by this.
+  private @Nullable String failure;
+
   /// Creates the feature.
   ///
   /// @param usesGossip a supplier that returns true if settings are replicated by gossip, and false
@@ -41,7 +45,20 @@ public final class ConfigurationFeature implements Feature, Served {
     return versioned();
   }
 
+  /// Fails the readers of settings that have no value yet.
+  public synchronized void onNodeFailed(Throwable cause) {
+    String reason = "the node is stopped: " + Failures.causeOf(cause).getMessage();
+    failure = reason;
+    VersionedConfiguration current = configuration;
+    if (current != null) {
+      current.followed().onNodeFailed(reason);
+    }
+  }
+
   synchronized VersionedConfiguration versioned() {
+    if (failure != null) {
+      throw new IllegalStateException(failure);
+    }
     LinearizableStore current = sessions.get(Sessions.Purpose.CONFIGURATION);
     if (configuration == null || !current.equals(session)) {
       session = current;

@@ -17,6 +17,9 @@ final class FollowedKeys {
   private final Consumer<String> onLast;
   private final Map<String, SettingGroup> groups = new ConcurrentHashMap<>();
 
+  /// Why the node has stopped, or null unless it has failed. Guarded by this.
+  private @Nullable String failure;
+
   /// The two callbacks alternate for each key, and must not block.
   ///
   /// @param storeKey returns a key of the store that needs the same rights as the setting
@@ -54,6 +57,9 @@ final class FollowedKeys {
       if (first) {
         onFirst.accept(key);
       }
+      if (failure != null) {
+        group.onNodeFailed(failure);
+      }
     }
     group.awaitBriefly(setting);
     return setting;
@@ -64,6 +70,11 @@ final class FollowedKeys {
     if (group != null) {
       group.awaitAnswer(setting);
     }
+  }
+
+  synchronized void onNodeFailed(String reason) {
+    failure = reason;
+    groups.values().forEach(group -> group.onNodeFailed(reason));
   }
 
   synchronized void release(SettingState<?> setting) {

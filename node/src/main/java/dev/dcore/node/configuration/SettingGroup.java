@@ -192,6 +192,12 @@ final class SettingGroup {
     notifyAll();
   }
 
+  /// Ends the waits of the settings that have no value, since none can arrive now.
+  synchronized void onNodeFailed(String reason) {
+    settings.stream().filter(each -> !each.known()).forEach(each -> each.refuse(reason));
+    notifyAll();
+  }
+
   private synchronized void onApplied(long change) {
     applied = change;
     notifyAll();

@@ -169,6 +169,19 @@ public final class NodeContext {
     return router.down().copy();
   }
 
+  /// Calls the action, off the event loop, if a failure stops the node.
+  public void onFailure(Consumer<Throwable> action) {
+    var _ =
+        router
+            .down()
+            .whenComplete(
+                (_, failure) -> {
+                  if (failure != null) {
+                    action.accept(failure);
+                  }
+                });
+  }
+
   /// Poll this instead of [#whenDown], whose futures stay in memory until the node stops.
   public boolean isDown() {
     return router.down().isDone();
