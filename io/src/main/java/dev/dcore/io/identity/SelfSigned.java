@@ -12,8 +12,9 @@ import java.util.HexFormat;
 /// Creates a key with a self-signed certificate, for peers that all hold the same key. The
 /// certificate never expires, since renewing it would not change who knows the key.
 ///
-/// A start must not wait the second that Bouncy Castle takes to load, so this class writes the one
-/// fixed form of certificate that it needs (RFC 5280, 4.1, version 1):
+/// Bouncy Castle would add its loading time to a first start, and a Vert.x instance on
+/// `dcore-client` does not have it. This class therefore writes the one fixed form of certificate
+/// that it needs (RFC 5280, 4.1, version 1):
 ///
 /// ```text
 /// { { serial 1, algorithm, issuer, { 2000-01-01, 9999-12-31 }, subject, public key },

@@ -54,6 +54,9 @@ public class Platform {
 
   /// Whether the caller runs in a simulation. That includes a simulated process with its own copy
   /// of this class, which uses [#REAL] on a simulated JDK.
+  ///
+  /// Simulated nodes use no loopback key, and simulated event buses no TLS. Each handshake would
+  /// cost real processor time in every run, and its extra packets would change what a seed replays.
   public static boolean isSimulated() {
     for (ClassLoader loader = Platform.class.getClassLoader();
         loader != null;
