@@ -8,7 +8,7 @@ import java.time.Duration;
 ///
 /// @param id a deduplication ID, or an empty string for none. The queue ignores a job whose ID it
 ///   has already seen, so retrying a put does not add a duplicate. If the job with that ID is dead,
-///   the put revives it. An ID is remembered as long as its job exists, and for at least five
+///   the new job replaces it. An ID is remembered as long as its job exists, and for at least five
 ///   minutes after it has completed.
 /// @param delay how long until a worker may take the job
 /// @param attempts how many times workers may take the job before it is dead-lettered

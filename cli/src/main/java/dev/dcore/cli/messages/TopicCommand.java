@@ -11,6 +11,7 @@ import dev.dcore.node.topics.TopicApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +72,7 @@ public final class TopicCommand extends CommandGroup {
                 topic.topic(),
                 String.valueOf(topic.messages()),
                 String.valueOf((topic.bytes() + 1_023) >> 10),
-                SpanConverter.text(topic.keepMillis()) + ", " + (topic.keepBytes() >> 20) + "m");
+                retention(topic));
         List<TopicApi.Subscriber> subscribers = topic.subscribers();
         if (subscribers.isEmpty()) {
           rows.add(row(topicColumns, "-", "-", "-"));
@@ -83,6 +84,17 @@ public final class TopicCommand extends CommandGroup {
         }
       }
       return Output.table(rows) + (listed.more() ? NextPage.after(topics.getLast().topic()) : "");
+    }
+
+    private static String retention(TopicApi.Listed topic) {
+      StringJoiner limits = new StringJoiner(", ").setEmptyValue("until handled");
+      if (topic.keepMillis() > 0) {
+        limits.add(SpanConverter.text(topic.keepMillis()));
+      }
+      if (topic.keepBytes() > 0) {
+        limits.add((topic.keepBytes() >> 20) + "m");
+      }
+      return limits.toString();
     }
 
     private static List<String> row(List<String> topic, String... subscriber) {
@@ -98,7 +110,7 @@ public final class TopicCommand extends CommandGroup {
       aliases = "keep",
       description = {
         "Sets how long a topic retains its messages.",
-        "A limit that you set also removes unread messages. The defaults remove only what every subscriber has handled."
+        "A limit that you set also removes unread messages. Without one, a topic removes only handled messages, after 7d or beyond 16m."
       })
   static final class SetRetention extends AskingCommand {
     @Parameters(index = "0", paramLabel = "TOPIC", description = "Name of the topic.")
@@ -107,7 +119,7 @@ public final class TopicCommand extends CommandGroup {
     @Option(
         names = {"--ttl", "--time"},
         paramLabel = "TIME",
-        description = "Maximum age of a message, up to a year (7d for a new topic).")
+        description = "Maximum age of a message, up to a year.")
     private @Nullable Duration time;
 
     @Option(
@@ -115,7 +127,7 @@ public final class TopicCommand extends CommandGroup {
         paramLabel = "SIZE",
         converter = MemorySize.BytesConverter.class,
         description =
-            "Maximum space that the topic's messages take in the store (16m for a new topic).")
+            "Maximum space that the topic's messages take in the store.")
     private @Nullable Long size;
 
     @Override

@@ -80,7 +80,7 @@ public final class QueueCommand extends CommandGroup {
         names = "--id",
         paramLabel = "ID",
         description =
-            "Deduplication ID: skips the job if the queue already knows this ID, and revives it if it is dead.")
+            "Deduplication ID: skips the job if the queue already knows this ID, but replaces a dead job.")
     private @Nullable String id;
 
     @Option(
@@ -147,7 +147,7 @@ public final class QueueCommand extends CommandGroup {
           ? "added job " + put.job()
           : "job "
               + put.job()
-              + " already has this ID, and is retried if it was dead; nothing was added";
+              + " already has this ID; nothing was added";
     }
   }
 

@@ -10,8 +10,8 @@ public sealed interface QueueAnswer {
   /// The result of adding a job.
   ///
   /// @param number the job's number
-  /// @param added false if the id was a duplicate; `number` is then that of the original job, which
-  ///   is retried if it was dead
+  /// @param added false if the id was a duplicate; `number` is then that of the original job. A put
+  ///   that replaces a dead job is no duplicate
   record Added(long number, boolean added) implements QueueAnswer {}
 
   /// The jobs that a worker has taken.

@@ -14,8 +14,8 @@ public sealed interface QueueCommand {
 
   /// Adds a job.
   ///
-  /// @param id a deduplication id: the job is added only if the id is new, and a dead job with this
-  ///   id is retried. An empty string disables deduplication
+  /// @param id a deduplication id: the job is added only if the id is new, or is that of a dead
+  ///   job, which it replaces. An empty string disables deduplication
   /// @param delayNanos the delay before a worker may take the job
   /// @param attemptsMax how many times workers may take the job
   record Put(String queue, String id, byte[] body, long delayNanos, int attemptsMax)

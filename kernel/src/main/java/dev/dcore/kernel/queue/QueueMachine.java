@@ -306,9 +306,8 @@ public final class QueueMachine implements StateMachine, Metered {
     if (refusal.isEmpty()) {
       refusal = invalid(NamedRules.time("a delay", 0, put.delayNanos()));
     }
-    // A duplicate put adds nothing, so it needs no space. The space check returns an empty message,
-    // which means no refusal, if the job fits.
-    return refusal.isEmpty() && !QueueState.isDuplicate(state, put)
+    // The space check returns an empty message, which means no refusal, if the job fits.
+    return refusal.isEmpty() && QueueState.needsRoom(state, put)
         ? new Refusal(
             ErrorCode.STORE_FULL,
             NamedRules.room(

@@ -143,9 +143,23 @@ final class QueueState {
 
   // ----------------------------------------------------------------------------------------- reads
 
-  /// Whether the put is a duplicate, and so adds nothing.
-  static boolean isDuplicate(StateReader state, QueueCommand.Put put) {
-    return original(state, put).isPresent();
+  /// Whether the put makes the store grow. A duplicate does not, and neither does a job that is no
+  /// larger than the dead one that it replaces.
+  static boolean needsRoom(StateReader state, QueueCommand.Put put) {
+    OptionalLong original = original(state, put);
+    QueuedJob dead = replacedBy(state, put, original);
+    return dead == null ? original.isEmpty() : put.body().length > dead.body().length;
+  }
+
+  /// Returns the job that has the put's id, if it is dead. A put that the client's library repeats
+  /// replaces nothing, because its session answers it.
+  private static @Nullable QueuedJob replacedBy(
+      StateReader state, QueueCommand.Put put, OptionalLong original) {
+    QueuedJob job =
+        original.isPresent() && NamedMachines.replicasAreAfter07(state)
+            ? find(state, put.queue(), original.getAsLong())
+            : null;
+    return job != null && job.state(state.nowNanos()) == QueuedJob.State.DEAD ? job : null;
   }
 
   /// Returns the number of the job, finished or not, that already has the put's id.
@@ -253,11 +267,14 @@ final class QueueState {
 
   QueueAnswer put(QueueCommand.Put put) {
     OptionalLong original = original(state, put);
-    if (original.isPresent()) {
-      reviveIfDead(put, original.getAsLong());
+    QueuedJob dead = replacedBy(state, put, original);
+    if (original.isPresent() && dead == null) {
       return new QueueAnswer.Added(original.getAsLong(), false);
     }
     long number = nextNumber();
+    if (dead != null) {
+      remove(put.queue(), dead);
+    }
     if (!put.id().isEmpty()) {
       var _ = state.overwrite(id(put.queue(), put.id()), Bytes.ofLong(number));
     }
@@ -277,22 +294,6 @@ final class QueueState {
             after(now, put.delayNanos()),
             0));
     return new QueueAnswer.Added(number, true);
-  }
-
-  /// Retries the job that a put duplicates, if it is dead. As with any duplicate, the job keeps its
-  /// body, which may hold the progress of a recurring job. A put that the client's library repeats
-  /// does not get here, because its session answers it.
-  private void reviveIfDead(QueueCommand.Put put, long number) {
-    QueuedJob job =
-        NamedMachines.replicasAreAfter07(state) ? find(state, put.queue(), number) : null;
-    if (job != null && job.state(state.nowNanos()) == QueuedJob.State.DEAD) {
-      revive(put.queue(), job, after(state.nowNanos(), put.delayNanos()));
-    }
-  }
-
-  private void revive(String queue, QueuedJob job, long dueNanos) {
-    replace(queue, job, job.retried(dueNanos));
-    boolean _ = state.erase(failure(queue, job.number()));
   }
 
   QueueAnswer.Taken take(QueueCommand.Take take) {
@@ -363,7 +364,10 @@ final class QueueState {
   QueueAnswer retry(QueueCommand.Retry retry) {
     List<QueuedJob> dead = selectJobs(retry.queue(), retry.number());
     dead.removeIf(job -> job.state(state.nowNanos()) != QueuedJob.State.DEAD);
-    dead.forEach(job -> revive(retry.queue(), job, state.nowNanos()));
+    for (QueuedJob job : dead) {
+      replace(retry.queue(), job, job.retried(state.nowNanos()));
+      boolean _ = state.erase(failure(retry.queue(), job.number()));
+    }
     return new QueueAnswer.Changed(dead.size());
   }
 

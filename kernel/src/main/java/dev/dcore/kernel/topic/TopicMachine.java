@@ -254,8 +254,12 @@ public final class TopicMachine implements StateMachine, Metered {
       long next = gaps.relativeTo(topic.next(), each.next());
       result.add(new TopicSubscriber(each.name(), next, each.reader(), each.untilNanos()));
     }
-    return new TopicAnswer.Listed(
-        name, topic.withFirst(gaps.relativeTo(topic.next(), topic.first())), result);
+    TopicRecord shown = topic.withFirst(gaps.relativeTo(topic.next(), topic.first()));
+    // Before command version 8, the default limits remove unread messages too.
+    if (NamedMachines.replicasAreAfter07(state)) {
+      shown = shown.withRetention(topic.retention().ownersOnly());
+    }
+    return new TopicAnswer.Listed(name, shown, result);
   }
 
   // -------------------------------------------------------------------------------------- refusals

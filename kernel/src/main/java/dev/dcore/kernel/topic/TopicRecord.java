@@ -46,6 +46,12 @@ public record TopicRecord(
           bytesSet || (flags && keep.bytes() != 0));
     }
 
+    /// Returns a copy with 0 in place of each default limit.
+    Retention ownersOnly() {
+      return new Retention(
+          dropsUnreadByAge() ? nanos : 0, dropsUnreadBySize() ? bytes : 0, nanosSet, bytesSet);
+    }
+
     boolean dropsUnreadByAge() {
       return nanosSet || nanos != DEFAULT.nanos;
     }

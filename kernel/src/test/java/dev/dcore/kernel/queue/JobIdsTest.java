@@ -59,7 +59,7 @@ class JobIdsTest {
   }
 
   @Test
-  void putRevivesOnlyADeadJobWhichKeepsItsBody() throws Exception {
+  void putReplacesOnlyADeadJob() throws Exception {
     jobs.allow(8);
     long number = put(1, "nightly").number();
     QueuedJob last = jobs.take(1, 1, 5).getFirst();
@@ -68,14 +68,17 @@ class JobIdsTest {
     var _ = jobs.apply(3, new QueueCommand.Fail("q", number, last.taken(), 0, "down"));
 
     QueueCommand again = new QueueCommand.Put("q", "nightly", new byte[2], 2 * SECOND, 1);
-    assertEquals(new QueueAnswer.Added(number, false), jobs.apply(4, again));
+    var added = (QueueAnswer.Added) jobs.apply(4, again);
+    assertTrue(added.added());
+    assertEquals(new QueueAnswer.Added(added.number(), false), put(4, "nightly"));
+    assertEquals(new QueueAnswer.Changed(0), jobs.apply(4, new QueueCommand.Delete("q", number)));
     assertEquals(List.of(), jobs.failures(number));
     assertEquals(List.of(), jobs.take(5, 1, 5), "the put has a delay");
-    assertArrayEquals(new byte[1], jobs.take(6, 1, 5).getFirst().body());
+    assertArrayEquals(new byte[2], jobs.take(6, 1, 5).getFirst().body());
   }
 
   @Test
-  void olderLogRevivesNothing() throws Exception {
+  void olderLogReplacesNothing() throws Exception {
     jobs.allow(7);
     var _ = put(1, "nightly");
     assertEquals(1, jobs.take(1, 1, 1).size());

@@ -57,6 +57,8 @@ class TopicBacklogTest {
     publishBacklog();
     var _ = topics.apply(2, new TopicCommand.Keep("t", 30 * 86_400 * SECOND, 0));
     assertEquals(1, topic().first(), "the owner has set no size");
+    assertEquals(30 * 86_400 * SECOND, topic().retention().nanos());
+    assertEquals(0, topic().retention().bytes());
     var _ = topics.apply(2, new TopicCommand.Keep("t", 0, 16 << 20));
     assertEquals(10, topic().first());
   }
@@ -70,6 +72,7 @@ class TopicBacklogTest {
     assertEquals(TopicRecord.Retention.DEFAULT, topic().retention());
 
     topics.allow(8);
+    assertEquals(new TopicRecord.Retention(0, 0, false, false), topic().retention());
     var _ = topics.apply(EIGHT_DAYS, new TopicCommand.Trim("t"));
     assertEquals(10, topic().first());
     assertEquals("billing", topic().laggard());

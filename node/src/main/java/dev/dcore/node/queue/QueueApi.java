@@ -86,7 +86,7 @@ public final class QueueApi {
   public record Put(
       String queue,
       @Param(
-              "Deduplication ID: the job is skipped if the queue already knows this ID, and revived if it is dead.")
+              "Deduplication ID: the job is skipped if the queue already knows this ID, but replaces a dead job.")
           @Nullable String id,
       @Param(value = "The delay before a worker can take the job.", orElse = "0") Duration delay,
       @Param(value = "The maximum number of attempts.", min = 1, orElse = "5") int attempts,

@@ -219,8 +219,8 @@ public final class TopicApi {
       long messages,
       @Field("The number of the next message.") long next,
       long bytes,
-      long keepMillis,
-      long keepBytes,
+      @Field("The age at which even unread messages are removed; 0 for never.") long keepMillis,
+      @Field("The size beyond which even unread messages are removed; 0 for none.") long keepBytes,
       List<Subscriber> subscribers) {}
 
   public record Subscriber(String subscriber, long next, long unread, long lost) {}
