@@ -123,8 +123,8 @@ final class ProtocolRunner {
 
   private void onEffect(HolderEffect effect) {
     switch (effect) {
-      case HolderEffect.Execute(int request, var command) ->
-          await(request, inline(() -> loop.store().execute(command)));
+      case HolderEffect.Execute(int request, var command, Fence grants) ->
+          await(request, inline(() -> loop.store().execute(command, grants)));
       case HolderEffect.Ask(int request, var query) ->
           await(request, inline(() -> loop.store().ask(query, ReadLevel.LINEARIZABLE)));
       case HolderEffect.KeepAlive(int request, long lease) ->

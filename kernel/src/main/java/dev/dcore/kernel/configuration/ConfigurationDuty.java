@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// (subscribes to) the key is a *judge*: it validates the change and writes its vote, a [Verdict].
 /// Once all judges have accepted, a single write commits the change. One refusal aborts the change.
 /// Any program may write that decision, so a proposal does not depend on its proposer staying
-/// alive.
+/// alive. The exception is a holder's change, which only its proposer commits, in a write that is
+/// fenced by its grants. The others abort it if no decision comes.
 ///
 /// The key's state lists the judges, and a decision is a compare-and-set on that state. When a new
 /// judge adds itself to the list, the state changes, which makes a concurrent decision fail. No
@@ -117,9 +118,9 @@ public final class ConfigurationDuty implements Duty {
   }
 
   /// Stops tracking a proposal. It may still take effect.
-  public void forget(Proposal proposal) {
-    postponed.remove(proposal);
-    trackerFor(proposal.key()).forget(proposal);
+  public void forget(String key, long id) {
+    postponed.keySet().removeIf(each -> each.id() == id);
+    trackerFor(key).forget(id);
   }
 
   private ConfigurationKey trackerFor(String key) {

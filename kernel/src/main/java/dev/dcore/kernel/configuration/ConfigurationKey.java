@@ -1,5 +1,6 @@
 package dev.dcore.kernel.configuration;
 
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Mix;
 import dev.dcore.kernel.coordinators.Duty;
@@ -79,6 +80,9 @@ final class ConfigurationKey {
   /// programs spread out over this further time, so that few of them read all verdicts.
   private static final long TAKEOVER_SPREAD_NANOS = 5_000_000_000L;
 
+  /// The value of [Change#refusedBy] for a holder's change that its proposer did not commit.
+  private static final String LOST_GRANT = "a lost lock";
+
   /// The flag that a selective judge appends to its verdicts. It need not be listed in the state.
   private static final RecordCodec<Boolean> UNLISTED =
       RecordCodec.<Boolean>of("verdict").flag(4, flag -> flag).build(in -> in.flag(4));
@@ -143,6 +147,9 @@ final class ConfigurationKey {
 
   /// The error message if a full store refused the decision on [#decidingChangeId]; otherwise null.
   private @Nullable String storeFullError;
+
+  /// The id of the last change that this program could not commit, because a grant was lost.
+  private long lostChangeId;
 
   /// The id of the last change that the program was asked to judge.
   private long judgingChangeId;
@@ -223,8 +230,8 @@ final class ConfigurationKey {
     proposals.put(proposal, era);
   }
 
-  void forget(Proposal proposal) {
-    proposals.remove(proposal);
+  void forget(long proposalId) {
+    proposals.keySet().removeIf(each -> each.id() == proposalId);
   }
 
   // --------------------------------------------------------------------------- mirroring the store
@@ -340,7 +347,7 @@ final class ConfigurationKey {
     } else if (state.judges().contains(new KeyState.Judge(lease)) && !resigned) {
       joined = true;
     } else if (verdicts.containsKey(lease)) {
-      StateUpdate update = new StateUpdate();
+      StateUpdate update = new StateUpdate(Fence.NONE);
       update.submit(writes, name + JOIN, state.judgedBy(update.liveJudges));
     } else if (lease != 0) {
       writeVerdict(writes, 0, new Verdict(member, NO_CHANGE, ""));
@@ -438,14 +445,17 @@ final class ConfigurationKey {
     if (change.number() == number && change.refusedBy().equals(Change.RESTORE)) {
       // A restore aborted the change. It may have been committed and used after the backup was
       // taken, so report the outcome as unknown.
-      forget(proposal);
+      forget(proposal.id());
       listener.failed(proposal, ErrorCode.INDETERMINATE, "the store was restored");
+    } else if (change.id() == proposal.id() && change.refusedBy().equals(LOST_GRANT)) {
+      forget(proposal.id());
+      listener.failed(proposal, Fence.LOST.code(), Fence.LOST.sentence());
     } else if (change.number() == number
         && (past.containsKey(number) || change.id() != proposal.id())) {
-      forget(proposal);
+      forget(proposal.id());
       listener.decided(proposal, change);
     } else if (state.decided() >= number + KEPT) {
-      forget(proposal);
+      forget(proposal.id());
       listener.failed(
           proposal,
           ErrorCode.INDETERMINATE,
@@ -466,7 +476,7 @@ final class ConfigurationKey {
     attempts = attemptedProposalId == proposal.id() && !outdated ? attempts + 1 : 1;
     attemptedProposalId = proposal.id();
     attemptedRevision = revision;
-    StateUpdate update = new StateUpdate();
+    StateUpdate update = new StateUpdate(proposal.fence());
     Change change = proposal.change();
     if (!proposal.deletes()) {
       update.steps.add(
@@ -475,7 +485,7 @@ final class ConfigurationKey {
     KeyState next =
         directDeletionId == proposal.id()
             ? deleteWithHistory(change, update.steps)
-            : state.inEra(era).propose(change, update.liveJudges);
+            : state.inEra(era).propose(change, update.liveJudges, !proposal.fence().isEmpty());
     update.submit(writes, name + PROPOSE, next, era);
   }
 
@@ -488,6 +498,9 @@ final class ConfigurationKey {
     }
     if (code == ErrorCode.STORE_FULL) {
       onStoreFull(subject, reason);
+    }
+    if (code == ErrorCode.LOCK_LOST && (subject.equals(name + DECIDE) || subject.equals(name + SHRINK))) {
+      lostChangeId = decidingChangeId;
     }
     if (!code.indeterminate() && subject.equals(name + PROPOSE)) {
       for (Proposal each : List.copyOf(proposals.keySet())) {
@@ -523,7 +536,7 @@ final class ConfigurationKey {
   }
 
   private void fail(Proposal each, ErrorCode code, String reason) {
-    forget(each);
+    forget(each.id());
     listener.failed(each, attempts > 1 ? ErrorCode.INDETERMINATE : code, reason);
   }
 
@@ -539,21 +552,25 @@ final class ConfigurationKey {
       }
       return;
     }
-    boolean isProposer = proposals.keySet().stream().anyMatch(each -> each.id() == pendingChangeId);
-    if (!isProposer && nowNanos < firstSeenNanos + PROPOSER_GRACE_NANOS) {
-      writes.wakeAt(firstSeenNanos + PROPOSER_GRACE_NANOS);
+    Proposal own =
+        proposals.keySet().stream().filter(it -> it.id() == pendingChangeId).findAny().orElse(null);
+    long fromNanos = state.fenced() ? takeoverNanos() : firstSeenNanos + PROPOSER_GRACE_NANOS;
+    if (own == null && nowNanos < fromNanos) {
+      writes.wakeAt(fromNanos);
       return;
     }
+    boolean aborts = own == null ? state.fenced() : lostChangeId == own.id();
+    StateUpdate update = new StateUpdate(own == null || aborts ? Fence.NONE : own.fence());
     if (storeFullError != null && decidingChangeId == proposed.id()) {
-      shrink(proposed, writes);
+      shrink(proposed, isDeletion(proposed) && !aborts, update, writes);
       return;
     }
     if (writes.free(name + DECIDE)) {
       decidingChangeId = proposed.id();
       storeFullError = null;
     }
-    StateUpdate update = new StateUpdate();
     Change decided =
+        aborts ? proposed.refused(LOST_GRANT, "its holder did not complete the change") :
         tallyVerdicts(
             proposed, update.liveJudges, nowNanos >= firstSeenNanos + VERDICT_TIMEOUT_NANOS);
     if (decided != null) {
@@ -619,11 +636,12 @@ final class ConfigurationKey {
     return change.deletes() && change.restores() == 0;
   }
 
-  /// Finishes a proposed change when the store is too full to record the decision. A deletion is
-  /// committed and drops the history; any other change is withdrawn.
-  private void shrink(Change proposed, Duty.Writes writes) {
-    StateUpdate update = new StateUpdate();
-    if (isDeletion(proposed)) {
+  /// Finishes a proposed change when the store is too full to record the decision.
+  ///
+  /// @param deletes whether to commit a deletion, which drops the history. Otherwise the change is
+  ///   withdrawn
+  private void shrink(Change proposed, boolean deletes, StateUpdate update, Duty.Writes writes) {
+    if (deletes) {
       update.submit(writes, name + SHRINK, deleteWithHistory(proposed, update.steps));
       return;
     }
@@ -632,7 +650,7 @@ final class ConfigurationKey {
       update.steps.add(KvOp.Delete.of(ConfigurationKeys.state(name)));
       writes.write(name + SHRINK, new KvMutation.Txn(update.compares, update.steps, List.of()));
     } else {
-      update.submit(writes, name + SHRINK, state.propose(Change.NONE, state.judges()));
+      update.submit(writes, name + SHRINK, state.propose(Change.NONE, state.judges(), false));
     }
   }
 
@@ -670,8 +688,10 @@ final class ConfigurationKey {
     private final List<KvCompare> compares = new ArrayList<>();
     private final List<KvOp> steps = new ArrayList<>();
     private final List<KeyState.Judge> liveJudges = new ArrayList<>();
+    private final Fence fence;
 
-    private StateUpdate() {
+    private StateUpdate(Fence fence) {
+      this.fence = fence;
       compares.add(KvCompare.revisionIs(ConfigurationKeys.state(name), revision));
       verdicts.keySet().forEach(lease -> liveJudges.add(new KeyState.Judge(lease)));
       for (KeyState.Judge judge : state.judges()) {
@@ -712,7 +732,7 @@ final class ConfigurationKey {
           subject,
           era == ANY_ERA
               ? new KvMutation.Txn(compares, steps, List.of())
-              : KvEra.fenced(era, compares, steps));
+              : KvEra.fenced(era, compares, steps), fence);
     }
   }
 }

@@ -13,8 +13,10 @@ import java.util.List;
 /// @param proposed the change being validated, numbered `decided + 1`; or [Change#NONE]
 /// @param judges the programs that must accept each change. Judges whose sessions have expired are
 ///   removed by the next write
+/// @param fenced whether a holder made the proposed change. Only that program knows its grants, so
+///   no other may commit the change
 @Internal
-public record KeyState(long decided, Change current, Change proposed, List<Judge> judges) {
+public record KeyState(long decided, Change current, Change proposed, List<Judge> judges, boolean fenced) {
   public static final KeyState NONE = new KeyState(0, Change.NONE, Change.NONE, List.of());
 
   /// A program that validates changes, identified by its session's lease.
@@ -28,15 +30,19 @@ public record KeyState(long decided, Change current, Change proposed, List<Judge
     judges = List.copyOf(judges);
   }
 
+  public KeyState(long decided, Change current, Change proposed, List<Judge> judges) {
+    this(decided, current, proposed, judges, false);
+  }
+
   /// Returns a copy with `decided` raised to at least `era`. When the store is restored from a
   /// backup, it picks an *era*: a number higher than any that it used before. Numbering further
   /// changes from the era ensures that no change number is reused.
   public KeyState inEra(long era) {
-    return new KeyState(Math.max(decided, era), current, proposed, judges);
+    return new KeyState(Math.max(decided, era), current, proposed, judges, fenced);
   }
 
-  KeyState propose(Change change, List<Judge> liveJudges) {
-    return new KeyState(decided, current, change, liveJudges);
+  KeyState propose(Change change, List<Judge> liveJudges, boolean byHolder) {
+    return new KeyState(decided, current, change, liveJudges, byHolder);
   }
 
   /// Returns the state after the proposed change has been accepted or refused.
@@ -46,6 +52,6 @@ public record KeyState(long decided, Change current, Change proposed, List<Judge
   }
 
   KeyState judgedBy(List<Judge> liveJudges) {
-    return new KeyState(decided, current, proposed, liveJudges);
+    return new KeyState(decided, current, proposed, liveJudges, fenced);
   }
 }

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.configuration;
 
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.annotations.Internal;
 
 /// A program's request to change a configuration key. The changes of each key are numbered from 1.
@@ -12,6 +13,7 @@ import dev.dcore.kernel.annotations.Internal;
 /// @param deletes whether to remove the key's value
 /// @param restores the number of the change to roll back to, or 0 if this is not a rollback
 /// @param value the new value; must not be modified
+/// @param fence the grants that the store must still have when the change takes effect
 @Internal
 public record Proposal(
     String key,
@@ -21,7 +23,8 @@ public record Proposal(
     long atMillis,
     boolean deletes,
     long restores,
-    byte[] value) {
+    byte[] value,
+    Fence fence) {
   /// Returns the change that this proposal would make. The two empty strings (who rejected it, and
   /// why) mean that it has not been rejected.
   Change change() {

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.coordinators;
 
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.base.Protocol;
@@ -429,10 +430,10 @@ public final class Controller implements Protocol<HolderInput, HolderEffect> {
     }
 
     @Override
-    public void write(String subject, KvMutation.Txn change) {
+    public void write(String subject, KvMutation.Txn change, Fence fence) {
       if (free(subject)) {
         pendingWrites.put(subject, new PendingWrite(++request, nowNanos + TIMEOUT_NANOS));
-        effects.add(new HolderEffect.Execute(request, change));
+        effects.add(new HolderEffect.Execute(request, change, fence));
       }
     }
 

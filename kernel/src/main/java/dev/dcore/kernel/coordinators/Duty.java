@@ -1,5 +1,6 @@
 package dev.dcore.kernel.coordinators;
 
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
@@ -76,7 +77,13 @@ public interface Duty {
     /// @param change a transaction that changes a key in the controller's range. The keys may have
     ///   changed by the time it is executed, so it must check the revision of every key that the
     ///   decision was based on.
-    void write(String subject, KvMutation.Txn change);
+    default void write(String subject, KvMutation.Txn change) {
+      write(subject, change, Fence.NONE);
+    }
+
+    /// Like [#write(String, KvMutation.Txn)], on behalf of a holder. The write fails with
+    /// [ErrorCode#LOCK_LOST] unless the store still has the fence's grants.
+    void write(String subject, KvMutation.Txn change, Fence fence);
 
     /// Requests another review no later than this time.
     void wakeAt(long nanos);

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.coordinators;
 
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvQuery;
@@ -14,8 +15,12 @@ import dev.dcore.kernel.store.KvWatch;
 /// [HolderInput] with the same id.
 @Internal
 public sealed interface HolderEffect {
-  /// A write.
-  record Execute(int request, KvMutation command) implements HolderEffect {}
+  /// A write, which takes effect only while the store has the grants of the fence.
+  record Execute(int request, KvMutation command, Fence fence) implements HolderEffect {
+    public Execute(int request, KvMutation command) {
+      this(request, command, Fence.NONE);
+    }
+  }
 
   /// A linearizable read.
   record Ask(int request, KvQuery query) implements HolderEffect {}

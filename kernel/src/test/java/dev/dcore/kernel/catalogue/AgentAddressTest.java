@@ -1,5 +1,6 @@
 package dev.dcore.kernel.catalogue;
 
+import dev.dcore.kernel.store.Fence;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.kernel.coordinators.Duty;
@@ -66,7 +67,7 @@ class AgentAddressTest implements Duty.Writes {
   }
 
   @Override
-  public void write(String subject, KvMutation.Txn change) {
+  public void write(String subject, KvMutation.Txn change, Fence fence) {
     var _ = keys.execute(0, change);
   }
 

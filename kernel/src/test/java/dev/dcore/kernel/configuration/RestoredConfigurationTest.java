@@ -1,5 +1,6 @@
 package dev.dcore.kernel.configuration;
 
+import dev.dcore.kernel.store.Fence;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.kernel.base.Bytes;
@@ -85,7 +86,7 @@ class RestoredConfigurationTest implements ConfigurationListener {
   /// The change may have been in effect between the backup and the restore.
   @Test
   void theOutcomeOfItsOwnChangeThatTheRestoreRefusedIsUnknown() {
-    duty.propose(new Proposal("k", 2, 303, "p", 0, true, 0, new byte[0]), 0);
+    duty.propose(new Proposal("k", 2, 303, "p", 0, true, 0, new byte[0], Fence.NONE), 0);
     byte[] refused = Change.CODEC.encode(new Change(3, 303, "p", 0, true, 0, Change.RESTORE, "x"));
     KvItem past = new KvItem(ConfigurationKeys.past("k", 3), refused, NEW_ERA, NEW_ERA, 1, 0);
     read(NEW_ERA, state(2, 202, 21), past, value(2, "bad", 20));
@@ -105,7 +106,7 @@ class RestoredConfigurationTest implements ConfigurationListener {
             reading = ask.request();
           } else if (effect instanceof HolderEffect.Watch watch) {
             watching = watch.request();
-          } else if (effect instanceof HolderEffect.Execute(int _, KvMutation command)) {
+          } else if (effect instanceof HolderEffect.Execute(int _, KvMutation command, var _)) {
             written.add(command);
           }
         });

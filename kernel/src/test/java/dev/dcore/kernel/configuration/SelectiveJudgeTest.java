@@ -1,5 +1,6 @@
 package dev.dcore.kernel.configuration;
 
+import dev.dcore.kernel.store.Fence;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -29,7 +30,7 @@ class SelectiveJudgeTest implements ConfigurationListener, Duty.Writes {
     Change change = new Change(1, id, "ann", 0, false, 0, "", "");
     store(
         ConfigurationKeys.state("k"),
-        KeyState.CODEC.encode(KeyState.NONE.propose(change, List.of())),
+        KeyState.CODEC.encode(KeyState.NONE.propose(change, List.of(), false)),
         revision);
   }
 
@@ -81,7 +82,7 @@ class SelectiveJudgeTest implements ConfigurationListener, Duty.Writes {
   }
 
   @Override
-  public void write(String subject, KvMutation.Txn change) {
+  public void write(String subject, KvMutation.Txn change, Fence fence) {
     written.addAll(change.then());
   }
 

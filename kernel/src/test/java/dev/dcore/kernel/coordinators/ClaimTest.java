@@ -188,7 +188,7 @@ final class ClaimTest {
   private void serve() {
     while (!effects.isEmpty()) {
       switch (effects.remove()) {
-        case HolderEffect.Execute(int request, var command) ->
+        case HolderEffect.Execute(int request, var command, var _) ->
             step(new HolderInput.Answered(request, keys.execute(0, command)));
         case HolderEffect.Ask(int request, var query) -> {
           done.add("read");

@@ -1,5 +1,6 @@
 package dev.dcore.kernel.resources;
 
+import dev.dcore.kernel.store.Fence;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -63,7 +64,7 @@ class ResourceDutyTest {
     }
 
     @Override
-    public void write(String subject, KvMutation.Txn change) {}
+    public void write(String subject, KvMutation.Txn change, Fence fence) {}
 
     @Override
     public void wakeAt(long nanos) {}

@@ -142,26 +142,29 @@ public final class ConfigurationSession {
     if (!deletes) {
       validateUnlessVoting(key, value, enteredByHand);
     }
-    requireGrants();
     long previousNumber = state.inEra(era).decided();
     // The sign of the id passes `enteredByHand` to the voters. Positive means true, because earlier
     // releases use only positive ids.
     long id = (enteredByHand ? 1 : -1) * scheduler.random().nextLong(1, Long.MAX_VALUE);
-    Proposal proposal =
-        new Proposal(
-            key, previousNumber, id, by, scheduler.currentMillis(), deletes, restores, value);
+    long atMillis = scheduler.currentMillis();
     CompletableFuture<Change> decided = new CompletableFuture<>();
+    Function<Fence, CompletableFuture<Change>> start =
+        fence -> {
+          var proposal =
+              new Proposal(key, previousNumber, id, by, atMillis, deletes, restores, value, fence);
+          if (!control().run(() -> duty.propose(proposal, era))) {
+            throw new IllegalStateException("the node is stopped");
+          }
+          return scheduler.timeout(decided, DECISION_TIMEOUT);
+        };
     pendingProposals.put(id, decided);
-    if (!control().run(() -> duty.propose(proposal, era))) {
-      throw new IllegalStateException("the node is stopped");
-    }
     try {
-      Change change = scheduler.timeout(decided, DECISION_TIMEOUT).get();
+      Change change = FencedStore.of(store.store()).holders().write(start, KvStoreFailed::new).get();
       SettingGroup localSettings = followed.get(key);
       if (localSettings != null && change.id() == id && !change.isRefused()) {
         localSettings.awaitApplied(change.number(), DECISION_TIMEOUT);
       }
-      return requireAccepted(proposal, change);
+      return requireAccepted(key, id, change);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof KvStoreFailed failed) {
         throw failed;
@@ -173,22 +176,10 @@ public final class ConfigurationSession {
               + (lastError.isEmpty() ? "" : ": " + lastError));
     } finally {
       pendingProposals.remove(id);
-      boolean _ = control().run(() -> duty.forget(proposal));
+      // After an interrupt, the release of a grant must not wait for the decision.
+      decided.cancel(false);
+      boolean _ = control().run(() -> duty.forget(key, id));
     }
-  }
-
-  /// Has the store check the calling thread's grants, after the key's state was read. A proposal
-  /// applies only to that state, so it never replaces a later holder's change.
-  private void requireGrants() throws KvStoreFailed, InterruptedException {
-    FencedStore keys = FencedStore.of(store.store());
-    KvMutation nothing = new KvMutation.Txn(List.of(), List.of(), List.of());
-    Function<Fence, CompletableFuture<KvAnswer>> check =
-        fence ->
-            fence.isEmpty()
-                ? CompletableFuture.completedFuture(new KvAnswer.Decided(0, true, List.of()))
-                : keys.plain().execute(nothing, fence);
-    var _ =
-        StoreCalls.await(keys.holders().write(check, KvStoreFailed::new), KvAnswer.Decided.class);
   }
 
   /// Runs this program's validators on its own change, if the vote will not run them. That is the
@@ -205,16 +196,15 @@ public final class ConfigurationSession {
     }
   }
 
-  private static Change requireAccepted(Proposal proposal, Change change) throws ChangeRefused {
-    String key = "\"" + proposal.key() + "\"";
-    if (change.id() != proposal.id()) {
+  private static Change requireAccepted(String key, long id, Change change) throws ChangeRefused {
+    if (change.id() != id) {
       throw new ChangeRefused(
           change.by(),
           "its change came first",
-          change.by() + " is changing " + key + " concurrently; read its value, and retry");
+          change.by() + " is changing \"" + key + "\" concurrently; read its value, and retry");
     }
     if (change.isRefused()) {
-      throw refused(proposal.key(), change.refusedBy(), change.reason());
+      throw refused(key, change.refusedBy(), change.reason());
     }
     return change;
   }

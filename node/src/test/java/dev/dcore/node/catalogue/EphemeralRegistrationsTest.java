@@ -1,5 +1,6 @@
 package dev.dcore.node.catalogue;
 
+import dev.dcore.kernel.store.Fence;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.io.coordinators.MemoryStore;
@@ -72,7 +73,7 @@ class EphemeralRegistrationsTest {
           public void wakeAt(long nanos) {}
 
           @Override
-          public void write(String subject, KvMutation.Txn change) {
+          public void write(String subject, KvMutation.Txn change, Fence fence) {
             written.incrementAndGet();
             store.execute(change).join();
           }

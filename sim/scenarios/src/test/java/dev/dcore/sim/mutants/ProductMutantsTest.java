@@ -31,7 +31,7 @@ class ProductMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "numbers-changes-of-a-setting-again-after-a-restore",
               KERNEL + "configuration/KeyState.java",
-              "return new KeyState(Math.max(decided, era), current, proposed, judges);",
+              "return new KeyState(Math.max(decided, era), current, proposed, judges, fenced);",
               "return this;",
               109),
           new Mutant(

@@ -1,5 +1,9 @@
 package dev.dcore.sim.program;
 
+import dev.dcore.node.Configuration;
+import java.util.function.Function;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import static dev.dcore.kernel.base.Bytes.utf8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -192,6 +196,61 @@ final class HolderWritesTest {
             assertStoreRefuses("set", () -> dcore.configuration().set("mode", utf8("lost")));
           }
         });
+  }
+
+  @Test
+  void aSettingStaysIfTheLockIsLostDuringTheVote() throws Exception {
+    onAMemberAndAClient(
+        dcore -> {
+          Configuration settings = dcore.configuration();
+          CompletableFuture<Boolean> voting = new CompletableFuture<>();
+          var mode = settings.setting("mode", String.class, "unset", slowlyAccepting(voting));
+          try (Grant _ = dcore.locks().lock("l").acquire(SOON)) {
+            mode.set("held");
+            var _ = begin(() -> {
+              voting.get();
+              revoke(dcore, "dcore/lock/");
+              return true;
+            });
+            assertStoreRefuses("set", () -> mode.set("slow"));
+          }
+          Thread.sleep(LONG);
+          assertEquals("held", mode.get());
+          mode.set("next");
+          mode.release();
+        });
+  }
+
+  @Test
+  void nobodyElseCommitsTheSettingOfAHolderThatDied() throws Exception {
+    LocalCluster cluster = LocalCluster.start(3);
+    CompletableFuture<Boolean> voting = new CompletableFuture<>();
+    var mode =
+        cluster.node(1).configuration().setting("mode", String.class, "unset", slowlyAccepting(voting));
+    Node holder = cluster.node(2);
+    var _ = begin(() -> {
+      try (Grant _ = holder.locks().lock("l").acquire(SOON)) {
+        return holder.configuration().set("mode", utf8("slow"));
+      }
+    });
+    voting.get();
+    cluster.kill(2);
+    Thread.sleep(Duration.ofSeconds(25));
+
+    assertEquals("unset", mode.get());
+    mode.set("next");
+    assertEquals("next", mode.get());
+  }
+
+  /// Returns a validator that takes half a second for the value `slow`.
+  private static Function<String, String> slowlyAccepting(CompletableFuture<Boolean> begun) {
+    return value -> {
+      if (value.equals("slow") && begun.complete(true)) {
+        Executor later = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
+        CompletableFuture.runAsync(() -> {}, later).join();
+      }
+      return "";
+    };
   }
 
   @Test
