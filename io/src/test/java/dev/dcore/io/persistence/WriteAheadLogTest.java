@@ -1,5 +1,6 @@
 package dev.dcore.io.persistence;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static dev.dcore.kernel.testing.Patience.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -274,10 +275,14 @@ final class WriteAheadLogTest {
     WriteAheadLog.open(directory, SMALL, new LogIdentity(1, 3, "mine"), true).close();
   }
 
-  @Test
-  void damagedLastRecordIsReportedAndTheRestIsSalvaged() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void damagedLastRecordIsReportedAndTheRestIsSalvaged(boolean inUsedFile) throws Exception {
     Path from = directory.resolve("from");
     WriteAheadLog.open(from, SMALL).close();
+    if (inUsedFile) {
+      Files.writeString(from.resolve("0000000000000009.log"), "stale".repeat(500_000));
+    }
     try (WriteAheadLog log = WriteAheadLog.open(from, SMALL)) {
       append(log, 0, 1);
       log.append("the last order".getBytes(StandardCharsets.UTF_8)).durable().join();

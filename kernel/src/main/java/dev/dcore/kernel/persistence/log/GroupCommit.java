@@ -257,9 +257,6 @@ final class GroupCommit {
     long offset = segment.end();
     segment.add(length, checksum, batch.runs());
     bytes.limit(bytes.capacity());
-    if (segment.header().recycled()) {
-      BatchHeader.writeZeros(bytes);
-    }
     submitted = Math.max(submitted, batch.lastSequence());
     writing.add(batch);
     records += batch.records();

@@ -46,8 +46,8 @@ import org.jspecify.annotations.Nullable;
 /// @param capacity the allocated length of the file
 /// @param rewrites the ordinal of the segment from which records were copied, or 0. That segment is
 ///   deleted only after the copy is durable
-/// @param recycled whether stale data may follow the last batch. That is so in the file of an
-///   interrupted recovery, and in those that release 0.7 and earlier reused
+/// @param recycled whether stale data may follow the last batch. That is so only in files that
+///   release 0.7 and earlier reused
 record SegmentHeader(
     LogIdentity identity,
     long ordinal,

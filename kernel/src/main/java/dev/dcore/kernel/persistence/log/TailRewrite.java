@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// Invariant: the log can be recovered after a crash at any step, because the tip is not deleted
 /// before the copy is durable. Each step is durable before the next begins:
 ///
-/// 1. Allocate a file with an ordinal (segment number) that has never been used. Data left by an
-///    interrupted recovery then cannot be mistaken for batches of the new segment.
+/// 1. Allocate a file with an ordinal (segment number) that has never been used. If a leftover
+///    file is reused, erase its data, because only zeros let recovery tell a torn write from damage.
 /// 2. Write the header. It names the last segment with a synced record as the predecessor. A later
 ///    segment would be unsafe, because even its header may not be on the disk.
 /// 3. Copy the records.
@@ -30,9 +30,12 @@ final class TailRewrite {
   /// later segments are preallocated in the background.
   private static final int FIRST_BYTES = 4 << 20;
 
+  /// The number of zeros in one write that erases a reused file.
+  private static final int ERASED_BYTES = 1 << 20;
+
   private enum Stage {
     RENAMING,
-    SYNCING_NAME,
+    ERASING,
     RESERVING,
     SYNCING_ALLOCATION,
     LOCATING,
@@ -70,6 +73,12 @@ final class TailRewrite {
 
   private Stage stage = Stage.RENAMING;
   private @Nullable Segment created;
+
+  /// The offset from which the reused file is still to be erased. Its old header stays, as proof
+  /// that a log existed.
+  private long erased = SegmentHeader.BYTES;
+
+  private @Nullable ByteBuffer zeros;
 
   /// The copied batches that are not yet submitted.
   private @Nullable ByteBuffer copyBuffer;
@@ -182,10 +191,10 @@ final class TailRewrite {
   private void onDone() {
     switch (stage) {
       case RENAMING -> {
-        stage = Stage.SYNCING_NAME;
+        stage = Stage.ERASING;
         submit(new DiskOperation.SyncDirectory(config.directory()));
       }
-      case SYNCING_NAME -> reserve();
+      case ERASING -> erase();
       case RESERVING -> {
         stage = Stage.SYNCING_ALLOCATION;
         if (reused != null) {
@@ -224,6 +233,21 @@ final class TailRewrite {
       }
       case LOCATING, ENDED -> Invariant.check(false, "unexpected disk event in stage " + stage);
     }
+  }
+
+  /// Overwrites the file instead of truncating it, so that a full disk cannot take its space.
+  private void erase() {
+    long leftover = Invariant.present(reused, "no file is reused");
+    int length = Math.clamp(recovery.bytes(leftover) - erased, 0, ERASED_BYTES);
+    if (length == 0 || isBlank(leftover)) {
+      reserve();
+      return;
+    }
+    if (zeros == null) {
+      zeros = allocator.apply(length);
+    }
+    submit(new DiskOperation.Write(file, erased, zeros.slice(0, length)));
+    erased += length;
   }
 
   private void reserve() {
@@ -267,7 +291,7 @@ final class TailRewrite {
             batchBytesMax,
             capacity,
             needsCopy() ? Invariant.present(tip, "there is no segment to copy from").ordinal() : 0,
-            reused != null && !isBlank(reused));
+            /* recycled= */ false);
     created = new Segment(config.directory(), header, capacity);
     submit(new DiskOperation.Write(file, 0, header.image(allocator)));
   }
