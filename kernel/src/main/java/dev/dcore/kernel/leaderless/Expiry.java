@@ -1,5 +1,6 @@
 package dev.dcore.kernel.leaderless;
 
+import dev.dcore.kernel.base.Mix;
 import dev.dcore.kernel.crdt.Dot;
 import dev.dcore.kernel.crdt.HybridClock;
 import dev.dcore.kernel.service.Host;
@@ -28,7 +29,9 @@ import java.util.TreeSet;
 /// from this member's callers, but stays in the replica.
 ///
 /// Invariant: one wall clock deletes nothing. A value is deleted when a count ends, or when two
-/// members find that they both hide it.
+/// members find that they both hide it, on the evidence of different clocks. A member that copies a
+/// value whose count was interrupted has only the sender's word for its age, so the sender remains
+/// the *witness*.
 final class Expiry implements Replica.Ages {
   /// The maximum number of siblings changed in one batch. A full batch takes a few milliseconds.
   private static final int BATCH_SIZE = 1_024;
@@ -43,16 +46,22 @@ final class Expiry implements Replica.Ages {
   /// @param endNanos when the count ends
   /// @param hideNanos when the wall clock ends the time to live
   /// @param bornMillis see [Sibling#bornMillis]; 0 unless the count was interrupted
+  /// @param witness see [Sibling#witness]
   private record Deadline(
-      long nanos, Dot dot, Key key, long endNanos, long hideNanos, long bornMillis) {
+      long nanos, Dot dot, Key key, long endNanos, long hideNanos, long bornMillis, long witness) {
     Deadline at(long nextNanos) {
-      return new Deadline(Math.min(nextNanos, endNanos), dot, key, endNanos, hideNanos, bornMillis);
+      return new Deadline(Math.min(nextNanos, endNanos), dot, key, endNanos, hideNanos, bornMillis, witness);
     }
   }
 
   private final Host host;
   private final Storage storage;
   private final Replica replica;
+
+  /// This member as a witness. It is known by name, because a machine keeps its clock when it gets
+  /// a new disk.
+  private final long self;
+
   private final Timers<Boolean> timer;
   private final Map<Dot, Deadline> byDot = new TreeMap<>();
   private final NavigableSet<Deadline> byTime =
@@ -69,6 +78,7 @@ final class Expiry implements Replica.Ages {
     this.host = host;
     this.storage = storage;
     this.replica = replica;
+    this.self = Mix.combine(0, host.name()) >>> 1 | 1;
     this.timer = host.timers(_ -> onDue(host.nowNanos(), () -> {}));
     replica.observe(this::onChanged);
     replica.setAges(this);
@@ -132,7 +142,7 @@ final class Expiry implements Replica.Ages {
     long wallAgeMillis = bornMillis == 0 ? 0 : host.wallMillis() - bornMillis;
     long endNanos = endNanos(sibling, sibling.ageMillis());
     long hideNanos = Math.min(endNanos, endNanos(sibling, wallAgeMillis));
-    Deadline deadline = new Deadline(0, sibling.dot(), key, endNanos, hideNanos, bornMillis);
+    Deadline deadline = new Deadline(0, sibling.dot(), key, endNanos, hideNanos, bornMillis, sibling.witness());
     if (hideNanos <= host.nowNanos() && hideNanos < endNanos) {
       hidden.add(sibling.dot());
       schedule(deadline.at(host.nowNanos() + SAVE_PAUSE_NANOS));
@@ -176,9 +186,15 @@ final class Expiry implements Replica.Ages {
     if (deadline == null) {
       return sibling;
     }
-    long presumedMillis = deadline.bornMillis() == 0 ? 0 : ageMillis(sibling, deadline.hideNanos());
-    return sibling.withAges(
-        ageMillis(sibling, deadline.endNanos()), presumedMillis, deadline.bornMillis());
+    long ageMillis = ageMillis(sibling, deadline.endNanos());
+    return deadline.bornMillis() == 0
+        ? sibling.withAges(ageMillis, 0, 0, 0)
+        : sibling.withAges(
+            ageMillis, ageMillis(sibling, deadline.hideNanos()), deadline.bornMillis(), witness(deadline));
+  }
+
+  private long witness(Deadline deadline) {
+    return deadline.witness() == 0 ? self : deadline.witness();
   }
 
   /// The age is rounded down, so that repeated copying never makes a sibling expire early.
@@ -206,7 +222,8 @@ final class Expiry implements Replica.Ages {
       long writtenMillis = HybridClock.millis(sibling.timestamp());
       bornMillis = Math.max(writtenMillis, host.wallMillis() - sibling.ageMillis());
     }
-    return sibling.withAges(sibling.ageMillis(), 0, bornMillis);
+    long witness = sibling.witness() == self ? 0 : sibling.witness();
+    return sibling.withAges(sibling.ageMillis(), 0, bornMillis, witness);
   }
 
   @Override
@@ -217,10 +234,15 @@ final class Expiry implements Replica.Ages {
     List<Dot> hiddenByBoth =
         remote.siblings().stream()
             .filter(each -> each.presumedAgeMillis() >= each.ttlMillis())
+            .filter(each -> hidden.contains(each.dot()) && hasOtherWitness(each))
             .map(Sibling::dot)
-            .filter(hidden::contains)
             .toList();
     return merged.stream().filter(each -> !hiddenByBoth.contains(each.dot())).toList();
+  }
+
+  private boolean hasOtherWitness(Sibling remote) {
+    Deadline own = byDot.get(remote.dot());
+    return own != null && witness(own) != remote.witness();
   }
 
   // ---------------------------------------------------------------------------------------- timers

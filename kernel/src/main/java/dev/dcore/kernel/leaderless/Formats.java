@@ -112,6 +112,7 @@ final class Formats {
           .number(9, Sibling::ageMillis)
           .number(10, Sibling::presumedAgeMillis)
           .number(11, Sibling::bornMillis)
+          .number(12, Sibling::witness)
           .build(
               in ->
                   new Sibling(
@@ -122,7 +123,7 @@ final class Formats {
                       ttl(in.number(8)),
                       ttl(in.number(9)),
                       ttl(in.number(10)),
-                      Math.max(0, in.number(11))));
+                      Math.max(0, in.number(11)), in.number(12)));
 
   static final RecordCodec<Stored> STORED =
       RecordCodec.<Stored>of("row")

@@ -23,6 +23,8 @@ import java.util.List;
 ///   count of `ageMillis`; otherwise 0. It is not stored
 /// @param bornMillis when the value was written, by the wall clock of the member that stores or
 ///   sends this copy; 0 if unknown or not needed
+/// @param witness a hash of the name of the member whose wall clock first measured the presumed
+///   age; 0 if that is the member that stores this copy, or if there is no such age
 public record Sibling(
     Dot dot,
     long timestamp,
@@ -31,11 +33,12 @@ public record Sibling(
     long ttlMillis,
     long ageMillis,
     long presumedAgeMillis,
-    long bornMillis)
+    long bornMillis,
+    long witness)
     implements Dotted {
   /// A sibling that has just been written.
   public Sibling(Dot dot, long timestamp, byte[] value, List<Dot> ancestors, long ttlMillis) {
-    this(dot, timestamp, value, ancestors, ttlMillis, 0, 0, 0);
+    this(dot, timestamp, value, ancestors, ttlMillis, 0, 0, 0, 0);
   }
 
   /// A sibling that does not expire.
@@ -43,13 +46,13 @@ public record Sibling(
     this(dot, timestamp, value, ancestors, 0);
   }
 
-  Sibling withAges(long age, long presumedAge, long born) {
-    return new Sibling(dot, timestamp, value, ancestors, ttlMillis, age, presumedAge, born);
+  Sibling withAges(long age, long presumedAge, long born, long witnessedBy) {
+    return new Sibling(dot, timestamp, value, ancestors, ttlMillis, age, presumedAge, born, witnessedBy);
   }
 
   Sibling withoutAncestors() {
     return new Sibling(
-        dot, timestamp, value, List.of(), ttlMillis, ageMillis, presumedAgeMillis, bornMillis);
+        dot, timestamp, value, List.of(), ttlMillis, ageMillis, presumedAgeMillis, bornMillis, witness);
   }
 
   boolean expires() {

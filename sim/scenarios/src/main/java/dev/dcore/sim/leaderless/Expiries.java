@@ -17,7 +17,8 @@ import java.util.Set;
 /// that value to the operation history. If the value disappears before that, or a newer value
 /// disappears with it, the history check reports a lost update. If a member has started since the
 /// write, wall clocks count. One that is ahead may hide the value on its own member, and nowhere
-/// else. With more wrong clocks than that, the value may expire at any time.
+/// else. One that was behind may also hide it on members that copy it from there. Neither affects
+/// a quorum. Only with two wrong clocks may the value expire at any time.
 ///
 /// *Late expiry.* Each replica's copy of a value has its own deadline. The sender passes on the
 /// remaining TTL, so the receiver's deadline is later by the time that the value spent in transit.
@@ -174,12 +175,12 @@ final class Expiries {
 
   /// Returns whether a wrong wall clock may hide a value of this row from the replica's callers.
   boolean mayHide(Replica replica, Row row) {
-    return (wrongClocks.contains(replica) || mayExpireEarly())
+    return (wrongClocks.contains(replica) || mayBeBehind || mayExpireEarly())
         && writes.subList(0, writtenBeforeLastStart).stream().anyMatch(it -> it.row.equals(row));
   }
 
   private boolean mayExpireEarly() {
-    return mayBeBehind || wrongClocks.size() > 1;
+    return wrongClocks.size() > 1;
   }
 
   private void allowEarly() {

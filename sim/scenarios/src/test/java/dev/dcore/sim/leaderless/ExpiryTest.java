@@ -78,6 +78,24 @@ class ExpiryTest {
   }
 
   @Test
+  void aWritersCorrectedClockExpiresNothingThroughAMemberThatCopiesFromIt() {
+    trio.n2.kill();
+    trio.n3.kill();
+    trio.n1.clock().wallAhead(-Duration.ofHours(2).toMillis());
+    trio.restart(trio.n1);
+    put(trio.n1, "k", "v");
+    trio.n1.clock().wallAhead(0);
+    trio.restart(trio.n1);
+    trio.start(trio.n2);
+    pass(2);
+
+    assertEquals(1, siblingsAtMajority(trio.n2));
+    trio.restart(trio.n2);
+    pass(1);
+    assertEquals(1, siblingsAtMajority(trio.n1));
+  }
+
+  @Test
   void whatExpiredDuringAnOutageStaysGoneForQuorumsAndNewMembers() {
     put(trio.n1, "k", "v");
     pass(1);
