@@ -38,6 +38,7 @@ final class RestoredJobs {
   static @Nullable ClientReply answerIfEarly(
       Operation operation, ReplicatedState state, long nowNanos) {
     if (state.version() >= GrantDelay.JOBS_VERSION
+        || state.reader().era() == 0
         || !(operation instanceof Operation.Execute execute)) {
       return null;
     }

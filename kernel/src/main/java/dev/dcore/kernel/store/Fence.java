@@ -33,7 +33,7 @@ public record Fence(List<Key> keys) {
           "the write had no effect, because the lock or ownership under which it was made is lost");
 
   /// The command version from which log entries carry fences.
-  static final int VERSION = 8;
+  static final int VERSION = NamedMachines.VERSION_AFTER_07;
 
   static final RecordCodec<Key> KEY =
       RecordCodec.<Key>of("key of a grant")
@@ -45,7 +45,8 @@ public record Fence(List<Key> keys) {
   public static final RecordCodec<Fence> CODEC =
       RecordCodec.<Fence>of("fence").list(1, KEY, Fence::keys).build(in -> of(in.list(1, KEY)));
 
-  private static final List<KeyRange> LOCKS =
+  /// The keys of the contenders for locks, permits and elections.
+  static final List<KeyRange> LOCKS =
       Stream.of("lock/", "permits/", "election/")
           .map(directory -> KeyRange.ofPrefix(Bytes.utf8("dcore/" + directory)))
           .toList();

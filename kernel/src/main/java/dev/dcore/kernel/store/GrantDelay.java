@@ -34,13 +34,13 @@ public final class GrantDelay {
 
   /// The command version from which every replica holds back the jobs of the backup. Below it, the
   /// leader answers every take with no job.
-  public static final int JOBS_VERSION = 8;
+  public static final int JOBS_VERSION = NamedMachines.VERSION_AFTER_07;
 
   private static final KeyRange RESERVED = prefix("");
 
   /// The reserved keys that grant something. Others with a lease, such as services, do not wait.
   private static final List<KeyRange> GRANTS =
-      Stream.of("lock/", "permits/", "election/", "resource/").map(GrantDelay::prefix).toList();
+      Stream.concat(Fence.LOCKS.stream(), Stream.of(prefix("resource/"))).toList();
 
   private GrantDelay() {}
 

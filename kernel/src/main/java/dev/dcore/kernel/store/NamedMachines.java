@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 /// ```
 @Internal
 public final class NamedMachines implements StateMachine {
+  /// The first command version that release 0.7 does not know.
+  static final int VERSION_AFTER_07 = 8;
+
   /// The name of the state machine that stores access rights. The steps of a [StoreTransaction]
   /// must not address this state machine or the [QuotaMachine]. Clients supply those steps, and
   /// could otherwise change their own rights and quotas.
@@ -281,10 +284,10 @@ public final class NamedMachines implements StateMachine {
     return applied instanceof StateHistory history && history.storeVersion() >= 7;
   }
 
-  /// Like [#replicasAreAfter05], for release 0.7 and command version 8.
+  /// Like [#replicasAreAfter05], for release 0.7.
   public static boolean replicasAreAfter07(StateReader state) {
     StateReader applied = state instanceof StateWriter writer ? writer.before() : state;
-    return applied instanceof StateHistory history && history.storeVersion() >= 8;
+    return applied instanceof StateHistory history && history.storeVersion() >= VERSION_AFTER_07;
   }
 
   private static String feature(String name, int version) {

@@ -21,7 +21,7 @@ public final class TokenOrigin {
   public static final String BASE_KEY = "dcore/resource/token-base";
 
   /// The command version that introduced the origin.
-  static final int VERSION = 8;
+  static final int VERSION = NamedMachines.VERSION_AFTER_07;
 
   private static final String RECORD = "token-origin";
   private static final byte[] KEY = Bytes.utf8(BASE_KEY);

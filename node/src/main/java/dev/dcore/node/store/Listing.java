@@ -1,5 +1,7 @@
 package dev.dcore.node.store;
 
+import dev.dcore.kernel.store.KvItem;
+import java.util.function.Consumer;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.ReadLevel;
@@ -41,14 +43,21 @@ public record Listing(SortedMap<String, String> keys, long revision) {
 
   private static Listing readOnce(KeyValues store, byte[] prefix)
       throws ExecutionException, InterruptedException {
-    KvAnswer.Found page = store.list(prefix, null, PAGE_KEYS, ReadLevel.LINEARIZABLE).get();
-    Listing listing = new Listing(new TreeMap<>(), page.revision());
-    while (true) {
-      page.items().forEach(item -> listing.keys.put(Texts.of(item.key()), Texts.of(item.value())));
-      if (!page.more()) {
-        return listing;
-      }
-      page = store.listAt(prefix, page.items().getLast().key(), PAGE_KEYS, listing.revision).get();
+    SortedMap<String, String> keys = new TreeMap<>();
+    Consumer<KvItem> put = item -> keys.put(Texts.of(item.key()), Texts.of(item.value()));
+    return new Listing(keys, visit(store, prefix, ReadLevel.LINEARIZABLE, put));
+  }
+
+  /// Passes each key with the prefix to the visitor, all of one revision, which it returns.
+  static long visit(KeyValues store, byte[] prefix, ReadLevel level, Consumer<KvItem> visitor)
+      throws ExecutionException, InterruptedException {
+    KvAnswer.Found page = store.list(prefix, null, PAGE_KEYS, level).get();
+    long revision = page.revision();
+    page.items().forEach(visitor);
+    while (page.more()) {
+      page = store.listAt(prefix, page.items().getLast().key(), PAGE_KEYS, revision).get();
+      page.items().forEach(visitor);
     }
+    return revision;
   }
 }

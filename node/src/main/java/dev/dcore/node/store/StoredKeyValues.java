@@ -311,14 +311,9 @@ public final class StoredKeyValues extends KeyValues {
 
   private long countAll() throws IOException, InterruptedException {
     try {
-      KvAnswer.Found page = list(new byte[0], null, PAGE, ReadLevel.LOCAL).get();
-      long revision = page.revision();
-      long keys = page.items().size();
-      while (page.more()) {
-        page = listAt(new byte[0], page.items().getLast().key(), PAGE, revision).get();
-        keys += page.items().size();
-      }
-      return keys;
+      long[] keys = {0};
+      long _ = Listing.visit(this, new byte[0], ReadLevel.LOCAL, _ -> keys[0]++);
+      return keys[0];
     } catch (ExecutionException e) {
       throw new IOException(Failures.causeOf(e).getMessage(), e);
     }

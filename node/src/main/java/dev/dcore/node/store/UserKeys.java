@@ -76,6 +76,9 @@ final class UserKeys {
   }
 
   private static List<KvOp> split(List<KvOp> steps) {
+    if (steps.stream().allMatch(step -> step instanceof KvOp.Put || step instanceof KvOp.Get)) {
+      return steps;
+    }
     List<KvOp> split = new ArrayList<>(steps.size());
     for (KvOp step : steps) {
       switch (step) {
