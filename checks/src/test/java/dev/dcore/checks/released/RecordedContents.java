@@ -205,7 +205,7 @@ record RecordedContents(Calls calls, String name, JsonObject facts) {
     assertEquals(!fromBackup, acked.flag("acked"));
     assertEquals(1, calls.post("/v1/queue/retry", "queue", queue).number("retried"));
     assertEquals(List.of("dead"), values(calls.complete(queue), "body"));
-    assertKnown(queue, "dead"); // Only now, because a put would have revived it.
+    assertKnown(queue, "dead"); // Only now, because a put would have replaced it.
     long newest = due.getLast().number("job");
     assertTrue(calls.send("POST", "/v1/queue/put", "new", "queue", queue).number("job") > newest);
   }

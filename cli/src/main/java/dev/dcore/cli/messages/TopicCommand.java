@@ -11,8 +11,8 @@ import dev.dcore.node.topics.TopicApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.StringJoiner;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -126,8 +126,7 @@ public final class TopicCommand extends CommandGroup {
         names = "--size",
         paramLabel = "SIZE",
         converter = MemorySize.BytesConverter.class,
-        description =
-            "Maximum space that the topic's messages take in the store.")
+        description = "Maximum space that the topic's messages take in the store.")
     private @Nullable Long size;
 
     @Override

@@ -145,9 +145,7 @@ public final class QueueCommand extends CommandGroup {
     private static String text(QueueApi.Added put) {
       return put.added()
           ? "added job " + put.job()
-          : "job "
-              + put.job()
-              + " already has this ID; nothing was added";
+          : "job " + put.job() + " already has this ID; nothing was added";
     }
   }
 

@@ -1,11 +1,11 @@
 package dev.dcore.kernel.configuration;
 
-import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.base.Mix;
 import dev.dcore.kernel.coordinators.Duty;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvCompare;
 import dev.dcore.kernel.store.KvEra;
 import dev.dcore.kernel.store.KvItem;
@@ -499,7 +499,8 @@ final class ConfigurationKey {
     if (code == ErrorCode.STORE_FULL) {
       onStoreFull(subject, reason);
     }
-    if (code == ErrorCode.LOCK_LOST && (subject.equals(name + DECIDE) || subject.equals(name + SHRINK))) {
+    if (code == ErrorCode.LOCK_LOST
+        && (subject.equals(name + DECIDE) || subject.equals(name + SHRINK))) {
       lostChangeId = decidingChangeId;
     }
     if (!code.indeterminate() && subject.equals(name + PROPOSE)) {
@@ -570,9 +571,10 @@ final class ConfigurationKey {
       storeFullError = null;
     }
     Change decided =
-        aborts ? proposed.refused(LOST_GRANT, "its holder did not complete the change") :
-        tallyVerdicts(
-            proposed, update.liveJudges, nowNanos >= firstSeenNanos + VERDICT_TIMEOUT_NANOS);
+        aborts
+            ? proposed.refused(LOST_GRANT, "its holder did not complete the change")
+            : tallyVerdicts(
+                proposed, update.liveJudges, nowNanos >= firstSeenNanos + VERDICT_TIMEOUT_NANOS);
     if (decided != null) {
       update.steps.add(
           new KvOp.Put(
@@ -732,7 +734,8 @@ final class ConfigurationKey {
           subject,
           era == ANY_ERA
               ? new KvMutation.Txn(compares, steps, List.of())
-              : KvEra.fenced(era, compares, steps), fence);
+              : KvEra.fenced(era, compares, steps),
+          fence);
     }
   }
 }

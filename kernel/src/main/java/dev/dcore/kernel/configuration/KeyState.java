@@ -16,7 +16,8 @@ import java.util.List;
 /// @param fenced whether a holder made the proposed change. Only that program knows its grants, so
 ///   no other may commit the change
 @Internal
-public record KeyState(long decided, Change current, Change proposed, List<Judge> judges, boolean fenced) {
+public record KeyState(
+    long decided, Change current, Change proposed, List<Judge> judges, boolean fenced) {
   public static final KeyState NONE = new KeyState(0, Change.NONE, Change.NONE, List.of());
 
   /// A program that validates changes, identified by its session's lease.

@@ -1,7 +1,7 @@
 package dev.dcore.kernel.configuration;
 
-import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.store.Fence;
 
 /// A program's request to change a configuration key. The changes of each key are numbered from 1.
 ///

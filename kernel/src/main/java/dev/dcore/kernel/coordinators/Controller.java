@@ -1,12 +1,12 @@
 package dev.dcore.kernel.coordinators;
 
-import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.base.Effects;
 import dev.dcore.kernel.base.Protocol;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
 import dev.dcore.kernel.resilience.BackoffPolicy;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvEvent;
 import dev.dcore.kernel.store.KvItem;

@@ -1,9 +1,9 @@
 package dev.dcore.kernel.coordinators;
 
-import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.persistence.state.KeyRange;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import java.util.List;

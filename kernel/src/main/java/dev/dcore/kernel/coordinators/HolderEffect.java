@@ -1,7 +1,7 @@
 package dev.dcore.kernel.coordinators;
 
-import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.annotations.Internal;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvQuery;
 import dev.dcore.kernel.store.KvWatch;

@@ -50,7 +50,8 @@ final class Expiry implements Replica.Ages {
   private record Deadline(
       long nanos, Dot dot, Key key, long endNanos, long hideNanos, long bornMillis, long witness) {
     Deadline at(long nextNanos) {
-      return new Deadline(Math.min(nextNanos, endNanos), dot, key, endNanos, hideNanos, bornMillis, witness);
+      return new Deadline(
+          Math.min(nextNanos, endNanos), dot, key, endNanos, hideNanos, bornMillis, witness);
     }
   }
 
@@ -142,7 +143,8 @@ final class Expiry implements Replica.Ages {
     long wallAgeMillis = bornMillis == 0 ? 0 : host.wallMillis() - bornMillis;
     long endNanos = endNanos(sibling, sibling.ageMillis());
     long hideNanos = Math.min(endNanos, endNanos(sibling, wallAgeMillis));
-    Deadline deadline = new Deadline(0, sibling.dot(), key, endNanos, hideNanos, bornMillis, sibling.witness());
+    Deadline deadline =
+        new Deadline(0, sibling.dot(), key, endNanos, hideNanos, bornMillis, sibling.witness());
     if (hideNanos <= host.nowNanos() && hideNanos < endNanos) {
       hidden.add(sibling.dot());
       schedule(deadline.at(host.nowNanos() + SAVE_PAUSE_NANOS));
@@ -190,7 +192,10 @@ final class Expiry implements Replica.Ages {
     return deadline.bornMillis() == 0
         ? sibling.withAges(ageMillis, 0, 0, 0)
         : sibling.withAges(
-            ageMillis, ageMillis(sibling, deadline.hideNanos()), deadline.bornMillis(), witness(deadline));
+            ageMillis,
+            ageMillis(sibling, deadline.hideNanos()),
+            deadline.bornMillis(),
+            witness(deadline));
   }
 
   private long witness(Deadline deadline) {

@@ -123,7 +123,8 @@ final class Formats {
                       ttl(in.number(8)),
                       ttl(in.number(9)),
                       ttl(in.number(10)),
-                      Math.max(0, in.number(11)), in.number(12)));
+                      Math.max(0, in.number(11)),
+                      in.number(12)));
 
   static final RecordCodec<Stored> STORED =
       RecordCodec.<Stored>of("row")

@@ -47,12 +47,21 @@ public record Sibling(
   }
 
   Sibling withAges(long age, long presumedAge, long born, long witnessedBy) {
-    return new Sibling(dot, timestamp, value, ancestors, ttlMillis, age, presumedAge, born, witnessedBy);
+    return new Sibling(
+        dot, timestamp, value, ancestors, ttlMillis, age, presumedAge, born, witnessedBy);
   }
 
   Sibling withoutAncestors() {
     return new Sibling(
-        dot, timestamp, value, List.of(), ttlMillis, ageMillis, presumedAgeMillis, bornMillis, witness);
+        dot,
+        timestamp,
+        value,
+        List.of(),
+        ttlMillis,
+        ageMillis,
+        presumedAgeMillis,
+        bornMillis,
+        witness);
   }
 
   boolean expires() {

@@ -62,8 +62,8 @@ public sealed interface TopicAnswer {
 
   /// A topic and its subscribers in a listing. The message numbers here are adjusted to hide the
   /// gaps that restores leave. As a result, `topic.next() - topic.first()` is the number of
-  /// retained messages, and `topic.next() - subscriber.next()` is a subscriber's lag. A limit
-  /// of the retention is 0 unless it removes unread messages.
+  /// retained messages, and `topic.next() - subscriber.next()` is a subscriber's lag. A limit of
+  /// the retention is 0 unless it removes unread messages.
   record Listed(String name, TopicRecord topic, List<TopicSubscriber> subscribers) {
     public Listed {
       subscribers = List.copyOf(subscribers);

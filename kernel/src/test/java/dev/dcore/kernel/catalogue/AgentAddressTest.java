@@ -1,10 +1,10 @@
 package dev.dcore.kernel.catalogue;
 
-import dev.dcore.kernel.store.Fence;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.kernel.coordinators.Duty;
 import dev.dcore.kernel.coordinators.MemoryKeys;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvQuery;

@@ -1,12 +1,12 @@
 package dev.dcore.kernel.configuration;
 
-import dev.dcore.kernel.store.Fence;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.coordinators.Controller;
 import dev.dcore.kernel.coordinators.HolderEffect;
 import dev.dcore.kernel.coordinators.HolderInput;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;

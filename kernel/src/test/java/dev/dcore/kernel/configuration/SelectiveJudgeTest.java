@@ -1,11 +1,11 @@
 package dev.dcore.kernel.configuration;
 
-import dev.dcore.kernel.store.Fence;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.coordinators.Duty;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.KvOp;

@@ -1,11 +1,11 @@
 package dev.dcore.kernel.resources;
 
-import dev.dcore.kernel.store.Fence;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.coordinators.Duty;
 import dev.dcore.kernel.identity.Metadata;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.GrantDelay;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;

@@ -17,7 +17,6 @@ import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvEra;
-import dev.dcore.kernel.store.KvMutation;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.ChangeRefused;
 import dev.dcore.node.context.Scheduler;
@@ -159,7 +158,8 @@ public final class ConfigurationSession {
         };
     pendingProposals.put(id, decided);
     try {
-      Change change = FencedStore.of(store.store()).holders().write(start, KvStoreFailed::new).get();
+      Change change =
+          FencedStore.of(store.store()).holders().write(start, KvStoreFailed::new).get();
       SettingGroup localSettings = followed.get(key);
       if (localSettings != null && change.id() == id && !change.isRefused()) {
         localSettings.awaitApplied(change.number(), DECISION_TIMEOUT);

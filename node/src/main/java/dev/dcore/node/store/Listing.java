@@ -1,9 +1,8 @@
 package dev.dcore.node.store;
 
-import dev.dcore.kernel.store.KvItem;
-import java.util.function.Consumer;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.store.KvAnswer;
+import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.node.GroupFailed;
 import dev.dcore.node.KeyValues;
@@ -11,6 +10,7 @@ import dev.dcore.node.base.Texts;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 
 /// A copy of all keys with a given prefix, and their values, at one revision. The keys are read in
 /// pages. The listing starts over if its revision is compacted before the last page.

@@ -43,7 +43,6 @@ import org.jspecify.annotations.Nullable;
 /// external coordinator. It turns each call into commands and queries, and each failed answer into
 /// a [GroupFailed]. Its ranges skip the product's own keys; see [UserKeys]. Thread-safe.
 public final class StoredKeyValues extends KeyValues {
-  private static final int PAGE = 1_000;
 
   private final FencedStore store;
   private final Scheduler scheduler;

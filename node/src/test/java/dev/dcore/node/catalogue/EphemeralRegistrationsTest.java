@@ -1,6 +1,5 @@
 package dev.dcore.node.catalogue;
 
-import dev.dcore.kernel.store.Fence;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.dcore.io.coordinators.MemoryStore;
@@ -9,6 +8,7 @@ import dev.dcore.kernel.catalogue.CatalogueDuty;
 import dev.dcore.kernel.catalogue.CatalogueKeys;
 import dev.dcore.kernel.catalogue.Registration;
 import dev.dcore.kernel.coordinators.Duty;
+import dev.dcore.kernel.store.Fence;
 import dev.dcore.kernel.store.KvAnswer;
 import dev.dcore.kernel.store.KvItem;
 import dev.dcore.kernel.store.KvMutation;

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// Invariant: the log can be recovered after a crash at any step, because the tip is not deleted
 /// before the copy is durable. Each step is durable before the next begins:
 ///
-/// 1. Allocate a file with an ordinal (segment number) that has never been used. If a leftover
-///    file is reused, erase its data, because only zeros let recovery tell a torn write from damage.
+/// 1. Allocate a file with an ordinal (segment number) that has never been used. If a leftover file
+///    is reused, erase its data, because only zeros let recovery tell a torn write from damage.
 /// 2. Write the header. It names the last segment with a synced record as the predecessor. A later
 ///    segment would be unsafe, because even its header may not be on the disk.
 /// 3. Copy the records.

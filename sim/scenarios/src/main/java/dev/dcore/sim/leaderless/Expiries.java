@@ -17,8 +17,8 @@ import java.util.Set;
 /// that value to the operation history. If the value disappears before that, or a newer value
 /// disappears with it, the history check reports a lost update. If a member has started since the
 /// write, wall clocks count. One that is ahead may hide the value on its own member, and nowhere
-/// else. One that was behind may also hide it on members that copy it from there. Neither affects
-/// a quorum. Only with two wrong clocks may the value expire at any time.
+/// else. One that was behind may also hide it on members that copy it from there. Neither affects a
+/// quorum. Only with two wrong clocks may the value expire at any time.
 ///
 /// *Late expiry.* Each replica's copy of a value has its own deadline. The sender passes on the
 /// remaining TTL, so the receiver's deadline is later by the time that the value spent in transit.

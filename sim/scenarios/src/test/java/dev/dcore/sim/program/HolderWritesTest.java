@@ -1,9 +1,5 @@
 package dev.dcore.sim.program;
 
-import dev.dcore.node.Configuration;
-import java.util.function.Function;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import static dev.dcore.kernel.base.Bytes.utf8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -29,6 +25,7 @@ import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.node.Application;
 import dev.dcore.node.ApplicationContext;
 import dev.dcore.node.ApplicationRun;
+import dev.dcore.node.Configuration;
 import dev.dcore.node.Dcore;
 import dev.dcore.node.Job;
 import dev.dcore.node.KeptLease;
@@ -48,7 +45,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -207,11 +207,13 @@ final class HolderWritesTest {
           var mode = settings.setting("mode", String.class, "unset", slowlyAccepting(voting));
           try (Grant _ = dcore.locks().lock("l").acquire(SOON)) {
             mode.set("held");
-            var _ = begin(() -> {
-              voting.get();
-              revoke(dcore, "dcore/lock/");
-              return true;
-            });
+            var _ =
+                begin(
+                    () -> {
+                      voting.get();
+                      revoke(dcore, "dcore/lock/");
+                      return true;
+                    });
             assertStoreRefuses("set", () -> mode.set("slow"));
           }
           Thread.sleep(LONG);
@@ -226,13 +228,18 @@ final class HolderWritesTest {
     LocalCluster cluster = LocalCluster.start(3);
     CompletableFuture<Boolean> voting = new CompletableFuture<>();
     var mode =
-        cluster.node(1).configuration().setting("mode", String.class, "unset", slowlyAccepting(voting));
+        cluster
+            .node(1)
+            .configuration()
+            .setting("mode", String.class, "unset", slowlyAccepting(voting));
     Node holder = cluster.node(2);
-    var _ = begin(() -> {
-      try (Grant _ = holder.locks().lock("l").acquire(SOON)) {
-        return holder.configuration().set("mode", utf8("slow"));
-      }
-    });
+    var _ =
+        begin(
+            () -> {
+              try (Grant _ = holder.locks().lock("l").acquire(SOON)) {
+                return holder.configuration().set("mode", utf8("slow"));
+              }
+            });
     voting.get();
     cluster.kill(2);
     Thread.sleep(Duration.ofSeconds(25));
