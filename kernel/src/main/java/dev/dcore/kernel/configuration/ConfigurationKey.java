@@ -81,7 +81,7 @@ final class ConfigurationKey {
   private static final long TAKEOVER_SPREAD_NANOS = 5_000_000_000L;
 
   /// The value of [Change#refusedBy] for a holder's change that its proposer did not commit.
-  private static final String LOST_GRANT = "a lost lock";
+  private static final String LOST_GRANT = ErrorCode.LOCK_LOST.name();
 
   /// The flag that a selective judge appends to its verdicts. It need not be listed in the state.
   private static final RecordCodec<Boolean> UNLISTED =
@@ -572,7 +572,7 @@ final class ConfigurationKey {
     }
     Change decided =
         aborts
-            ? proposed.refused(LOST_GRANT, "its holder did not complete the change")
+            ? proposed.refused(LOST_GRANT, "the holder that proposed it did not complete it")
             : tallyVerdicts(
                 proposed, update.liveJudges, nowNanos >= firstSeenNanos + VERDICT_TIMEOUT_NANOS);
     if (decided != null) {
