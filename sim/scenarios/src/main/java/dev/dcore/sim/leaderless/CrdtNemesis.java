@@ -153,6 +153,37 @@ final class CrdtNemesis implements Nemesis {
         }
       }
     }
+    if (simulation.queue().nowNanos() > endNanos + PATIENCE_NANOS) {
+      replaceLostSeeds(members);
+    }
+  }
+
+  /// Members that have never met cannot find each other once all their seeds are gone.
+  private void replaceLostSeeds(List<Replica> members) {
+    List<Address> addresses = members.stream().map(it -> it.process.address()).toList();
+    if (members.stream().flatMap(it -> seedsOf(it).stream()).noneMatch(addresses::contains)) {
+      members.forEach(member -> restartWithSeeds(member, addresses));
+    }
+  }
+
+  private static List<Address> seedsOf(Replica member) {
+    return member.process.config().settings().seeds();
+  }
+
+  private void restartWithSeeds(Replica member, List<Address> seeds) {
+    SimProcess process = member.process;
+    NodeConfig old = process.config();
+    Swim.Settings it = old.settings();
+    if (process.running()) {
+      process.kill();
+    }
+    process.configure(
+        new NodeConfig(
+            old.cluster(),
+            old.swim(),
+            new Swim.Settings(
+                it.name(), it.address(), it.metadata(), seeds, false, it.protocol())));
+    cluster.start(member);
   }
 
   /// Does what the error of a member without a first copy asks for, if it names a machine that is
@@ -165,18 +196,9 @@ final class CrdtNemesis implements Nemesis {
     }
     String reason = String.join("", reasons);
     if (reason.contains("the seed " + gone.process.address()) && process.running()) {
-      NodeConfig old = process.config();
-      Swim.Settings it = old.settings();
-      List<Address> seeds = new ArrayList<>(it.seeds());
+      List<Address> seeds = new ArrayList<>(seedsOf(member));
       seeds.remove(gone.process.address());
-      process.kill();
-      process.configure(
-          new NodeConfig(
-              old.cluster(),
-              old.swim(),
-              new Swim.Settings(
-                  it.name(), it.address(), it.metadata(), seeds, false, it.protocol())));
-      cluster.start(member);
+      restartWithSeeds(member, seeds);
     } else if (reason.contains("the former member " + gone.name()) && process.running()) {
       process.ask(new WriteOff(gone.name(), null), _ -> {});
     }

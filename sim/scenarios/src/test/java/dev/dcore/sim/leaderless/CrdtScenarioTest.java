@@ -43,6 +43,11 @@ class CrdtScenarioTest {
   }
 
   @Test
+  void membersThatNeverMetConvergeOnceTheirLostSeedsAreReplaced() {
+    assertEquals(List.of(), run(13, 2, true).violations());
+  }
+
+  @Test
   void theFinalStateIsReadAfterTheLastDelayedCall() {
     assertEquals(List.of(), run(100_012, 3, true).violations());
   }
