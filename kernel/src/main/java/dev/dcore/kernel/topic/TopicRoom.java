@@ -55,7 +55,8 @@ final class TopicRoom {
         : new Refusal(ErrorCode.STORE_FULL, full + remedy(topic, state));
   }
 
-  /// Blames the largest topic that has a laggard, which need not be the one that was refused.
+  /// Blames the largest topic that has a laggard, which need not be the one that was refused. Any
+  /// other topic stays unnamed, because the publisher may have no right to read it.
   private static String remedy(String refused, StateReader state) {
     String name = refused;
     TopicRecord largest = TopicState.find(state, refused);
@@ -73,7 +74,9 @@ final class TopicRoom {
     if (largest != null && (backlogBytes(largest) > 0 || largest.bytes() > state.heldBytes() / 2)) {
       TopicSubscriber slowest = TopicState.slowest(state, name);
       if (slowest != null && slowest.next() < largest.next()) {
-        return blame(name, slowest);
+        return name.equals(refused)
+            ? blame(name, slowest)
+            : "another topic keeps messages that a subscriber has not handled: find it with `dcore topic list`";
       }
     }
     return "reduce the topics' retention, or delete topics";

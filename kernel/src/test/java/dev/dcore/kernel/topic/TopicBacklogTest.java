@@ -79,15 +79,17 @@ class TopicBacklogTest {
   }
 
   @Test
-  void fullStoreNamesTheLaggardToEveryPublisherAndLetsItAdvance() {
+  void fullStoreNamesTheLaggardOnlyToItsTopicsPublishersAndLetsItAdvance() {
     topics.allow(8);
     publishBacklog();
     long capacity = 20 << 20;
     for (String name : List.of("t", "other")) {
       String refusal =
           topics.refusal(new TopicCommand.Publish(name, 0, List.of(new byte[1])), capacity);
-      assertTrue(
-          refusal.contains("\"t\" keeps the messages that its subscriber \"billing\""), refusal);
+      String cause =
+          name.equals("t") ? "\"t\" keeps the messages that its subscriber" : "another topic keeps";
+      assertTrue(refusal.contains(cause), refusal);
+      assertEquals(name.equals("t"), refusal.contains("billing"), refusal);
     }
     for (TopicCommand command :
         List.of(
