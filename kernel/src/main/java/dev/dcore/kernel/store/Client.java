@@ -66,14 +66,14 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   /// The maximum number of calls in flight. It is less than the capacity of the stream to the
   /// leader.
-  private static final int CALLS_MAX = 4_096;
+  static final int CALLS_MAX = 4_096;
 
   /// The maximum total size of the calls in flight. The expected replies are included if they are
   /// large.
   private static final long CALLS_BYTES_MAX = 8L << 20;
 
   /// The reply size above which expected replies count towards [#CALLS_BYTES_MAX]. A leader can
-  /// send a full window of smaller replies well within [#CALL_TIMEOUT_NANOS].
+  /// send an initial window of smaller replies within [#CALL_TIMEOUT_NANOS].
   private static final int LARGE_ANSWER_BYTES = 16 << 10;
 
   /// The time after which an unanswered call is retransmitted. It is longer than a sync on a slow
@@ -383,7 +383,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
       } else if (dropIfLate(next, effects)) {
         assignSequences(effects);
       } else {
-        route.onSent(next);
+        route.onSent(nowNanos, next);
         call(next, effects);
       }
     }
@@ -442,6 +442,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     if (byCall.remove(operation.call, operation)) {
       callsBytes -= operation.callBytes;
       sent.remove(operation);
+      operation.route.onCallEnded(operation);
       if (operation.backlog != null) {
         operation.backlog.inFlight--;
       }
@@ -582,8 +583,11 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
     if (operation.backlog != null) {
       operation.backlog.onAnswered(nowNanos, operation);
     }
+    long sentNanos = operation.callDeadlineNanos - callTimeoutNanos;
     if (operation.isCommand()) {
-      congestion.onAnswered(nowNanos, operation.callDeadlineNanos - callTimeoutNanos);
+      congestion.onAnswered(nowNanos, sentNanos);
+    } else if (operation.isQuery()) {
+      operation.route.queryWindow().onAnswered(nowNanos, sentNanos);
     }
     // Followers also answer queries, so a reply to a query must not replace a known leader.
     boolean assumeLeader = operation.kind != Kind.QUERY || leader.equals(NodeId.NONE);
@@ -710,6 +714,9 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
       timedOut.add(each);
     }
     for (ClientOperation each : timedOut) {
+      if (each.isQuery() && each.route.reflectsCurrentState(each)) {
+        each.route.queryWindow().onTimedOut();
+      }
       endCall(each);
       each.maybeExecuted = true;
       retry(each, NodeId.NONE, Refusal.NONE, 0);

@@ -101,6 +101,10 @@ final class ClientOperation {
     return kind == Kind.COMMAND;
   }
 
+  boolean isQuery() {
+    return kind == Kind.QUERY || kind == Kind.LEADER_QUERY;
+  }
+
   /// Overridden only for speed: computing an object's identity hash for the first time requires a
   /// call into the JVM.
   @Override

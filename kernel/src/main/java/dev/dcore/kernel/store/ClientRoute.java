@@ -1,6 +1,7 @@
 package dev.dcore.kernel.store;
 
 import dev.dcore.kernel.errors.Refusal;
+import dev.dcore.kernel.overload.CongestionWindow;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -12,12 +13,18 @@ import org.jspecify.annotations.Nullable;
 /// While the destination is not known to be reachable, only one operation is sent, as a probe, and
 /// the others wait for its reply. An outage therefore causes the same traffic however many
 /// operations are queued.
+///
+/// Commands and queries have a congestion window each, and overtake each other while one is full.
 final class ClientRoute {
+  /// The queued commands, and requests to open or close a session.
   private final TreeSet<ClientOperation> commands = new TreeSet<>(ClientOperation.OLDEST_FIRST);
 
-  /// The queued queries and requests to open or close a session. They may overtake a command that
-  /// has to wait.
-  private final TreeSet<ClientOperation> others = new TreeSet<>(ClientOperation.OLDEST_FIRST);
+  private final TreeSet<ClientOperation> queries = new TreeSet<>(ClientOperation.OLDEST_FIRST);
+
+  /// Without it, the destination's queue would grow until calls time out and are sent twice.
+  private final CongestionWindow queryWindow = new CongestionWindow(Client.CALLS_MAX);
+
+  private int queriesInFlight;
 
   /// The probe in flight. Always null while the destination is reachable.
   private @Nullable ClientOperation probe;
@@ -40,11 +47,11 @@ final class ClientRoute {
   }
 
   private Set<ClientOperation> queueOf(ClientOperation operation) {
-    return operation.isCommand() ? commands : others;
+    return operation.isQuery() ? queries : commands;
   }
 
   private boolean isEmpty() {
-    return commands.isEmpty() && others.isEmpty();
+    return commands.isEmpty() && queries.isEmpty();
   }
 
   void remove(ClientOperation operation) {
@@ -59,8 +66,8 @@ final class ClientRoute {
   void moveTo(ClientRoute other) {
     probe = null;
     reachable = false;
-    others.forEach(other::add);
-    others.clear();
+    queries.forEach(other::add);
+    queries.clear();
   }
 
   boolean isReachable() {
@@ -82,17 +89,33 @@ final class ClientRoute {
     if (isEmpty() || (!reachable && (probe != null || nowNanos < retryAtNanos))) {
       return null;
     }
-    boolean command =
-        !commands.isEmpty()
-            && (others.isEmpty() || commands.first().id < others.first().id)
-            && maySend.test(commands.first());
-    return (command ? commands : others).pollFirst();
+    boolean query = !queries.isEmpty() && (!reachable || queryWindow.hasRoom(queriesInFlight));
+    if (!commands.isEmpty()
+        && (!query || commands.first().id < queries.first().id)
+        && maySend.test(commands.first())) {
+      return commands.pollFirst();
+    }
+    return query ? queries.pollFirst() : null;
   }
 
-  void onSent(ClientOperation operation) {
+  void onSent(long nowNanos, ClientOperation operation) {
     if (!reachable) {
       probe = operation;
     }
+    if (operation.isQuery()) {
+      queryWindow.onSent(nowNanos, queriesInFlight++);
+    }
+  }
+
+  /// Called when an operation is no longer in flight, for whatever reason.
+  void onCallEnded(ClientOperation operation) {
+    if (operation.isQuery()) {
+      queriesInFlight--;
+    }
+  }
+
+  CongestionWindow queryWindow() {
+    return queryWindow;
   }
 
   /// Ends probing, so that all queued operations may be sent.

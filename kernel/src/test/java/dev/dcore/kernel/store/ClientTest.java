@@ -8,7 +8,9 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,6 +21,7 @@ class ClientTest {
   private static final String FULL = "the store is full";
   private static final ClientReply EXECUTED =
       new ClientReply.Written(new Applied.Executed(2, new byte[0], List.of()));
+  private static final ClientReply ANSWERED = new ClientReply.Answered(2, new byte[0]);
 
   private long calls;
   private final Client client = new Client(false, Choices.seeded(1, "client"), () -> ++calls, 0);
@@ -100,8 +103,8 @@ class ClientTest {
     pass(SECOND / 20);
     reply(new ClientReply.Answered(1, new byte[0]));
 
-    // All queries, and the commands of the first congestion window.
-    assertEquals(50 + 1 + 1_000 + 512, calls().size() - before);
+    // The first congestion windows of queries and of commands.
+    assertEquals(50 + 1 + 512 + 512, calls().size() - before);
   }
 
   @Test
@@ -272,6 +275,55 @@ class ClientTest {
     pass(SECOND);
 
     assertEquals(List.of("1"), commands());
+  }
+
+  /// The leader answers 500 queries a second, in order. Renewals wait in its queue too.
+  @Test
+  void threeTimesTheCapacityOfQueriesKeepsTheGoodputAndAShortQueue() {
+    reply(EXECUTED);
+    Deque<ClientEffect.Call> atLeader = new ArrayDeque<>();
+    int ticks = 30 * 500;
+    int successes = 0;
+    int queuedMax = 0;
+    for (int tick = 1; tick <= ticks; tick++) {
+      effects.clear();
+      pass(SECOND / 500);
+      ClientEffect.Call next = atLeader.poll();
+      if (next != null) {
+        step(new ClientInput.Replied(next.call(), LEADER, ANSWERED));
+      }
+      for (int i = 0; i < 3; i++) {
+        step(query(8L * tick + i));
+      }
+      atLeader.addAll(calls());
+      queuedMax = Math.max(queuedMax, atLeader.size());
+      for (ClientEffect each : effects) {
+        if (each instanceof ClientEffect.Completed(long _, Outcome.Ok _)) {
+          successes++;
+        }
+      }
+    }
+
+    assertTrue(successes >= 0.95 * ticks, successes + " of " + ticks);
+    assertTrue(queuedMax <= 2 * 500, queuedMax + " queries were queued at the leader");
+  }
+
+  @Test
+  void aCommandOvertakesQueriesThatWaitForTheirWindow() {
+    reply(EXECUTED);
+    effects.clear();
+    for (int ticket = 8; ticket < 1_008; ticket++) {
+      step(query(ticket));
+    }
+    assertTrue(calls().size() < 1_000);
+
+    step(new ClientInput.Submit(2_000, new byte[] {2}, 10 * SECOND));
+
+    assertEquals(List.of("2"), commands());
+  }
+
+  private static ClientInput query(long ticket) {
+    return new ClientInput.Ask(ticket, new byte[1], ReadLevel.LINEARIZABLE, 10 * SECOND);
   }
 
   private void pass(long nanos) {
