@@ -21,6 +21,11 @@ import java.util.Set;
 /// that the leader has exited, the other voters deny its pre-votes. None of this affects the
 /// regular election timer.
 ///
+/// Saving the votes can take longer than any timeout, so a slow election is kept alive. A node
+/// neither campaigns nor grants a pre-vote while it is saving its ballot. A candidate that has
+/// timed out resumes its candidacy when a late vote arrives, and grants no pre-vote for another
+/// timeout.
+///
 /// Invariants: a node grants at most one vote per term, and only to a candidate whose log is at
 /// least as up to date as its own. A candidate's own vote counts only once it is durable.
 final class Election {
@@ -45,6 +50,9 @@ final class Election {
 
   private long exitedTerm = -1;
 
+  /// The term in which this node's candidacy has outlasted a timeout and is not won yet, or -1.
+  private long overdueTerm = -1;
+
   Election(RaftState replica, LogLossRecovery lossRecovery, Choices choices, Runnable onElected) {
     this.replica = replica;
     this.lossRecovery = lossRecovery;
@@ -57,6 +65,9 @@ final class Election {
   void onTimer() {
     if (replica.leads()) {
       return;
+    }
+    if (replica.role() == Role.CANDIDATE) {
+      overdueTerm = replica.term();
     }
     if (replica.role() == Role.CANDIDATE && !votesGranted.contains(replica.self)) {
       // This candidate's own vote is not durable yet, so keep waiting. On a slow disk, starting a
@@ -72,7 +83,9 @@ final class Election {
     // A node that is no longer a voter normally does not campaign. It does if a peer that lost
     // entries has asked where its log ends, because it may hold the only remaining copy of those
     // entries.
-    if (lossRecovery.isRecovered() && (replica.mayLead() || lossRecovery.takeNeededAsLeader())) {
+    if (lossRecovery.isRecovered()
+        && replica.isBallotDurable()
+        && (replica.mayLead() || lossRecovery.takeNeededAsLeader())) {
       preCampaign();
     } else {
       // This node may not campaign, but must still forget a leader that has gone silent.
@@ -168,6 +181,20 @@ final class Election {
     votesGranted.clear();
     replica.setTermAndVote(replica.term() + 1, replica.self);
     replica.become(Role.CANDIDATE, NodeId.NONE);
+    requestVotes(transfer);
+  }
+
+  /// Returns to a candidacy that has timed out. The votes from before the timeout are requested
+  /// again instead of remembered, because [LogLossRecovery] relies on them to expire.
+  private void resumeCandidacy() {
+    replica.resetElectionTimer();
+    votesGranted.clear();
+    votesGranted.add(replica.self);
+    replica.become(Role.CANDIDATE, NodeId.NONE);
+    requestVotes(false);
+  }
+
+  private void requestVotes(boolean transfer) {
     broadcast(
         new RaftMessage.RequestVote(
             replica.term(), replica.log.lastIndex(), replica.log.lastTerm(), transfer));
@@ -183,7 +210,8 @@ final class Election {
 
   /// A term and vote are durable. If they are this candidate's, its own vote now counts.
   void onBallotSaved(Ballot saved) {
-    if (replica.role() == Role.CANDIDATE && saved.equals(replica.ballot())) {
+    replica.onBallotSaved(saved);
+    if (replica.role() == Role.CANDIDATE && replica.isBallotDurable()) {
       votesGranted.add(replica.self);
       becomeLeaderIfElected();
     }
@@ -191,7 +219,9 @@ final class Election {
 
   void onPreVote(NodeId from, RaftMessage.PreVote message) {
     boolean eligible =
-        message.term() > replica.term() && mayVoteFor(message.lastIndex(), message.lastTerm());
+        message.term() > replica.term()
+            && !awaitsDisks()
+            && mayVoteFor(message.lastIndex(), message.lastTerm());
     boolean grants = eligible && !replica.inLeaderLease();
     replica.send(from, new RaftMessage.PreVoted(grants ? message.term() : replica.term(), grants));
     if (grants && isAfterExit()) {
@@ -200,6 +230,12 @@ final class Election {
       denied.put(from, new DeniedPreVote(message, replica.now()));
       denied.keySet().retainAll(replica.log.configuration().all());
     }
+  }
+
+  /// Whether a new term would probably end an election that only waits for a slow disk.
+  private boolean awaitsDisks() {
+    return !replica.isBallotDurable()
+        || (replica.role() == Role.CANDIDATE && overdueTerm == replica.term());
   }
 
   /// Gives up this node's turn after it has granted a rival's pre-vote. If both nodes are
@@ -264,16 +300,20 @@ final class Election {
   void onVoted(NodeId from, RaftMessage.Voted message) {
     if (message.term() > replica.term()) {
       replica.becomeFollower(message.term(), NodeId.NONE);
-    } else if (message.granted()
-        && message.term() == replica.term()
-        && replica.role() == Role.CANDIDATE) {
-      votesGranted.add(from);
-      becomeLeaderIfElected();
+    } else if (message.granted() && message.term() == replica.term()) {
+      if (replica.role() == Role.PRE_CANDIDATE && overdueTerm == replica.term()) {
+        resumeCandidacy();
+      }
+      if (replica.role() == Role.CANDIDATE) {
+        votesGranted.add(from);
+        becomeLeaderIfElected();
+      }
     }
   }
 
   private void becomeLeaderIfElected() {
     if (hasQuorum()) {
+      overdueTerm = -1;
       replica.become(Role.LEADER, replica.self);
       replica.emit(new RaftEffect.CancelTimer(RaftTimer.ELECTION));
       onElected.run();

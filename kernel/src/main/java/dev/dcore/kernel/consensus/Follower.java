@@ -89,7 +89,7 @@ final class Follower {
       reject(from, message);
       return;
     }
-    if (installing || replica.ballot().lost()) {
+    if (installing || replica.ballot().lost() || isFull()) {
       return;
     }
     long previous = message.previousIndex();
@@ -104,6 +104,14 @@ final class Follower {
     }
     replica.commitTo(Math.min(message.commit(), match));
     replica.send(from, new RaftMessage.Appended(replica.term(), match));
+  }
+
+  /// Whether appends must wait until the state machine catches up, as when its storage engine waits
+  /// for a slow checkpoint. The limit is twice the leader's, because a follower learns of commits
+  /// later. Entries that only the log's disk lacks are bounded by the leader's in-flight window.
+  private boolean isFull() {
+    return replica.log.applied() < replica.commit()
+        && replica.backlogBytes() / 2 > replica.config.waitingBytesMax();
   }
 
   /// Rejects an append, with a hint that lets the leader skip back over whole terms.

@@ -313,7 +313,8 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
     }
     return replication.hasRoom(proposal.command().length)
         ? Refusal.NONE
-        : new Refusal(ErrorCode.OVERLOADED, "too many entries are waiting to be applied");
+        : new Refusal(
+            ErrorCode.OVERLOADED, "too many entries are waiting to be written or applied");
   }
 
   private void onProposal(RaftInput.Proposal proposal, Refusal refusal) {
@@ -500,6 +501,7 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
         replica.durable(),
         replica.commit(),
         replica.log.boundary(),
+        replica.backlogBytes(),
         replica.log.configuration(),
         replica.leads() ? replication.followers() : List.of());
   }

@@ -21,7 +21,9 @@ import dev.dcore.kernel.base.Invariant;
 ///   still sent
 /// @param flightMessagesMax the maximum number of unacknowledged appends per follower
 /// @param flightBytesMax the maximum size of unacknowledged entries per follower
-/// @param waitingBytesMax the size of unapplied entries above which the leader rejects proposals
+/// @param waitingBytesMax the limit on the *backlog*: the entries that are not yet both durable and
+///   applied. Above it, a leader rejects proposals. A follower ignores appends above twice the
+///   limit
 /// @param keptBytesMax the maximum size of applied entries cached for lagging followers; older
 ///   entries are read from disk
 /// @param noticeNanos how long the leader waits for an append before it sends a notice. 0 disables

@@ -186,7 +186,7 @@ final class RaftLog {
   }
 
   /// The memory used by the entries after `from`, up to and including `through`.
-  private long bytes(long from, long through) {
+  long bytes(long from, long through) {
     long bytes = 0;
     for (long index = Math.max(from, boundaryIndex) + 1; index <= through; index++) {
       bytes += get(index).memoryBytes();

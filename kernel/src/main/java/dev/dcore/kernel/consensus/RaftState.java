@@ -46,6 +46,8 @@ final class RaftState {
   /// The current term and vote. They may not be durable yet.
   private Ballot ballot = Ballot.NONE;
 
+  private boolean ballotDurable = true;
+
   private Role role = Role.FOLLOWER;
 
   /// The leader of the current term, or [NodeId#NONE] if unknown.
@@ -61,6 +63,9 @@ final class RaftState {
 
   /// The highest index that is durable on this node.
   private long durable;
+
+  /// The memory used by the entries after `durable`.
+  private long unsyncedBytes;
 
   RaftState(NodeId self, Abilities abilities, RaftConfig config, Choices choices) {
     this.ignoreLease = choices.buggify("leader-not-heard", 0.2);
@@ -133,6 +138,14 @@ final class RaftState {
     return ballot;
   }
 
+  boolean isBallotDurable() {
+    return ballotDurable;
+  }
+
+  void onBallotSaved(Ballot saved) {
+    ballotDurable |= saved.equals(ballot);
+  }
+
   Role role() {
     return role;
   }
@@ -155,6 +168,12 @@ final class RaftState {
 
   long durable() {
     return durable;
+  }
+
+  /// Returns the size of the entries that must stay in memory, because the disk or the state
+  /// machine still lacks them. Both lack a suffix of the log, so the larger includes the other.
+  long backlogBytes() {
+    return Math.max(unsyncedBytes, log.waitingBytes());
   }
 
   /// Returns whether this node is a voter in the latest configuration.
@@ -209,6 +228,7 @@ final class RaftState {
 
   private void save(Ballot next) {
     ballot = next;
+    ballotDurable = false;
     effects.add(new RaftEffect.SaveBallot(ballot));
   }
 
@@ -293,6 +313,7 @@ final class RaftState {
   void append(Entry entry) {
     Invariant.check(entry.term() <= term(), "the entry's term is above the current term");
     log.append(entry);
+    unsyncedBytes += entry.memoryBytes();
     effects.add(new RaftEffect.Append(entry));
     trace(new RaftTrace.Appended(entry));
   }
@@ -302,12 +323,14 @@ final class RaftState {
     Invariant.check(!leads(), "a leader must not truncate its log");
     log.truncateFrom(index);
     durable = Math.min(durable, index - 1);
+    unsyncedBytes = log.bytes(durable, log.lastIndex());
     effects.add(new RaftEffect.TruncateFrom(index));
     trace(new RaftTrace.Truncated(index));
   }
 
   void onDurable(long index, long term) {
     if (log.term(index) == term) {
+      unsyncedBytes -= log.bytes(durable, index);
       durable = Math.max(durable, index);
       trace(new RaftTrace.Durable(durable));
     }
@@ -330,6 +353,7 @@ final class RaftState {
     log.reset(boundary);
     commit = boundary.index();
     durable = boundary.index();
+    unsyncedBytes = 0;
     trace(new RaftTrace.Installed(boundary.index(), boundary.term(), term()));
   }
 }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param leader null when none is known
 /// @param durable the last index that is durable on this node
 /// @param boundary the last index that has been compacted out of memory
+/// @param backlogBytes the memory held by entries that are not yet both durable and applied
 /// @param followers the progress of each peer; empty unless this node is the leader
 @Internal
 public record RaftStatus(
@@ -20,6 +21,7 @@ public record RaftStatus(
     long durable,
     long commit,
     long boundary,
+    long backlogBytes,
     Configuration configuration,
     List<Follower> followers) {
   public RaftStatus {

@@ -174,8 +174,10 @@ final class Replication {
     return peers.containsKey(peer);
   }
 
+  /// Whether a command fits into the backlog. The followers can commit without the leader's disk,
+  /// so applied entries count too until that disk has them.
   boolean hasRoom(int bytes) {
-    return replica.log.waitingBytes() + bytes <= replica.config.waitingBytesMax();
+    return replica.backlogBytes() + bytes <= replica.config.waitingBytesMax();
   }
 
   /// Appends an entry and sends it.

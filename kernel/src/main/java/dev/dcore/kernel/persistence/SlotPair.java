@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// separate from the log, so that a node with a corrupt log still knows its identity.
 ///
 /// Invariant: a completed update survives any crash, and the corruption of either slot. An update
-/// writes and syncs one slot, then the other, and then syncs the directory.
+/// writes and syncs one slot, then the other, and then syncs the directory. Neither slot's sync can
+/// be saved: a power loss can tear two concurrent writes, and one slot alone can be corrupted.
 ///
 /// Recovery rules:
 ///
@@ -44,6 +45,11 @@ public final class SlotPair implements Protocol<SlotPairInput, SlotPairEffect> {
 
   private boolean failed;
 
+  private boolean syncsDirectoryOnce;
+
+  /// Whether an update has completed since the load, so that the names of both files are durable.
+  private boolean stored;
+
   /// Creates a pair for a value that fits one sector.
   public SlotPair() {
     this(MAGIC, SLOT_BYTES_MAX);
@@ -54,6 +60,15 @@ public final class SlotPair implements Protocol<SlotPairInput, SlotPairEffect> {
   public SlotPair(int magic, int bytesMax) {
     this.bytesMax = bytesMax;
     this.slots = new Slots(magic);
+  }
+
+  /// Creates a pair for a value that fits one sector, and that syncs the directory only in its
+  /// first update. That sync is needed even if both files exist, since their names may not be
+  /// durable.
+  public static SlotPair syncingDirectoryOnce() {
+    SlotPair pair = new SlotPair();
+    pair.syncsDirectoryOnce = true;
+    return pair;
   }
 
   /// Encodes the initial content of a slot, for a caller that writes the files itself.
@@ -122,11 +137,13 @@ public final class SlotPair implements Protocol<SlotPairInput, SlotPairEffect> {
         "cannot store before loading, during another store, or after a failure");
     Invariant.check(HEADER_BYTES + value.length <= bytesMax, "the value is too large for its slot");
     ordinal++;
-    slots.write(new SlotImage(ordinal, value), effects, 1 - lastSlot, lastSlot);
+    boolean syncDirectory = !(syncsDirectoryOnce && stored);
+    slots.write(new SlotImage(ordinal, value), syncDirectory, effects, 1 - lastSlot, lastSlot);
   }
 
   private void onDone(Effects<SlotPairEffect> effects) {
     if (slots.onDone(effects)) {
+      stored = true;
       effects.add(new SlotPairEffect.Stored());
     }
   }

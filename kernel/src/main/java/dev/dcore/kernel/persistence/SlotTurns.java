@@ -78,13 +78,13 @@ public final class SlotTurns implements Protocol<SlotPairInput, SlotPairEffect> 
     if (loaded == null) {
       writeNext(effects);
     } else {
-      slots.write(loaded, effects, newestSlot);
+      slots.write(loaded, true, effects, newestSlot);
     }
   }
 
   private void writeNext(Effects<SlotPairEffect> effects) {
     ordinal++;
-    slots.write(new SlotImage(ordinal, pendingValue), effects, 1 - newestSlot);
+    slots.write(new SlotImage(ordinal, pendingValue), true, effects, 1 - newestSlot);
   }
 
   private void onDone(Effects<SlotPairEffect> effects) {

@@ -90,14 +90,19 @@ final class Slots {
     return slotBeingRead == 2 && !writing;
   }
 
-  /// Writes and syncs these slots in order, and then syncs their directory.
-  void write(SlotImage image, Effects<SlotPairEffect> effects, int... slots) {
+  /// Writes and syncs these slots in order.
+  ///
+  /// @param syncDirectory whether to sync their directory afterwards
+  void write(
+      SlotImage image, boolean syncDirectory, Effects<SlotPairEffect> effects, int... slots) {
     byte[] bytes = image.encode(magic);
     for (int slot : slots) {
       pendingOperations.add(new SlotPairEffect.WriteSlot(slot, bytes));
       pendingOperations.add(new SlotPairEffect.SyncSlot(slot));
     }
-    pendingOperations.add(new SlotPairEffect.SyncDirectory());
+    if (syncDirectory) {
+      pendingOperations.add(new SlotPairEffect.SyncDirectory());
+    }
     writing = true;
     effects.add(pendingOperations.remove());
   }

@@ -174,7 +174,8 @@ public final class BallotSlots {
     this.configuredVoters = configuredVoters;
     this.listener = listener;
     this.files =
-        new SlotFiles(disk, new SlotPair(), FILES, SlotPair.SLOT_BYTES_MAX, this::onResult);
+        new SlotFiles(
+            disk, SlotPair.syncingDirectoryOnce(), FILES, SlotPair.SLOT_BYTES_MAX, this::onResult);
   }
 
   /// Returns the first voters that the files record. The list is empty if the files record no

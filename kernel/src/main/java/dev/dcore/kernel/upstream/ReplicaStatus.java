@@ -52,7 +52,16 @@ record ReplicaStatus(
   GroupAnswer.Status ofMember() {
     RaftStatus raft =
         new RaftStatus(
-            Role.FOLLOWER, term, hasLeader() ? leader : null, 0, 0, commit, 0, voters, List.of());
+            Role.FOLLOWER,
+            term,
+            hasLeader() ? leader : null,
+            0,
+            0,
+            commit,
+            0,
+            0,
+            voters,
+            List.of());
     return new GroupAnswer.Status(raft, position, keys, bytes, 0, "", "", "");
   }
 }

@@ -8,6 +8,7 @@ import static dev.dcore.kernel.consensus.DrivenRaft.VOTERS;
 import static dev.dcore.kernel.consensus.DrivenRaft.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -90,6 +91,48 @@ final class ElectionTest {
 
     assertEquals(1, voter.effects.size());
     assertEquals(RaftTimer.ELECTION, voter.effects(RaftEffect.SetTimer.class).getFirst().timer());
+  }
+
+  @Test
+  void voterWithASlowDiskNeitherCampaignsNorGrantsAPreVote() {
+    voter.start(TERM - 1).receive(OTHER, new RaftMessage.RequestVote(TERM, 0, 0, false));
+
+    voter.step(new RaftInput.TimerFired(RaftTimer.ELECTION));
+    assertEquals(List.of(), voter.sentTo(OTHER));
+    voter.receive(THIRD, new RaftMessage.PreVote(TERM + 1, 0, 0));
+    assertEquals(List.of(new RaftMessage.PreVoted(TERM, false)), voter.sentTo(THIRD));
+
+    voter.step(new RaftInput.BallotSaved(new Ballot(TERM, OTHER)));
+    voter.receive(THIRD, new RaftMessage.PreVote(TERM + 1, 0, 0));
+    assertEquals(List.of(new RaftMessage.PreVoted(TERM + 1, true)), voter.sentTo(THIRD));
+  }
+
+  @Test
+  void voteThatArrivesAfterTheTimeoutElectsTheCandidateOnce() {
+    voter.start(TERM - 1).step(new RaftInput.TimerFired(RaftTimer.ELECTION));
+    voter.receive(OTHER, new RaftMessage.PreVoted(TERM, true));
+    voter.step(new RaftInput.BallotSaved(new Ballot(TERM, SELF)));
+    voter.step(new RaftInput.TimerFired(RaftTimer.ELECTION));
+
+    voter.receive(OTHER, new RaftMessage.Voted(TERM, true));
+    assertTrue(voter.raft.leads());
+
+    voter.step(new RaftInput.Stop());
+    voter.step(new RaftInput.TimerFired(RaftTimer.ELECTION));
+    voter.receive(THIRD, new RaftMessage.Voted(TERM, true));
+    assertEquals(Role.PRE_CANDIDATE, voter.raft.status().role());
+  }
+
+  /// The node may have led that term before it restarted.
+  @Test
+  void voteFromBeforeARestartElectsNobody() {
+    Ballot own = new Ballot(TERM, SELF);
+    voter.step(new RaftInput.Start(own, new Boundary(0, 0, VOTERS), List.of(), 0, false, null));
+    voter.step(new RaftInput.TimerFired(RaftTimer.ELECTION));
+
+    voter.receive(OTHER, new RaftMessage.Voted(TERM, true));
+
+    assertFalse(voter.raft.leads());
   }
 
   /// Otherwise a candidate that cannot win would keep viable candidates from campaigning.

@@ -36,6 +36,24 @@ final class FollowerTest {
     assertTrue(effects.stream().anyMatch(RaftEffect.SetTimer.class::isInstance));
   }
 
+  /// Uncommitted entries alone never make it wait, because only further appends may commit them.
+  @Test
+  void appendsWaitWhileTooManyCommittedEntriesAreUnapplied() {
+    RaftConfig small = new RaftConfig(4, 1, 1, 16, 1, 1, 1);
+    DrivenRaft node =
+        new DrivenRaft(small, Choices.seeded(1, "n1")).follow(DrivenRaft.entry(1, TERM));
+    node.receive(
+        LEADER, new RaftMessage.Append(TERM, 1, TERM, 2, List.of(DrivenRaft.entry(2, TERM))));
+    RaftMessage next = new RaftMessage.Append(TERM, 2, TERM, 2, List.of(DrivenRaft.entry(3, TERM)));
+
+    node.receive(LEADER, next);
+    assertEquals(2, node.raft.lastIndex());
+
+    node.raft.carriedOut(2);
+    node.receive(LEADER, next);
+    assertEquals(3, node.raft.lastIndex());
+  }
+
   /// The read must time out even if no further read arrives.
   @Test
   void readThatTheLeaderDoesNotAnswerFails() {

@@ -250,6 +250,7 @@ final class LogLossRecoveryTest {
     assertFalse(sent(OTHER).stream().anyMatch(RaftMessage.PreVote.class::isInstance));
 
     step(new RaftInput.Received(OTHER, new RaftMessage.AskTail(TERM, TERM, 77, 1, false)));
+    step(new RaftInput.BallotSaved(new Ballot(TERM + 1, NodeId.NONE)));
     step(new RaftInput.TimerFired(RaftTimer.ELECTION));
 
     assertTrue(sent(OTHER).stream().anyMatch(RaftMessage.PreVote.class::isInstance));

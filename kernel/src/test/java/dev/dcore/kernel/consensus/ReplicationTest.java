@@ -48,6 +48,26 @@ final class ReplicationTest {
   }
 
   @Test
+  void writesAreRefusedWhileTheLeadersDiskLacksTooManyBytes() {
+    int noop = entry(1, TERM).memoryBytes();
+    RaftConfig small = new RaftConfig(4, 1, 1 << 10, 16, 1 << 10, noop, 1 << 20);
+    DrivenRaft leader = new DrivenRaft(small, Choices.seeded(1, "n1")).lead();
+    leader.raft.carriedOut(1);
+    write(leader);
+    leader.receive(OTHER, new RaftMessage.Appended(TERM, 2));
+    leader.receive(THIRD, new RaftMessage.Appended(TERM, 2));
+    leader.raft.carriedOut(2);
+
+    write(leader);
+    assertEquals(1, leader.effects(RaftEffect.NotAccepted.class).size());
+    assertEquals(noop + 1, leader.raft.status().backlogBytes());
+
+    leader.step(new RaftInput.LogDurable(2, TERM));
+    write(leader);
+    assertEquals(3, leader.raft.lastIndex());
+  }
+
+  @Test
   void unansweredEntriesAreSentAgainFromTheLastAcknowledgedOne() {
     write(node.lead());
     node.nowNanos = ELECTION_NANOS;

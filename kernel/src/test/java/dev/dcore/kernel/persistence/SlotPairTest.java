@@ -35,6 +35,17 @@ class SlotPairTest {
         operations);
   }
 
+  @Test
+  void laterStoresNeedNotSyncTheDirectory() {
+    byte[][] files = carriedOut(EMPTY, store(EMPTY, VALUE), Integer.MAX_VALUE);
+    SlotPair slots = loadedFrom(SlotPair.syncingDirectoryOnce(), files);
+
+    assertTrue(store(slots, VALUE).contains(new SlotPairEffect.SyncDirectory()));
+    assertEquals(
+        List.of("WriteSlot", "SyncSlot", "WriteSlot", "SyncSlot", "Stored"),
+        store(slots, VALUE).stream().map(effect -> effect.getClass().getSimpleName()).toList());
+  }
+
   /// The values vary in length, because overwriting a file does not truncate it.
   @ParameterizedTest
   @CsvSource({"old value, new value", "a long old value, new", "old, a long new value"})
@@ -148,11 +159,18 @@ class SlotPairTest {
 
   /// Runs one store against these files, completing each disk operation, and returns its effects.
   private static List<SlotPairEffect> store(byte[][] files, byte[] value) {
-    SlotPair slots = new SlotPair();
-    List<SlotPairEffect> effects = new ArrayList<>();
+    return store(loadedFrom(new SlotPair(), files), value);
+  }
+
+  private static SlotPair loadedFrom(SlotPair slots, byte[][] files) {
     slots.step(0, new SlotPairInput.Load(), _ -> {});
     slots.step(0, new SlotPairInput.ReadDone(files[0]), _ -> {});
     slots.step(0, new SlotPairInput.ReadDone(files[1]), _ -> {});
+    return slots;
+  }
+
+  private static List<SlotPairEffect> store(SlotPair slots, byte[] value) {
+    List<SlotPairEffect> effects = new ArrayList<>();
     slots.step(0, new SlotPairInput.Store(value), effects::add);
     while (!(effects.getLast() instanceof SlotPairEffect.Stored)) {
       slots.step(0, new SlotPairInput.Done(), effects::add);
