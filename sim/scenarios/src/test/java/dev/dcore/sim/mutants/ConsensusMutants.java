@@ -39,8 +39,8 @@ final class ConsensusMutants {
           new Mutant(
               "vote-of-an-earlier-term-counts",
               ELECTION,
-              "&& message.term() == replica.term()",
-              "&& message.term() <= replica.term()",
+              "} else if (message.granted() && message.term() == replica.term()) {",
+              "} else if (message.granted() && message.term() <= replica.term()) {",
               122),
           new Mutant(
               "vote-for-a-longer-log-of-an-older-term",
