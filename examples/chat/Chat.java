@@ -25,7 +25,7 @@ public class Chat implements Application {
     return switch (path[0]) {
       case "rooms" -> inRoom(node, request, path);
       case "agents" -> Routes.json(node.cluster().overview().get().addresses("chat"));
-      case "" -> {
+      case "", "moved" -> {
         try (InputStream page = Chat.class.getResourceAsStream("chat.html")) {
           yield Answer.of(200, "text/html; charset=utf-8", page.readAllBytes());
         }
@@ -37,6 +37,8 @@ public class Chat implements Application {
   private static Answer inRoom(Node node, Request request, String[] path) throws Exception {
     KeyValues store = node.keyValues().bytes();
     Room room = room(node, request, path.length == 1 ? "" : path[1]);
+    String id =
+        Objects.requireNonNullElse(request.header("Idempotency-Key"), "" + UUID.randomUUID());
     switch (request.method() + " " + path.length) {
       case "GET 2" -> {
         String before = request.textOrNull("before");
@@ -53,12 +55,10 @@ public class Chat implements Application {
             "text/event-stream", out -> new Live(store, room, out).run(here, after));
       }
       case "POST 2" -> {
-        String id = request.header("Idempotency-Key");
-        long number = room.post(id == null ? "" + UUID.randomUUID() : id, text(request));
-        return Routes.json(Map.of("message", number));
+        return Routes.json(Map.of("message", room.post(id, text(request))));
       }
-      case "PUT 3" -> room.change(Long.parseLong(path[2]), text(request));
-      case "DELETE 3" -> room.change(Long.parseLong(path[2]), "");
+      case "PUT 3" -> room.change(id, Long.parseLong(path[2]), text(request));
+      case "DELETE 3" -> room.change(id, Long.parseLong(path[2]), "");
       case "PUT 4" -> room.appoint(name(path[3]), name(text(request)));
       default -> throw new RequestRefused(405, "see this example's README.md for the routes");
     }

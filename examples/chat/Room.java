@@ -11,6 +11,7 @@ import dev.dcore.node.*;
 /// chat/user/NAME                      the user's proof: a hash of the secret
 /// chat/last/ROOM                      number of the last message
 /// chat/sent/ROOM/NAME/ID              number of the message that was sent with this id
+/// chat/changed/ROOM/NAME/NUMBER/ID    this change of a message has taken effect
 /// chat/room/ROOM/message/NUMBER       Message
 /// chat/room/ROOM/role/NAME            one of ROLES, unless it is "member"
 /// chat/room/ROOM/presence/NAME/LEASE  a device of this person
@@ -94,11 +95,16 @@ record Room(TextKeyValues store, String name, String user, String proof) {
         });
   }
 
+  /// @param id an idempotency key: a late copy of the request cannot undo a later edit
   /// @param text empty to delete the message, which moderators can do, too
-  long change(long number, String text) throws Exception {
+  long change(String id, long number, String text) throws Exception {
     return store.transact(
         keys -> {
           int rank = enter(keys, "member");
+          String done = "chat/changed/" + name + "/" + user + "/" + number + "/" + id;
+          if (keys.get(done).isPresent()) {
+            return number;
+          }
           Optional<String> found = keys.get(message(number));
           require(found.isPresent(), 404, "there is no message " + number + " in " + name);
           Message old = JSON.std.beanFrom(Message.class, found.get());
@@ -109,6 +115,7 @@ record Room(TextKeyValues store, String name, String user, String proof) {
           String note = text.isEmpty() ? "deleted by " + user : "edited";
           Message changed = new Message(number, old.at, old.by, text, note);
           keys.put(message(number), JSON.std.asString(changed));
+          keys.put(done, "");
           return number;
         });
   }

@@ -16,8 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
-/// Three real agents, each running all example applications. The example tests take turns using
-/// them, and the agents stop when the JVM exits.
+/// Three real agents that run example applications. They stop when the JVM exits, at the latest.
 final class ExampleCluster {
   private static final Path EXAMPLES = Path.of("").toAbsolutePath().resolveSibling("examples");
 
@@ -25,24 +24,40 @@ final class ExampleCluster {
 
   private final Dcore dcore;
 
-  private ExampleCluster(Path workDirectory) {
-    this.dcore = new Dcore(workDirectory);
+  private ExampleCluster() throws IOException {
+    this.dcore = new Dcore(Files.createTempDirectory("dcore-examples"));
+    Runtime.getRuntime().addShutdownHook(new Thread(this::end));
   }
 
-  /// Returns the shared cluster, after starting any agents that are not running.
+  /// Starts a cluster with one example, for a test class that ends it.
+  static ExampleCluster of(String name) throws Exception {
+    ExampleCluster cluster = new ExampleCluster();
+    cluster.up(List.of(name));
+    return cluster;
+  }
+
+  /// Returns the shared cluster with all examples, after starting any agents that are not running.
   static synchronized ExampleCluster running() throws Exception {
-    List<String> up = new ArrayList<>(List.of("up", "--nodes", "3", "--detach"));
     if (running == null) {
-      ExampleCluster fresh = new ExampleCluster(Files.createTempDirectory("dcore-examples"));
-      Runtime.getRuntime().addShutdownHook(new Thread(fresh::end));
-      running = fresh;
-      // Later starts reuse these applications without recompiling them.
-      for (String each : names()) {
-        up.addAll(List.of("--app", EXAMPLES.resolve(each).toString()));
-      }
+      running = new ExampleCluster();
+      running.up(names());
+    } else {
+      running.restart();
     }
-    running.run(up.toArray(new String[0]));
     return running;
+  }
+
+  /// Starts any agents that are not running, without recompiling their applications.
+  void restart() throws Exception {
+    up(List.of());
+  }
+
+  private void up(List<String> examples) throws Exception {
+    List<String> up = new ArrayList<>(List.of("up", "--nodes", "3", "--detach"));
+    for (String each : examples) {
+      up.addAll(List.of("--app", EXAMPLES.resolve(each).toString()));
+    }
+    run(up.toArray(new String[0]));
   }
 
   /// The examples that are applications. The others have a `run` script instead.
@@ -91,11 +106,22 @@ final class ExampleCluster {
     Dcore.signal("KILL", dcore.pid(agent));
   }
 
+  /// Freezes the agent with SIGSTOP, until the result is closed.
+  AutoCloseable freeze(String agent) throws Exception {
+    long pid = dcore.pid(agent);
+    Dcore.signal("STOP", pid);
+    return () -> Dcore.signal("CONT", pid);
+  }
+
   static void await(String what, Callable<Boolean> condition) throws Exception {
     Dcore.await(what, PATIENCE, condition);
   }
 
-  private void end() {
+  /// Stops the agents, and deletes their files.
+  void end() {
+    if (Files.notExists(dcore.workDirectory())) {
+      return;
+    }
     try {
       dcore.runProcess("down").succeeded();
       try (Stream<Path> files = Files.walk(dcore.workDirectory())) {
