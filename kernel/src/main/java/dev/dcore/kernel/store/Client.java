@@ -169,6 +169,9 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   /// The request that opens a session, until it succeeds or is no longer needed.
   private @Nullable ClientOperation openSessionRequest;
 
+  /// Identifies the sessions that the attempts of [#openSessionRequest] open.
+  private long sessionNonce;
+
   /// The request that closes the session, held back until all [#commands] are complete.
   private @Nullable ClientOperation closeSessionRequest;
 
@@ -251,6 +254,8 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
         ClientOperation operation = byCall.get(call);
         if (operation != null && operation.target.equals(from)) {
           onReply(operation, reply, effects);
+        } else {
+          onLateReply(from, reply, effects);
         }
       }
       case ClientInput.Lost(NodeId node) -> {
@@ -366,6 +371,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   private void openSession() {
     if (openSessionRequest == null) {
+      sessionNonce = entropy.bits();
       openSessionRequest =
           operation(0, Kind.OPEN_SESSION, ReadLevel.LINEARIZABLE, NO_BYTES, Long.MAX_VALUE);
       toLeader.add(openSessionRequest);
@@ -461,7 +467,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
 
   private ClientCall callOf(ClientOperation operation) {
     return switch (operation.kind) {
-      case OPEN_SESSION -> new ClientCall.Write(new Operation.OpenSession(entropy.bits()));
+      case OPEN_SESSION -> new ClientCall.Write(new Operation.OpenSession(sessionNonce));
       case CLOSE_SESSION -> new ClientCall.Write(new Operation.CloseSession(operation.session));
       case LEADER_QUERY -> new ClientCall.AskLeader(operation.body);
       case QUERY -> new ClientCall.Query(operation.body, operation.level != ReadLevel.LOCAL);
@@ -542,6 +548,20 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
         operation.maybeExecuted = true;
         retry(operation, NodeId.NONE, Refusal.NONE, backoffNanos(operation));
       }
+    }
+  }
+
+  /// Takes a session from any attempt to open it. The leader lets the retry of a command wait for
+  /// the first attempt's entry, but it logs each of these requests again. On disks that are slower
+  /// than the call timeout, no attempt would therefore be answered in time.
+  private void onLateReply(NodeId from, ClientReply reply, Effects<ClientEffect> effects) {
+    ClientOperation request = openSessionRequest;
+    if (request != null
+        && reply instanceof ClientReply.Written(Applied.Opened(long _, SessionId opened))
+        && opened.nonce() == sessionNonce) {
+      request.route.remove(request);
+      request.target = from;
+      onReply(request, reply, effects);
     }
   }
 

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of one operation of a [Client], from its submission to its outcome. Each attempt to
 /// send the operation is a *call*, and at most one call is in flight. Every call has a new id, so a
-/// late reply to an earlier call is ignored.
+/// late reply to an earlier call is ignored, unless it opens a session.
 final class ClientOperation {
   enum Kind {
     COMMAND,

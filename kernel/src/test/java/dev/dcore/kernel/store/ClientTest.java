@@ -277,6 +277,25 @@ class ClientTest {
     assertEquals(List.of("1"), commands());
   }
 
+  @Test
+  void aSessionOpensThoughEveryAttemptIsAnsweredAfterItsTimeout() {
+    reply(new ClientReply.Written(new Applied.Rejected(2, Applied.Rejection.UNKNOWN_SESSION)));
+    ClientEffect.Call first = calls().getLast();
+    var open = (Operation.OpenSession) ((ClientCall.Write) first.what()).operation();
+    pass(3 * SECOND);
+    effects.clear();
+
+    step(new ClientInput.Replied(first.call(), LEADER, opened(open.nonce() + 1)));
+    assertEquals(List.of(), commands(), "the session of another client");
+
+    step(new ClientInput.Replied(first.call(), LEADER, opened(open.nonce())));
+    assertEquals(List.of("1"), commands());
+  }
+
+  private static ClientReply opened(long nonce) {
+    return new ClientReply.Written(new Applied.Opened(3, new SessionId(3, nonce)));
+  }
+
   /// The leader answers 500 queries a second, in order. Renewals wait in its queue too.
   @Test
   void threeTimesTheCapacityOfQueriesKeepsTheGoodputAndAShortQueue() {
