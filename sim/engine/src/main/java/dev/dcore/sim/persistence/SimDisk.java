@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// - An operation that is in flight at a crash may or may not take effect. A write may be partial.
 /// - Tests can make reads, writes and syncs fail ([DiskFaults]). After a failed sync, some changes
 ///   stay readable but never become durable, even if the sync is retried.
-/// - The disk can fill up, stall, hang, flip bits and misdirect writes ([DiskDamage]).
+/// - The disk can fill up, slow down, stall, hang, flip bits and misdirect writes ([DiskDamage]).
 ///
 /// Each process calls [#open] to get its own [Disk] handle, called a *port*. All randomness comes
 /// from [Choices], so a seed reproduces it. Confined to the thread of its event queue.
@@ -56,6 +56,7 @@ public final class SimDisk {
   private long completed;
   private boolean failed;
   private long capacityBytes = Long.MAX_VALUE;
+  private long slowNanos;
   private boolean hanging;
 
   /// The completions that are held back while the disk hangs.
@@ -120,6 +121,20 @@ public final class SimDisk {
   /// Makes every later operation on this file fail.
   public void breakFile(String name) {
     injector.breakFile(name);
+  }
+
+  /// Adds this latency to each later operation. 0 makes the disk fast again.
+  public void slowDown(long nanos) {
+    slowNanos = nanos;
+  }
+
+  public boolean isSlow() {
+    return slowNanos > 0;
+  }
+
+  /// Returns how many operations of the running process have not completed yet.
+  public int operationsInFlight() {
+    return port == null ? 0 : port.operationsInFlight();
   }
 
   /// Makes the disk hang. No operation completes until [#answer] is called.
@@ -252,7 +267,7 @@ public final class SimDisk {
         hardware == null
             ? beginNanos + injector.latencyNanos()
             : hardware.diskEndNanos(machine, beginNanos, sync);
-    return end + injector.stallNanos();
+    return end + slowNanos + injector.stallNanos();
   }
 
   int sectorBytes() {

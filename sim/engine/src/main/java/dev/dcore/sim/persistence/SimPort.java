@@ -53,6 +53,10 @@ final class SimPort implements Disk {
     this.sink = sink;
   }
 
+  int operationsInFlight() {
+    return pending.size();
+  }
+
   @Override
   public ByteBuffer buffer(int bytes) {
     return ByteBuffer.allocate(bytes);

@@ -50,6 +50,10 @@ public final class SimNetwork {
   private @Nullable Hardware hardware;
   private final Counters counters = new Counters();
   private final Map<Integer, Double> losses = new LinkedHashMap<>();
+
+  /// The extra one-way delay of each machine whose links are slow.
+  private final Map<Integer, Long> slowNanos = new LinkedHashMap<>();
+
   private NetworkTap tap = NetworkTap.NONE;
   private long nextStream = 1;
   private @Nullable Choice clientLoss;
@@ -138,6 +142,20 @@ public final class SimNetwork {
     } else {
       losses.remove(index);
     }
+  }
+
+  /// Adds a one-way delay to all links of a machine, except in a measured run. Between two slow
+  /// machines, the longer delay applies. 0 makes the links fast again.
+  public void slowDown(int index, long nanos) {
+    if (nanos > 0) {
+      slowNanos.put(index, nanos);
+    } else {
+      slowNanos.remove(index);
+    }
+  }
+
+  public boolean isSlow(int index) {
+    return slowNanos.containsKey(index);
   }
 
   /// Makes this a *measured* run: from now on, the hardware model determines message delays instead
@@ -497,6 +515,9 @@ public final class SimNetwork {
             ? distanceNanos
             : Math.unsignedMultiplyHigh(
                 Mix.combine(linkKey, pair(from, to)), profile.delaySpreadNanos() + 1);
+    if (!slowNanos.isEmpty() && from != to) {
+      linkNanos += Math.max(slowNanos.getOrDefault(from, 0L), slowNanos.getOrDefault(to, 0L));
+    }
     return profile.delayMinNanos() + linkNanos + jitter.exponential(profile.jitterMeanNanos());
   }
 

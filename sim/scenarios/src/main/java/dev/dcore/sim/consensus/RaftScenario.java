@@ -17,6 +17,7 @@ import dev.dcore.kernel.store.SessionLimits;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.kernel.store.WatchLimits;
 import dev.dcore.sim.chaos.FaultPlan;
+import dev.dcore.sim.overload.Slowness;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
@@ -137,6 +138,8 @@ public final class RaftScenario {
         Observer.both(checker, Observer.both(hardState, Observer.both(quorums, reads)));
     simulation.observe(Observer.both(checkers, Observer.both(workload, operations)));
     simulation.network().tap(NetworkTap.both(hardState, reads));
+    new Slowness(simulation, faults, settings.faultNanos > 0)
+        .arm(plan.beginNanos(), plan.endNanos());
   }
 
   /// Runs the whole scenario.

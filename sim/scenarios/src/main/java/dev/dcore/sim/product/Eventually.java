@@ -28,7 +28,13 @@ final class Eventually {
   ///
   /// @param violation the failure message to report if the time limit is reached
   static <T> T retry(String violation, Attempt<T> attempt) throws InterruptedException {
-    long end = Simulated.nanos() + LIMIT.plus(Platform.current().faultsLeft()).toNanos();
+    return retry(LIMIT.plus(Platform.current().faultsLeft()), violation, attempt);
+  }
+
+  /// Retries an attempt until it succeeds, for at most this long.
+  static <T> T retry(Duration limit, String violation, Attempt<T> attempt)
+      throws InterruptedException {
+    long end = Simulated.nanos() + limit.toNanos();
     while (true) {
       try {
         return attempt.run();

@@ -3,12 +3,15 @@ package dev.dcore.sim.product;
 import dev.dcore.kernel.applications.ApplicationSpec;
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.errors.DcoreException;
+import dev.dcore.kernel.memory.MemoryBudget;
 import dev.dcore.node.Application;
 import dev.dcore.node.ApplicationContext;
 import dev.dcore.node.ApplicationRun;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.sim.chaos.FaultPlan;
 import dev.dcore.sim.machines.World;
+import dev.dcore.sim.overload.QueueChecker;
+import dev.dcore.sim.overload.Slowness;
 import dev.dcore.sim.overload.Starvation;
 import dev.dcore.sim.product.Procedures.Procedure;
 import dev.dcore.sim.runtime.Observer;
@@ -83,6 +86,8 @@ final class ProductRun {
   /// The size to which [#enlarge] grows the cluster, or 0.
   private int members;
 
+  private boolean endsSlowly;
+
   ProductRun(ProductScenario.Settings settings) {
     this.settings = settings;
     this.starvation = new Starvation(simulation, settings.faultNanos() > 0);
@@ -143,6 +148,11 @@ final class ProductRun {
     members = size;
   }
 
+  /// Ends the run with a [SlowFailover], whatever its seed.
+  void endSlowly() {
+    endsSlowly = true;
+  }
+
   /// Replaces the randomly chosen workloads with clients of etcd's API. Restores are disabled,
   /// because these clients cannot tell which writes a restore undoes.
   void etcd() {
@@ -165,6 +175,8 @@ final class ProductRun {
   void run() throws IOException, InterruptedException {
     World.current().memory(heapBytes());
     World.current().waitLimit(WAIT_LIMIT);
+    QueueChecker queues = new QueueChecker(2 * budget().logBytes());
+    simulation.observe(Observer.both(simulation.observer(), queues));
     boolean choosesVoters = random.chance(0.3);
     List<Procedure> chosen = selectProcedures();
     choosesVoters |=
@@ -195,15 +207,18 @@ final class ProductRun {
     faults = period;
     Procedures operator = new Procedures(simulation, period, runState, deployment, chosen);
     starvation.arm(period, now, now + settings.faultNanos());
+    Slowness slowness = new Slowness(simulation, period, settings.faultNanos() > 0);
+    slowness.arm(now, now + settings.faultNanos());
     var _ =
         new Scenario()
             .nemesis(_ -> beginRandomFaults())
             .checker(
                 () -> {
-                  block(() -> checkRecovery(deployment));
+                  block(() -> checkRecovery(deployment, slowness));
                   return List.of();
                 })
             .run(period, () -> block(() -> operate(operator)));
+    queues.violation().ifPresent(words -> FeatureWorkload.check(false, "%s", words));
   }
 
   /// The workloads keep their receipts and messages, so more work needs a larger store.
@@ -212,6 +227,10 @@ final class ProductRun {
     long workSeconds = time.toSeconds() * Math.max(members, settings.nodes());
     return HEAP_BYTES
         * Math.clamp(Math.ceilDiv(workSeconds, WORK_SECONDS_PER_HEAP), 1, HEAP_FACTOR_MAX);
+  }
+
+  private MemoryBudget budget() {
+    return new MemoryBudget(heapBytes());
   }
 
   private void beginRandomFaults() {
@@ -232,7 +251,7 @@ final class ProductRun {
   }
 
   /// @throws AssertionError if the cluster does not recover
-  private void checkRecovery(Deployment deployment) throws InterruptedException {
+  private void checkRecovery(Deployment deployment, Slowness slowness) throws InterruptedException {
     runState.enter(RunState.Stage.QUIESCING);
     Eventually.await("after the faults", () -> checkFinalState(deployment));
     runState.enter(RunState.Stage.LAST_ROUND);
@@ -241,6 +260,10 @@ final class ProductRun {
     if (starvation.isChosen()) {
       var _ = starvation.limitAll();
       StallUnderLoad.check(deployment);
+    }
+    if (slowness.isChosen() || endsSlowly) {
+      new SlowFailover(deployment, runState, slowness, budget()).check();
+      Eventually.await("after the slowness", () -> checkFinalState(deployment));
     }
   }
 

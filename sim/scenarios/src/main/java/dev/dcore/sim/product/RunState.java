@@ -144,6 +144,11 @@ final class RunState implements Observer {
     disturbedUntilNanos = Math.max(disturbedUntilNanos, queue.nowNanos());
   }
 
+  /// Records a disturbance that lasts until the run ends.
+  void disturbFromNowOn() {
+    disturbedUntilNanos = Long.MAX_VALUE;
+  }
+
   boolean isDisturbedSince(long nanos) {
     return disturbedUntilNanos >= nanos;
   }

@@ -1,6 +1,7 @@
 package dev.dcore.sim.mutants;
 
 import dev.dcore.kernel.base.Invariant;
+import dev.dcore.sim.overload.Slowness;
 import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.ScenarioResult;
 import java.util.List;
@@ -21,8 +22,11 @@ abstract class ScenarioRun implements LongFunction<List<String>> {
   /// @return the violations
   @Override
   public List<String> apply(long seed) {
+    // Slow runs do little work, so they seldom reach a mutant that is not about slowness.
     RunChoices log =
-        new RunChoices(label -> !buggify && label.contains("buggify:"), label -> false);
+        new RunChoices(
+            label -> label.equals(Slowness.LABEL) || (!buggify && label.contains("buggify:")),
+            label -> false);
     try {
       return run(seed, log).violations();
     } catch (Invariant.Violation broken) {

@@ -52,6 +52,17 @@ public final class FocusedRun {
         .run(_ -> {}, run -> run.enlarge(members));
   }
 
+  /// Runs only the final phase of a slow run, without workloads and other faults.
+  public static ScenarioResult ofSlowFailover(long seed, RunChoices log) {
+    return new ProductScenario(new ProductScenario.Settings(seed, 3, 0, 0, true), log)
+        .run(
+            _ -> {},
+            run -> {
+              run.only(_ -> List.of());
+              run.endSlowly();
+            });
+  }
+
   private static ScenarioResult run(
       long seed, RunChoices log, Function<RunState, List<FeatureWorkload>> workloads) {
     return new ProductScenario(ProductScenario.Settings.of(seed, 3), log)

@@ -1,0 +1,17 @@
+package dev.dcore.sim.mutants;
+
+import dev.dcore.sim.product.FocusedRun;
+import dev.dcore.sim.runtime.RunChoices;
+import dev.dcore.sim.runtime.ScenarioResult;
+
+/// The final phase of a slow run of the whole product. [Zoo] reloads it for each mutant.
+public final class SlowFailoverRun extends ScenarioRun {
+  public SlowFailoverRun() {
+    super(false);
+  }
+
+  @Override
+  ScenarioResult run(long seed, RunChoices log) {
+    return FocusedRun.ofSlowFailover(seed, log);
+  }
+}
