@@ -223,6 +223,10 @@ final class Call {
     return port.options();
   }
 
+  LockReleases releases() {
+    return port.routes().releases();
+  }
+
   Caller caller() {
     return exchange.connection().caller();
   }
@@ -297,11 +301,14 @@ final class Call {
                 later(
                     failure == null
                         ? () -> onSuccess.accept(value)
-                        : () ->
-                            finish(
-                                remainingNanos() == 0
-                                    ? Status.PAST_DEADLINE
-                                    : Status.of(EtcdService.failure(failure)))));
+                        : () -> onFailed(Status.of(EtcdService.failure(failure)))));
+  }
+
+  private void onFailed(Status status) {
+    if (status.error() == EtcdError.TOO_MANY_REQUESTS) {
+      exchange.onStoreOverloaded();
+    }
+    finish(remainingNanos() == 0 ? Status.PAST_DEADLINE : status);
   }
 
   /// Holds back further requests until [#resume].

@@ -1,8 +1,6 @@
 package dev.dcore.etcd;
 
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// The options that a client sets for a call in its HTTP headers.
 ///
@@ -15,9 +13,8 @@ record CallOptions(boolean requiresLeader, long timeoutNanos, String token) {
 
   private static final String BEARER = "Bearer ";
 
-  /// The format of the `grpc-timeout` header. gRPC allows only eight digits, but etcd's JSON
-  /// gateway accepts more.
-  private static final Pattern TIMEOUT = Pattern.compile("(\\d{1,18})([HMSmun])");
+  /// gRPC allows a timeout only eight digits, but etcd's JSON gateway accepts more.
+  private static final int TIMEOUT_DIGITS_MAX = 18;
 
   static CallOptions ofGrpc(Exchange exchange) throws Status.Refusal {
     return of(exchange, "hasleader", Status.INTERNAL);
@@ -32,28 +29,42 @@ record CallOptions(boolean requiresLeader, long timeoutNanos, String token) {
   /// @param badTimeoutCode the gRPC status code to fail with if the timeout cannot be parsed
   private static CallOptions of(Exchange exchange, String leaderHeader, int badTimeoutCode)
       throws Status.Refusal {
-    boolean requiresLeader = exchange.header(leaderHeader).equals("true");
-    String headerValue = exchange.header("grpc-timeout");
-    if (headerValue.isEmpty()) {
-      return new CallOptions(requiresLeader, NO_TIMEOUT, token(exchange));
-    }
-    Matcher timeout = TIMEOUT.matcher(headerValue);
-    if (!timeout.matches()) {
+    long timeoutNanos = timeoutNanos(exchange);
+    if (timeoutNanos < 0) {
       throw new Status.Refusal(
           badTimeoutCode,
           "invalid grpc-timeout: give a whole number and one of the units H, M, S, m, u and n, as in 5S");
     }
-    TimeUnit unit =
-        switch (timeout.group(2)) {
-          case "H" -> TimeUnit.HOURS;
-          case "M" -> TimeUnit.MINUTES;
-          case "S" -> TimeUnit.SECONDS;
-          case "m" -> TimeUnit.MILLISECONDS;
-          case "u" -> TimeUnit.MICROSECONDS;
-          default -> TimeUnit.NANOSECONDS;
-        };
     return new CallOptions(
-        requiresLeader, unit.toNanos(Long.parseLong(timeout.group(1))), token(exchange));
+        exchange.header(leaderHeader).equals("true"),
+        timeoutNanos - exchange.waitedNanos(),
+        token(exchange));
+  }
+
+  /// Returns the value of the `grpc-timeout` header, [#NO_TIMEOUT], or -1 if it is malformed.
+  static long timeoutNanos(Exchange exchange) {
+    String text = exchange.header("grpc-timeout");
+    int digits = text.length() - 1;
+    if (digits < 1 || digits > TIMEOUT_DIGITS_MAX) {
+      return text.isEmpty() ? NO_TIMEOUT : -1;
+    }
+    long amount = 0;
+    for (int i = 0; i < digits; i++) {
+      char digit = text.charAt(i);
+      if (digit < '0' || digit > '9') {
+        return -1;
+      }
+      amount = 10 * amount + (digit - '0');
+    }
+    return switch (text.charAt(digits)) {
+      case 'H' -> TimeUnit.HOURS.toNanos(amount);
+      case 'M' -> TimeUnit.MINUTES.toNanos(amount);
+      case 'S' -> TimeUnit.SECONDS.toNanos(amount);
+      case 'm' -> TimeUnit.MILLISECONDS.toNanos(amount);
+      case 'u' -> TimeUnit.MICROSECONDS.toNanos(amount);
+      case 'n' -> amount;
+      default -> -1;
+    };
   }
 
   /// Returns the auth token from the `token` or `authorization` header. etcd accepts either one,

@@ -281,6 +281,14 @@ final class Connection extends ByteToMessageDecoder {
     return openedNanos;
   }
 
+  Port port() {
+    return port;
+  }
+
+  ConnectionMemory memory() {
+    return memory;
+  }
+
   Channel channel() {
     return channel;
   }

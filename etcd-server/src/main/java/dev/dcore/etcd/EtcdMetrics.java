@@ -275,6 +275,12 @@ final class EtcdMetrics {
       }
     }
 
+    /// Counts a call that was refused unread. It has no latency.
+    void onShed() {
+      started.incrementAndGet();
+      countEnd(Status.RESOURCE_EXHAUSTED);
+    }
+
     void onRequest(int bytes) {
       requests.incrementAndGet();
       bytesReceived.addAndGet(bytes);
@@ -286,11 +292,15 @@ final class EtcdMetrics {
     }
 
     void onEnd(int code, long tookNanos) {
-      handled.computeIfAbsent(code, this::addCode).incrementAndGet();
+      countEnd(code);
       latencies.forEach(each -> each.record(tookNanos, TimeUnit.NANOSECONDS));
       if (isWatchMethod) {
         watchStreams.decrementAndGet();
       }
+    }
+
+    private void countEnd(int code) {
+      handled.computeIfAbsent(code, this::addCode).incrementAndGet();
     }
 
     private AtomicLong addCode(int code) {

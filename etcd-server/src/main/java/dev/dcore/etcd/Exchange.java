@@ -28,6 +28,14 @@ interface Exchange {
   /// @param name the header's name, in lower case
   String header(String name);
 
+  /// Returns how much of the call's timeout is known to have passed before the port read it.
+  default long waitedNanos() {
+    return 0;
+  }
+
+  /// Called if the store has refused the call as overload.
+  default void onStoreOverloaded() {}
+
   /// Sends a whole response.
   ChannelFuture respond(HttpResponseStatus status, String contentType, byte[] body);
 

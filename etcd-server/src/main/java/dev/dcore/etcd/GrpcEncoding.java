@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class GrpcEncoding implements Encoding {
   static final String CONTENT_TYPE = "application/grpc";
 
-  private static final int FRAME_HEADER_BYTES = 5;
+  static final int FRAME_HEADER_BYTES = 5;
 
   /// Maximum nesting depth of a protobuf message. Each nested transaction adds two levels, and the
   /// innermost operation adds two more.
@@ -136,15 +136,20 @@ final class GrpcEncoding implements Encoding {
 
   @Override
   public void finish(Status status) {
+    exchange.end(trailers(status, !headersSent));
+  }
+
+  /// @param only whether the trailers are the whole response
+  static Http2Headers trailers(Status status, boolean only) {
     Http2Headers trailers =
-        headersSent
-            ? new DefaultHttp2Headers(false, 2)
-            : Http2Exchange.headers(HttpResponseStatus.OK, CONTENT_TYPE);
+        only
+            ? Http2Exchange.headers(HttpResponseStatus.OK, CONTENT_TYPE)
+            : new DefaultHttp2Headers(false, 2);
     trailers.addInt(STATUS, status.code());
     if (!status.isOk()) {
       trailers.add(MESSAGE, percentEncoded(status.text()));
     }
-    exchange.end(trailers);
+    return trailers;
   }
 
   private static String percentEncoded(String text) {

@@ -48,6 +48,7 @@ final class Http2Calls extends Http2FrameAdapter {
   private final Http2Connection streams = new DefaultHttp2Connection(true);
   private final Http2Connection.PropertyKey key = streams.newKey();
   private final Http2ConnectionHandler handler;
+  private final ShedCalls shed;
   private final RapidResets rapidResets = new RapidResets(System.nanoTime());
   private final InputBacklog backlog =
       new InputBacklog(System.nanoTime(), () -> ping(BACKLOG_PING));
@@ -94,6 +95,7 @@ final class Http2Calls extends Http2FrameAdapter {
                     .maxHeaderListSize(Exchange.HEADER_BYTES_MAX)
                     .initialWindowSize(STREAM_WINDOW_BYTES))
             .build();
+    shed = new ShedCalls(connection, handler);
   }
 
   /// By default, Netty closes a connection after 200 resets in either direction, which correct
@@ -147,7 +149,7 @@ final class Http2Calls extends Http2FrameAdapter {
   @Override
   public void onPingAckRead(ChannelHandlerContext ctx, long data) {
     if (data == BACKLOG_PING) {
-      backlog.onPingAcknowledged();
+      backlog.onPingAcknowledged(System.nanoTime());
     } else if (data == GO_AWAY_PING && streams.goAwaySent()) {
       sendFinalGoAway();
     }
@@ -175,8 +177,16 @@ final class Http2Calls extends Http2FrameAdapter {
   }
 
   @Override
+  public void onSettingsAckRead(ChannelHandlerContext ctx) {
+    backlog.onHandshakeEnded(System.nanoTime());
+  }
+
+  @Override
   public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings)
       throws Http2Exception {
+    if (settings.headerTableSize() != null) {
+      shed.onTableResized();
+    }
     if (!windowEnlarged) {
       windowEnlarged = true;
       streams
@@ -205,7 +215,7 @@ final class Http2Calls extends Http2FrameAdapter {
     Http2Stream stream = streams.stream(streamId);
     Http2Exchange exchange = stream.getProperty(key);
     if (exchange == null) {
-      exchange = new Http2Exchange(connection, handler, ctx, stream, headers, backlog);
+      exchange = new Http2Exchange(connection, handler, ctx, stream, headers, backlog, shed);
       stream.setProperty(key, exchange);
       exchange.start();
     }

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /// One request and its response, carried by an HTTP/2 stream. To pause reading, it stops
 /// replenishing the stream's flow-control window, which forces the client to stop sending.
+///
+/// A call of the KV service is shed before it begins, if the [InputBacklog] or the [StoreBacklog]
+/// is too long for its timeout.
 final class Http2Exchange implements Exchange {
   private final Connection connection;
   private final Http2ConnectionHandler handler;
@@ -25,6 +28,7 @@ final class Http2Exchange implements Exchange {
   private final Http2Stream stream;
   private final String method;
   private final InputBacklog backlog;
+  private final ShedCalls shed;
   private final long startNanos = System.nanoTime();
   private Http2Headers request;
   private @Nullable Call call;
@@ -35,6 +39,13 @@ final class Http2Exchange implements Exchange {
   private long leftNanos = Long.MAX_VALUE;
 
   private long timeoutNanos;
+  private long waitedNanos;
+
+  /// The method of a call that will be shed, unless its body turns out to release a lock.
+  private @Nullable Method awaitsBody;
+
+  /// Whether the call counts in the [StoreBacklog].
+  private boolean counted;
 
   /// The number of bytes received while reading was stopped, and not yet returned to the window.
   private int withheld;
@@ -45,7 +56,9 @@ final class Http2Exchange implements Exchange {
       ChannelHandlerContext ctx,
       Http2Stream stream,
       Http2Headers request,
-      InputBacklog backlog) {
+      InputBacklog backlog,
+      ShedCalls shed) {
+    this.shed = shed;
     this.backlog = backlog;
     this.connection = connection;
     this.handler = handler;
@@ -56,8 +69,53 @@ final class Http2Exchange implements Exchange {
   }
 
   void start() {
+    Method sheddable = connection.isAuthenticated() ? routes().sheddable(this) : null;
+    if (sheddable == null || admits()) {
+      beginCall();
+    } else if (LockReleases.mayCarry(sheddable) && connection.memory().tryBeginCall()) {
+      awaitsBody = sheddable;
+    } else {
+      shed(sheddable);
+    }
+  }
+
+  private Routes routes() {
+    return connection.port().routes();
+  }
+
+  private boolean admits() {
+    timeoutNanos = CallOptions.timeoutNanos(this);
+    if (timeoutNanos < 0) {
+      return true; // The call fails with the reason.
+    }
+    boolean hasDeadline = timeoutNanos != CallOptions.NO_TIMEOUT;
+    if ((hasDeadline && !backlog.admits(startNanos, timeoutNanos))
+        || !routes().storeBacklog().admits(startNanos, timeoutNanos)) {
+      return false;
+    }
+    long waitNanos = backlog.waitNanos(startNanos);
+    if (hasDeadline && waitNanos > 0) {
+      leftNanos = timeoutNanos - waitNanos;
+      waitedNanos = backlog.spentNanos(startNanos, timeoutNanos);
+    }
+    counted = true;
+    routes().storeBacklog().onBegun();
+    return true;
+  }
+
+  private void beginCall() {
     call = connection.begin(this);
     request = EmptyHttp2Headers.INSTANCE;
+  }
+
+  private void shed(Method refused) {
+    shed.add(ctx, stream, refused);
+    request = EmptyHttp2Headers.INSTANCE;
+  }
+
+  private void stopAwaitingBody() {
+    awaitsBody = null;
+    connection.memory().endCall();
   }
 
   /// Passes request data on to the call.
@@ -66,6 +124,15 @@ final class Http2Exchange implements Exchange {
   ///   paused
   int onData(ByteBuf data, boolean last) {
     int size = data.readableBytes();
+    Method undecided = awaitsBody;
+    if (undecided != null) {
+      stopAwaitingBody();
+      if (routes().releases().spares(undecided, data)) {
+        beginCall();
+      } else {
+        shed(undecided);
+      }
+    }
     if (call != null) {
       call.onData(data, last);
     }
@@ -76,12 +143,17 @@ final class Http2Exchange implements Exchange {
     return 0;
   }
 
-  /// Returns whether the call has waited too long to be read. Call it once.
-  boolean isLate(long timeoutNanos) {
-    this.timeoutNanos = timeoutNanos;
-    long waitNanos = backlog.waitNanos(startNanos);
-    leftNanos = waitNanos == 0 ? Long.MAX_VALUE : timeoutNanos - waitNanos;
-    return timeoutNanos != CallOptions.NO_TIMEOUT && !backlog.admits(startNanos, timeoutNanos);
+  @Override
+  public long waitedNanos() {
+    return waitedNanos;
+  }
+
+  @Override
+  public void onStoreOverloaded() {
+    if (counted) {
+      counted = false;
+      routes().storeBacklog().onRefused(System.nanoTime(), timeoutNanos);
+    }
   }
 
   long startNanos() {
@@ -91,6 +163,13 @@ final class Http2Exchange implements Exchange {
   void onClosed() {
     if (leftNanos != Long.MAX_VALUE && System.nanoTime() - startNanos > leftNanos) {
       backlog.onMissed(System.nanoTime(), timeoutNanos);
+    }
+    if (awaitsBody != null) {
+      stopAwaitingBody();
+    }
+    if (counted) {
+      counted = false;
+      routes().storeBacklog().onAnswered();
     }
     closed = true;
     if (call != null) {

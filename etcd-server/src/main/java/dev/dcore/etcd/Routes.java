@@ -5,7 +5,6 @@ import dev.dcore.node.audit.AuditLog;
 import dev.dcore.node.etcd.EtcdService;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// Routes each HTTP request to a gRPC method, the JSON gateway, or a probe. Confined to the event
@@ -26,7 +25,8 @@ final class Routes {
               .formatted(EtcdService.VERSION, EtcdService.CLUSTER_VERSION));
 
   private final EtcdService service;
-  private final AtomicInteger unreportedShed = new AtomicInteger();
+  private final StoreBacklog storeBacklog = new StoreBacklog();
+  private final LockReleases releases = new LockReleases();
   private final Readiness readiness;
   private final EtcdMetrics metrics;
   private final AuditLog audit;
@@ -69,14 +69,32 @@ final class Routes {
     return audit;
   }
 
+  StoreBacklog storeBacklog() {
+    return storeBacklog;
+  }
+
+  LockReleases releases() {
+    return releases;
+  }
+
+  /// Returns the gRPC method that a request calls, or null unless the port may shed it. Only the KV
+  /// service is shed, because leases and locks must be renewed and cleaned up under any load.
+  @Nullable Method sheddable(Http2Exchange exchange) {
+    String path = exchange.path();
+    return path.startsWith("/etcdserverpb.KV/") && isGrpc(exchange) ? methods.ofGrpc(path) : null;
+  }
+
+  private static boolean isGrpc(Http2Exchange exchange) {
+    return exchange.header("content-type").startsWith(GrpcEncoding.CONTENT_TYPE);
+  }
+
   /// Starts serving a request.
   ///
   /// @param refusal the error with which to reject the request, or null to serve it
   /// @return the call that should receive the request's body, or null if the request has already
   ///   been answered
   @Nullable Call begin(Port port, Exchange exchange, @Nullable Status refusal) {
-    if (exchange instanceof Http2Exchange stream
-        && exchange.header("content-type").startsWith(GrpcEncoding.CONTENT_TYPE)) {
+    if (exchange instanceof Http2Exchange stream && isGrpc(stream)) {
       Method method = methods.ofGrpc(exchange.path());
       Encoding encoding =
           new GrpcEncoding(stream, method.request(), frames, port.options().limits());
@@ -126,27 +144,9 @@ final class Routes {
       if (options.requiresLeader() && !service.hasLeader()) {
         throw new Status.Refusal(EtcdError.NO_LEADER);
       }
-      // Leases and locks have their own services, whose cleanup must not be shed.
-      if (exchange instanceof Http2Exchange stream
-          && method.name().startsWith("etcdserverpb.KV/")
-          && stream.isLate(options.timeoutNanos())) {
-        countShed(port);
-        return Call.start(
-            port,
-            exchange,
-            encoding,
-            method.failing(Status.of(EtcdError.TOO_MANY_REQUESTS)),
-            CallOptions.NONE);
-      }
       return Call.start(port, exchange, encoding, method, options);
     } catch (Status.Refusal e) {
       return Call.start(port, exchange, encoding, method.failing(Status.of(e)), CallOptions.NONE);
-    }
-  }
-
-  private void countShed(Port port) {
-    if (unreportedShed.getAndIncrement() == 0) {
-      port.later(() -> service.onShed(unreportedShed.getAndSet(0)));
     }
   }
 

@@ -64,8 +64,11 @@ final class UnaryCall<Q extends Message, A> implements Method.Handler {
   }
 
   /// Passes the call's deadline on to the store. Other requests have several steps, which must not
-  /// end halfway.
+  /// end halfway, and a lock is worth releasing even late.
   private CompletableFuture<A> startInTime(Q request) throws Status.Refusal {
+    if (LockReleases.isRelease(request)) {
+      return call.releases().send(() -> start.start(request));
+    }
     long nanos = call.remainingNanos();
     boolean single =
         request instanceof Wire.PutRequest

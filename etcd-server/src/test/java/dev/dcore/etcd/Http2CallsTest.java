@@ -1,8 +1,13 @@
 package dev.dcore.etcd;
 
+import static dev.dcore.etcd.GrpcClient.utf8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.Message;
+import dev.dcore.etcd.wire.Wire;
+import java.util.List;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.junit.DcoreCluster;
 import io.netty.handler.codec.http2.Http2Error;
@@ -17,7 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Resets streams with raw HTTP/2 frames, because a gRPC client would hide a lost connection.
+/// Sends raw HTTP/2 frames, because a gRPC client would hide a lost connection, and would
+/// acknowledge the server's pings.
 @Tag("real-time")
 @DcoreCluster(nodes = 1)
 class Http2CallsTest {
@@ -81,6 +87,76 @@ class Http2CallsTest {
 
     assertTrue(received.contains(int32(Http2Error.ENHANCE_YOUR_CALM.code()) + "dcore: "), received);
     assertTrue(resets > RapidResets.ALLOWANCE_MAX);
+  }
+
+  /// Netty's encoder would compress the message, so finding it shows that the constant was sent.
+  @Test
+  void aShedCallGetsAConstantAnswerAndIsCounted() throws Exception {
+    String received = fallBehind();
+
+    assertTrue(received.contains("\0\7:status\003200\0\14content-type\20application/grpc"), received);
+    assertTrue(received.contains("\0\13grpc-status\0018"), received);
+    String metrics = PlainSocket.get(server.endpoint(), "/metrics");
+    assertTrue(metrics.contains("grpc_code=\"ResourceExhausted\",grpc_method=\"Range\""), metrics);
+  }
+
+  @Test
+  void aLateCallIsServedOnlyIfItReleasesALock() throws Exception {
+    try (GrpcClient other = new GrpcClient(server.endpoint())) {
+      for (String key : List.of("a/694d77aa9e38260f", "a/694d77aa9e382610", "a/b", "a/c")) {
+        long _ = other.put(key, utf8("v"));
+      }
+      String _ = fallBehind();
+
+      call("DeleteRange", deletion("a/b"));
+      call("Txn", inTransaction(deletion("a/c")));
+      call("DeleteRange", deletion("a/694d77aa9e38260f"));
+      call("Txn", inTransaction(deletion("a/694d77aa9e382610")));
+      String _ = sendAndPing();
+
+      GrpcClient.await("the locks are released", () -> other.list("a/6").getCount() == 0);
+      assertEquals(2, other.list("a/").getCount());
+    }
+  }
+
+  private static Wire.DeleteRequest deletion(String key) {
+    return Wire.DeleteRequest.newBuilder().setKey(utf8(key)).build();
+  }
+
+  private static Wire.TxnRequest inTransaction(Wire.DeleteRequest deletion) {
+    return Wire.TxnRequest.newBuilder()
+        .addSuccess(Wire.Operation.newBuilder().setRequestDeleteRange(deletion))
+        .build();
+  }
+
+  /// Makes calls until the unacknowledged pings look like a backlog. Returns the first refusals.
+  private String fallBehind() throws Exception {
+    StringBuilder received = new StringBuilder();
+    GrpcClient.await(
+        "a call is shed",
+        () -> {
+          for (int i = 0; i < 16; i++) {
+            call("Range", Wire.RangeRequest.newBuilder().setKey(utf8("k")).build());
+          }
+          return received.replace(0, received.length(), sendAndPing()).indexOf("too many") >= 0;
+        });
+    return received.toString();
+  }
+
+  /// Calls the KV service with a timeout of 100 ms.
+  private void call(String method, Message request) {
+    int stream =
+        open(
+            "\203\206"
+                + literal(":path", "/etcdserverpb.KV/" + method)
+                + literal("content-type", GrpcEncoding.CONTENT_TYPE)
+                + literal("grpc-timeout", "100m"));
+    String body = new String(GrpcEncoding.frame(request), ISO_8859_1);
+    frame(Http2FrameTypes.DATA, Http2Flags.END_STREAM, stream, body);
+  }
+
+  private static String literal(String name, String value) {
+    return "\0" + (char) name.length() + name + (char) value.length() + value;
   }
 
   private int open(String headers) {

@@ -41,6 +41,35 @@ class InputBacklogTest {
     assertTrue(successes > 0.8 * 60_000, successes + " calls have succeeded in a minute");
   }
 
+  /// The round trip exceeds a quarter of the timeout, and the port keeps up with 400 calls a second.
+  @Test
+  void aDistantClientIsServedAgainAfterAStall() {
+    long roundTrip = 600 * MILLISECOND;
+    Deque<Long> acknowledgementsDue = new ArrayDeque<>();
+    backlog.onHandshakeEnded(roundTrip);
+    backlog.onMissed(roundTrip, TIMEOUT);
+    for (long now = roundTrip; now < 10_000 * MILLISECOND; now += 5 * MILLISECOND / 2) {
+      assertTrue(backlog.admits(now, TIMEOUT), "shed at " + now / MILLISECOND + " ms");
+      if (socket.poll() != null) {
+        acknowledgementsDue.add(now + roundTrip);
+      }
+      if (!acknowledgementsDue.isEmpty() && acknowledgementsDue.element() <= now) {
+        backlog.onPingAcknowledged(acknowledgementsDue.remove());
+      }
+    }
+  }
+
+  @Test
+  void theWaitIsDeductedFromATimeoutOnlyWhileCallsAreShed() {
+    for (int i = 0; i < 400; i++) {
+      assertTrue(backlog.admits(i * MILLISECOND, TIMEOUT));
+    }
+    assertEquals(0, backlog.spentNanos(400 * MILLISECOND, TIMEOUT));
+
+    backlog.onMissed(400 * MILLISECOND, TIMEOUT);
+    assertEquals(300 * MILLISECOND, backlog.spentNanos(400 * MILLISECOND, TIMEOUT));
+  }
+
   private int successes(int calls, long gap) {
     int successes = 0;
     long now = 0;
@@ -50,7 +79,7 @@ class InputBacklogTest {
       }
       long departed = socket.remove();
       if (departed == ACK) {
-        backlog.onPingAcknowledged();
+        backlog.onPingAcknowledged(now);
       } else if (backlog.admits(now, TIMEOUT)) {
         now += MILLISECOND;
         successes += now - departed <= TIMEOUT ? 1 : 0;
