@@ -94,8 +94,8 @@ public final class BenchCommand implements Callable<Integer> {
       paramLabel = "PART",
       description =
           "Measures only this part of the benchmark; repeatable. Each benchmark has its own parts. "
-              + "all: store, etcd, etcd-tls, failover, overload, membership, locks, queues, "
-              + "simulator, "
+              + "all: store, etcd, etcd-tls, failover, overload, overload-etcd, membership, "
+              + "locks, queues, simulator, "
               + "and these optional parts, which do not run by default: "
               + "messaging, crdt-puts, crdt-simulated, aggregates, log, races, "
               + "seeds, rates, junit, detection, release-writes, release-locks, "

@@ -66,6 +66,9 @@ final class Published {
   /// The usual number of repetitions. With fewer than three, one outlier would affect the median.
   private static final int STARTS = 3;
 
+  /// A collapse under overload may strike only some starts, so the worst of more is published.
+  private static final int OVERLOAD_STARTS = 5;
+
   /// One benchmark of the suite.
   ///
   /// @param starts how many times the part is measured, each time with fresh processes and
@@ -82,7 +85,8 @@ final class Published {
           new Part("etcd", STARTS, 270, Kv::etcdApi),
           new Part("etcd-tls", STARTS, 220, Kv::etcdApiWithTls),
           new Part("failover", STARTS, 130, Kv::failover),
-          new Part("overload", STARTS, 145, Kv::overload),
+          new Part("overload", OVERLOAD_STARTS, 75, Kv::overload),
+          new Part("overload-etcd", OVERLOAD_STARTS, 75, Kv::overloadOfEtcd),
           new Part("membership", 1, 480, RealMembership::published),
           new Part("locks", STARTS, 400, Coordination::locks),
           new Part("queues", STARTS, 140, Kv::queues),

@@ -11,7 +11,7 @@ import java.util.Map;
 ///
 /// @param compilerSeconds the part of `cpuSeconds` spent in the JIT compilers
 /// @param wakeUps voluntary context switches
-record Usage(double cpuSeconds, double compilerSeconds, long wakeUps) {
+public record Usage(double cpuSeconds, double compilerSeconds, long wakeUps) {
   static final Usage NONE = new Usage(0, 0, 0);
 
   @FunctionalInterface
@@ -20,12 +20,12 @@ record Usage(double cpuSeconds, double compilerSeconds, long wakeUps) {
   }
 
   @FunctionalInterface
-  interface Reading {
+  public interface Reading {
     Usage sinceStart() throws TestbedFailed;
   }
 
   /// Starts measuring these processes. This is the [Meter] used outside tests.
-  static Reading start(List<Long> pids) throws TestbedFailed {
+  public static Reading start(List<Long> pids) throws TestbedFailed {
     Map<Long, Usage> usageAtStart = byThread(pids);
     return () ->
         byThread(pids).entrySet().stream()
@@ -59,7 +59,7 @@ record Usage(double cpuSeconds, double compilerSeconds, long wakeUps) {
     return plus(new Usage(-other.cpuSeconds, -other.compilerSeconds, -other.wakeUps));
   }
 
-  double compilerShare() {
+  public double compilerShare() {
     return cpuSeconds == 0 ? 0 : compilerSeconds / cpuSeconds;
   }
 }

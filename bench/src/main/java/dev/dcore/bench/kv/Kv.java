@@ -260,14 +260,21 @@ public final class Kv {
             stores -> new PublishedRaces(stores, extent, progress).queues());
   }
 
-  /// Compares our etcd API with etcd under twice the load that each can serve.
+  /// Measures our etcd API under twice the load that it can serve.
   public static List<Row> overload(Dcore dcore, Extent extent, Consumer<String> progress)
       throws InterruptedException {
-    return new Kv(dcore, progress)
-        .compare(
-            PublishedRaces.ETCD_KINDS,
-            KvContender.FEW_KEYS,
-            stores -> KvOverload.rows(stores, extent, progress));
+    return new Kv(dcore, progress).overload(KvKind.ETCD_API, extent);
+  }
+
+  /// Like [#overload(Dcore, Extent, Consumer)], for etcd itself.
+  public static List<Row> overloadOfEtcd(Dcore dcore, Extent extent, Consumer<String> progress)
+      throws InterruptedException {
+    return new Kv(dcore, progress).overload(KvKind.ETCD, extent);
+  }
+
+  private List<Row> overload(KvKind kind, Extent extent) throws InterruptedException {
+    return compare(
+        List.of(kind), KvContender.FEW_KEYS, stores -> KvOverload.rows(stores.getFirst(), extent));
   }
 
   private PublishedRaces publishedComparisons(List<KvContender> contenders) {

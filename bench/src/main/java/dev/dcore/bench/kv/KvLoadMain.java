@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// paced PER_SECOND MILLIS           writes random keys at a fixed rate
 /// watched WATCHERS MILLIS           writes one key at a time, and waits for all watchers
 /// failover                          starts writing in the background, to measure a failover
-/// deadlines                         gives all later calls the deadline of a [Flood]
+/// timeout MILLIS                    gives all later calls a deadline
 /// flood CAPACITY SECONDS            runs a [Flood]
 /// killed NANOS                      returns how long writes took to resume after a kill at NANOS
 /// ```
@@ -75,8 +75,8 @@ public final class KvLoadMain {
         long nanos = Duration.ofMillis(Long.parseLong(words[2])).toNanos();
         yield KvLoad.run(watched, records, KvLoad.Kind.WRITE, 1, nanos).line();
       }
-      case "deadlines" -> {
-        client.setTimeout(Flood.TIMEOUT);
+      case "timeout" -> {
+        client.setTimeout(Duration.ofMillis(Long.parseLong(words[1])));
         yield "set";
       }
       case "flood" ->

@@ -77,8 +77,8 @@ public final class KvLoader implements AutoCloseable {
         Long.parseLong(process.ask("killed " + killedAtNanos, FAILOVER_TIMEOUT)));
   }
 
-  void useDeadlines() throws TestbedFailed, InterruptedException {
-    var _ = process.ask("deadlines", TIMEOUT_MARGIN);
+  void setTimeout(Duration timeout) throws TestbedFailed, InterruptedException {
+    var _ = process.ask("timeout " + timeout.toMillis(), TIMEOUT_MARGIN);
   }
 
   Flood.Result flood(int capacity, int seconds) throws TestbedFailed, InterruptedException {

@@ -4,73 +4,107 @@ import dev.dcore.bench.figures.Extent;
 import dev.dcore.bench.figures.Figure;
 import dev.dcore.bench.figures.Row;
 import dev.dcore.bench.figures.Samples;
+import dev.dcore.bench.figures.Usage;
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
-/// Measures each store under a [Flood]. Its servers are throttled, because the client could not
+/// Measures a store under a [Flood]. Its servers are throttled, because the client could not
 /// otherwise send twice their capacity from the same cores.
 final class KvOverload {
-  private static final int IN_FLIGHT = 512;
-  private static final Duration WARM_UP = Duration.ofSeconds(25);
-  private static final Duration CAPACITY = Duration.ofSeconds(6);
+  private static final int WARM_IN_FLIGHT = 512;
+
+  /// A throttled write can take several periods of the throttle. With too few in flight, that
+  /// latency would be measured instead of the capacity.
+  private static final int CAPACITY_IN_FLIGHT = 2_048;
+
+  /// So many writes with so short a deadline overload even servers that run at full speed.
+  private static final int EXCESS_IN_FLIGHT = 8_192;
+
+  private static final Duration EXCESS_TIMEOUT = Duration.ofMillis(300);
+
+  private static final Duration WARM_UP_STEP = Duration.ofSeconds(11);
+  private static final Duration CAPACITY = Duration.ofSeconds(12);
   private static final Duration PHASE = Duration.ofSeconds(16);
 
-  /// Lets the given processes run for a tenth of the time, until they have ended.
+  /// A load generator that falls further behind has not offered the load that was asked for.
+  private static final double LAG_SECONDS_MAX = 0.5;
+
+  /// Runs the servers for a tenth of the time, and the load generator (`$0`) for the rest. If they
+  /// ran together, the generator would take more from the servers' share during the flood than
+  /// while their capacity is measured.
   private static final String THROTTLE =
-      "while kill -STOP $@; do sleep 0.09; kill -CONT $@; sleep 0.01; done";
+      "while kill -STOP $@; do kill -CONT $0; sleep 0.09;"
+          + " kill -STOP $0; kill -CONT $@; sleep 0.01; done; kill -CONT $0";
 
-  private KvOverload() {}
+  private final KvContender store;
+  private final Extent extent;
+  private final List<Row> rows = new ArrayList<>();
 
-  static List<Row> rows(List<KvContender> stores, Extent extent, Consumer<String> progress)
-      throws InterruptedException {
-    List<Row> rows = new ArrayList<>();
-    for (KvContender store : stores) {
-      progress.accept("overload: " + store.title());
-      store.take("overload", loader -> measure(store, loader, extent, rows));
-      if (store.error() != null) {
-        rows.add(row(store, "successes", "%", Samples.NONE.withErrors(store.error())));
-      }
-      store.close();
-    }
-    return rows;
+  private KvOverload(KvContender store, Extent extent) {
+    this.store = store;
+    this.extent = extent;
   }
 
-  private static KvMeasured measure(
-      KvContender store, KvLoader loader, Extent extent, List<Row> rows)
-      throws TestbedFailed, InterruptedException {
-    loader.useDeadlines();
-    var _ = loader.write(IN_FLIGHT, extent.time(WARM_UP));
-    List<String> command = new ArrayList<>(List.of("sh", "-c", THROTTLE, "throttle"));
-    store.system().pids().forEach(pid -> command.add(pid.toString()));
+  static List<Row> rows(KvContender store, Extent extent) throws InterruptedException {
+    KvOverload overload = new KvOverload(store, extent);
+    store.take("overload", overload::measure);
+    if (store.error() != null) {
+      overload.add("successes", "%", Samples.NONE.withErrors(store.error()));
+    }
+    return overload.rows;
+  }
+
+  /// Includes refusals and timeouts. Their first occurrence makes a JVM discard compiled code, and
+  /// a throttled one would still be recompiling it when the flood ends.
+  private void warmUp(KvLoader loader) throws TestbedFailed, InterruptedException {
+    Duration step = extent.time(WARM_UP_STEP);
+    loader.setTimeout(Flood.TIMEOUT);
+    var _ = loader.write(WARM_IN_FLIGHT, step);
+    loader.setTimeout(EXCESS_TIMEOUT);
+    var _ = loader.write(extent.size(EXCESS_IN_FLIGHT), step);
+    loader.setTimeout(Flood.TIMEOUT);
+    var _ = loader.write(WARM_IN_FLIGHT, step);
+  }
+
+  private KvMeasured measure(KvLoader loader) throws TestbedFailed, InterruptedException {
+    warmUp(loader);
+    List<Long> servers = store.system().pids();
+    List<String> command = new ArrayList<>(List.of("sh", "-c", THROTTLE, "" + loader.pid()));
+    servers.forEach(pid -> command.add(pid.toString()));
     try (Child _ =
         Child.start(
             "the throttle", command, store.system().place().home().resolve("throttle.log"))) {
-      KvMeasured capacity = loader.write(IN_FLIGHT, extent.time(CAPACITY));
-      int seconds = (int) Math.max(1, extent.time(PHASE).toSeconds());
-      Flood.Result flood = loader.flood((int) capacity.perSecond(), seconds);
-      rows.add(row(store, "capacity", "operations/s", Samples.of(capacity.perSecond())));
-      rows.add(
-          row(
-              store,
-              "successes",
-              "%",
-              Samples.of(100 * flood.perSecond() / Math.max(1, capacity.perSecond()))));
-      Samples recovery =
-          Double.isFinite(flood.recoverySeconds())
-              ? Samples.of(flood.recoverySeconds())
-              : Samples.NONE.withErrors("it did not recover within " + seconds + " s");
-      rows.add(row(store, "recovery", "s", recovery));
+      Usage.Reading usage = Usage.start(servers);
+      KvMeasured capacity = loader.write(extent.size(CAPACITY_IN_FLIGHT), extent.time(CAPACITY));
+      add("capacity", "operations/s", Samples.of(capacity.perSecond()));
+      add("compiling", "%", Samples.of(100 * usage.sinceStart().compilerShare()));
+      flood(loader, capacity.perSecond());
       return capacity;
     }
   }
 
-  private static Row row(KvContender store, String what, String unit, Samples samples) {
-    return Row.of(
-        Figure.atLeast("jetcd, overload, " + what + ": " + store.title(), unit, Figure.NONE),
-        samples);
+  private void flood(KvLoader loader, double capacity) throws TestbedFailed, InterruptedException {
+    int seconds = (int) Math.max(1, extent.time(PHASE).toSeconds());
+    Flood.Result flood = loader.flood((int) capacity, seconds);
+    add("successes", "%", Samples.of(100 * flood.perSecond() / Math.max(1, capacity)));
+    add(
+        "recovery",
+        "s",
+        Double.isFinite(flood.recoverySeconds())
+            ? Samples.of(flood.recoverySeconds())
+            : Samples.NONE.withErrors("it did not recover within " + seconds + " s"));
+    add("lag", "s", Samples.of(flood.lagSeconds()));
+    // The start still counts, so that the worst one cannot drop out of the results.
+    if (extent == Extent.FULL && flood.lagSeconds() > LAG_SECONDS_MAX) {
+      add("schedule", "-", Samples.NONE.withErrors("the load generator fell behind its schedule"));
+    }
+  }
+
+  private void add(String what, String unit, Samples samples) {
+    String name = "jetcd, overload, " + what + ": " + store.title();
+    rows.add(Row.of(Figure.atLeast(name, unit, Figure.NONE), samples));
   }
 }

@@ -52,6 +52,20 @@ class BenchmarksPageTest {
   }
 
   @Test
+  void theReadmeShowsTheWorstStartUnderOverload() throws IOException {
+    Results results =
+        Results.parse(
+            """
+            {"overload": {"rows": [
+              {"figure": "jetcd, overload, successes: ours", "value": 80, "min": 6, "max": 90},
+              {"figure": "jetcd, overload, successes: etcd", "value": 4, "min": 2, "max": 5}]}}
+            """);
+
+    String table = new Tables(results).comparisons(Contents.HEADLINES, Value::brief);
+    assertTrue(table.contains("worst start (% of it) | 6 | etcd | 2 | 3 |"), table);
+  }
+
+  @Test
   void aColdRowGetsNoRatio() throws IOException {
     assertEquals("cold", printed("'value': null, 'runs': 0, 'cold': true"));
   }

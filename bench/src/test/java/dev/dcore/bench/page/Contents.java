@@ -47,7 +47,10 @@ final class Contents {
           new Measurement(
               "Capacity of the throttled servers", "ops/s", "jetcd, overload, capacity", ETCD),
           OVERLOAD_SUCCESSES,
-          new Measurement("Time to recover", "s", "jetcd, overload, recovery", ETCD));
+          new Measurement("Time to recover", "s", "jetcd, overload, recovery", ETCD),
+          new Measurement(
+              "JIT compilers while the capacity is measured", "% of the servers' CPU time", "jetcd, overload, compiling", ETCD),
+          new Measurement("Longest lag of the load generator", "s", "jetcd, overload, lag", ETCD));
 
   private static final Measurement MEMORY = serf("Memory of an idle agent", "MiB", "memory");
 
@@ -69,7 +72,7 @@ final class Contents {
           WRITES.against(AERON),
           LOCKS.against(CURATOR),
           FAILOVER,
-          OVERLOAD_SUCCESSES,
+          OVERLOAD_SUCCESSES.lowest("Successes at twice the capacity, in the worst start"),
           MEMORY);
 
   /// The measurements of the simulator's speed. The simulator has no peers, so its rows in the

@@ -71,13 +71,19 @@ record Tables(Results results) {
         rows.add(
             List.of(
                 each.label() + " (" + each.unit() + ")",
-                results.value(each.figure(OURS)).map(format).orElse(MISSING),
+                value(each, OURS).map(format).orElse(MISSING),
                 peer,
-                results.value(each.figure(peer)).map(format).orElse(MISSING),
+                value(each, peer).map(format).orElse(MISSING),
                 ratio(each, peer)));
       }
     }
     return table(rows);
+  }
+
+  private Optional<Value> value(Measurement measurement, String system) {
+    return results
+        .value(measurement.figure(system))
+        .map(value -> measurement.showsLowest() ? value.lowest() : value);
   }
 
   String simulator() {
@@ -101,8 +107,8 @@ record Tables(Results results) {
   /// Formats our result divided by the peer's. Uses the [Ratio] that the benchmark computed from
   /// paired runs if there is one, and otherwise divides the medians.
   private String ratio(Measurement measurement, String peer) {
-    Optional<Value> ours = results.value(measurement.figure(OURS));
-    Optional<Value> theirs = results.value(measurement.figure(peer));
+    Optional<Value> ours = value(measurement, OURS);
+    Optional<Value> theirs = value(measurement, peer);
     return results
         .ratio(Ratio.name(peer, measurement.load()))
         .or(() -> ours.flatMap(ourValue -> theirs.map(ourValue::dividedBy)))

@@ -22,6 +22,10 @@ record Value(BigDecimal median, BigDecimal min, BigDecimal max, List<String> gap
     return new Value(median, min, max, missing);
   }
 
+  Value lowest() {
+    return new Value(min, min, min, gaps);
+  }
+
   private static BigDecimal roundToDigits(double number) {
     return BigDecimal.valueOf(number).round(DIGITS);
   }
