@@ -35,7 +35,8 @@ final class LockReleases {
   static boolean isRelease(Message request) {
     return switch (request) {
       case Wire.UnlockRequest _, Wire.ResignRequest _ -> true;
-      case Wire.DeleteRequest delete -> delete.getRangeEnd().isEmpty() && endsInLease(delete.getKey());
+      case Wire.DeleteRequest delete ->
+          delete.getRangeEnd().isEmpty() && endsInLease(delete.getKey());
       case Wire.TxnRequest txn ->
           txn.getSuccessCount() == 1
               && txn.getFailureCount() == 0

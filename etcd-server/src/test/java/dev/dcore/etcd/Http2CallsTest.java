@@ -1,13 +1,12 @@
 package dev.dcore.etcd;
 
 import static dev.dcore.etcd.GrpcClient.utf8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
 import dev.dcore.etcd.wire.Wire;
-import java.util.List;
 import dev.dcore.node.LocalCluster;
 import dev.dcore.node.junit.DcoreCluster;
 import io.netty.handler.codec.http2.Http2Error;
@@ -17,6 +16,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -94,7 +94,8 @@ class Http2CallsTest {
   void aShedCallGetsAConstantAnswerAndIsCounted() throws Exception {
     String received = fallBehind();
 
-    assertTrue(received.contains("\0\7:status\003200\0\14content-type\20application/grpc"), received);
+    assertTrue(
+        received.contains("\0\7:status\003200\0\14content-type\20application/grpc"), received);
     assertTrue(received.contains("\0\13grpc-status\0018"), received);
     String metrics = PlainSocket.get(server.endpoint(), "/metrics");
     assertTrue(metrics.contains("grpc_code=\"ResourceExhausted\",grpc_method=\"Range\""), metrics);

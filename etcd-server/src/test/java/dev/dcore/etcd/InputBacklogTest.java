@@ -41,7 +41,8 @@ class InputBacklogTest {
     assertTrue(successes > 0.8 * 60_000, successes + " calls have succeeded in a minute");
   }
 
-  /// The round trip exceeds a quarter of the timeout, and the port keeps up with 400 calls a second.
+  /// The round trip exceeds a quarter of the timeout, and the port keeps up with 400 calls a
+  /// second.
   @Test
   void aDistantClientIsServedAgainAfterAStall() {
     long roundTrip = 600 * MILLISECOND;

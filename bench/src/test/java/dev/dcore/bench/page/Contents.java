@@ -49,7 +49,10 @@ final class Contents {
           OVERLOAD_SUCCESSES,
           new Measurement("Time to recover", "s", "jetcd, overload, recovery", ETCD),
           new Measurement(
-              "JIT compilers while the capacity is measured", "% of the servers' CPU time", "jetcd, overload, compiling", ETCD),
+              "JIT compilers while the capacity is measured",
+              "% of the servers' CPU time",
+              "jetcd, overload, compiling",
+              ETCD),
           new Measurement("Longest lag of the load generator", "s", "jetcd, overload, lag", ETCD));
 
   private static final Measurement MEMORY = serf("Memory of an idle agent", "MiB", "memory");

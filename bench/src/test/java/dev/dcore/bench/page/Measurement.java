@@ -9,7 +9,8 @@ import java.util.List;
 /// @param load the workload's name in the results
 /// @param peers the other systems' names in the results
 /// @param showsLowest whether the page shows each system's lowest start instead of its median
-record Measurement(String label, String unit, String load, List<String> peers, boolean showsLowest) {
+record Measurement(
+    String label, String unit, String load, List<String> peers, boolean showsLowest) {
   Measurement(String label, String unit, String load, String... peers) {
     this(label, unit, load, List.of(peers), false);
   }
