@@ -106,14 +106,6 @@ class Rollout {
     check(tick);
   }
 
-  /// As an operator does for a replica whose disk has failed.
-  private void restartStoppedReplicas() throws InterruptedException {
-    for (String instance : List.copyOf(log.stopped)) {
-      Simulated.machine(instance).stop();
-      start(instance, versions.get(instance));
-    }
-  }
-
   private void check(Instant tick) throws InterruptedException {
     books.readers.clear();
     books.placedLately = 0;
@@ -141,7 +133,6 @@ class Rollout {
     while (!condition.getAsBoolean()) {
       assert Simulated.nanos() < deadline : failure.get();
       assert log.deaths.isEmpty() : log.deaths;
-      restartStoppedReplicas();
       Thread.sleep(500);
     }
   }
@@ -176,16 +167,10 @@ class Rollout {
 
   /// Prints the faults and the instances' output, and reads them as an operator would.
   private static class Log implements Observer {
-    final Set<String> stopped = new TreeSet<>();
     final List<String> deaths = new ArrayList<>();
 
     /// The kinds that have struck in this replacement.
     final Set<String> faults = new TreeSet<>();
-
-    @Override
-    public void started(SimProcess process) {
-      stopped.remove(process.name());
-    }
 
     @Override
     public void struck(Fault fault) {
@@ -199,9 +184,6 @@ class Rollout {
         deaths.add(process.name() + ": " + words);
       } else if (event instanceof Remark(String line) && !line.strip().startsWith("at ")) {
         print(process.name() + " " + line);
-        if (line.contains("start this node again")) {
-          stopped.add(process.name());
-        }
       }
     }
 

@@ -183,7 +183,7 @@ class CrdtCommandsTest {
   }
 
   @Test
-  void aMemberWithAFullDiskNamesTheObjectsWhoseListenersHaveEnded() throws Exception {
+  void aMemberWithAFullDiskNamesTheObjectsWhoseListenersGetNoChanges() throws Exception {
     Logger logger = (Logger) LoggerFactory.getLogger("dev.dcore.node.crdt.LocalCrdts");
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();

@@ -83,7 +83,7 @@ public abstract class LocalCluster implements AutoCloseable {
   public abstract void heal();
 
   /// Returns whether a node and its replica of the store are both running. A disk failure stops the
-  /// replica until the node restarts.
+  /// replica until the disk works again.
   ///
   /// @hidden
   @Internal

@@ -22,7 +22,7 @@ final class AgentLogs implements Observer {
   private static final Pattern OF_DISK =
       Pattern.compile("Input/output error|No space left on device");
 
-  /// A replica logs this when it stops permanently because its disk has failed or is full.
+  /// A replica of release 0.7 logs this when a disk error stops it. It does not reopen by itself.
   private static final String ASKS_FOR_RESTART = "start this node again";
 
   private final List<String> bugs = new ArrayList<>();

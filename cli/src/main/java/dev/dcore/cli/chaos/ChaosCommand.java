@@ -115,8 +115,7 @@ public final class ChaosCommand extends CommandGroup {
       name = "disk",
       description = {
         "Makes an agent's disk slow, full or faulty.",
-        "After a failed sync or on a full disk, the replica stops until its agent restarts: "
-            + "see `dcore chaos restart`."
+        "If syncs fail for over a minute, the agent exits: see `dcore chaos restart`."
       })
   static final class Disk extends FaultCommand.Timed {
     @Parameters(

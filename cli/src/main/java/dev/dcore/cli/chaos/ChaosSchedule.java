@@ -24,7 +24,7 @@ record ChaosSchedule(List<Step> steps) {
   record Step(Duration at, Fault fault, Duration lasts) {
     /// Whether the affected agent must be restarted afterwards.
     boolean restarts() {
-      return fault instanceof Fault.Kill || fault instanceof Fault.FailingDisk;
+      return fault instanceof Fault.Kill;
     }
   }
 

@@ -19,7 +19,10 @@ import dev.dcore.kernel.service.Question;
 import dev.dcore.kernel.service.Service;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.transport.MalformedFrame;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -143,6 +146,13 @@ public final class Courier implements Service {
 
   private final Host host;
   private final DurableKeys keys;
+
+  /// The callers whose messages are not durable yet.
+  private final Set<Consumer<Sent>> senders = new LinkedHashSet<>();
+
+  /// Why the storage cannot write for now; null if it can.
+  private @Nullable String pauseReason;
+
   private final Outbox outbox;
   private final Inbox inbox;
   private boolean loaded;
@@ -160,12 +170,8 @@ public final class Courier implements Service {
         Measure.class,
         (_, answer) -> answer.accept(List.of(outbox.occupancy(), inbox.occupancy())));
     host.serve(SUBJECT, this::onShipment);
-    host.answer(
-        Send.class,
-        (send, answer) ->
-            whenOpen(
-                () -> outbox.send(send, answer),
-                reason -> answer.accept(new Sent(ErrorCode.UNAVAILABLE, reason))));
+    keys.onPause(this::onPause);
+    host.answer(Send.class, this::onSend);
     host.answer(
         Await.class,
         (awaited, answer) -> whenOpen(() -> outbox.await(awaited.number(), answer), answer));
@@ -208,6 +214,35 @@ public final class Courier implements Service {
         }
       }
       case SUSPECTED, UPDATED, DIED, LEFT, REAPED, REPLACED -> {}
+    }
+  }
+
+  private void onSend(Send send, Consumer<Sent> answer) {
+    if (pauseReason != null) {
+      answer.accept(new Sent(ErrorCode.FAILED_PRECONDITION, pauseReason));
+      return;
+    }
+    senders.add(answer);
+    Consumer<Sent> once =
+        sent -> {
+          if (senders.remove(answer)) {
+            answer.accept(sent);
+          }
+        };
+    whenOpen(
+        () -> outbox.send(send, once),
+        reason -> once.accept(new Sent(ErrorCode.UNAVAILABLE, reason)));
+  }
+
+  /// A full disk may delay a write for hours, so callers do not wait for it.
+  private void onPause(Optional<String> reason) {
+    pauseReason = reason.orElse(null);
+    if (reason.isPresent()) {
+      Sent unknown =
+          new Sent(ErrorCode.INDETERMINATE, reason.get() + "; the message may be sent later");
+      List<Consumer<Sent>> waiting = List.copyOf(senders);
+      senders.clear();
+      waiting.forEach(each -> each.accept(unknown));
     }
   }
 
@@ -277,6 +312,10 @@ public final class Courier implements Service {
     if (sender == null) {
       answer.accept(
           new Outcome.Rejected(ErrorCode.UNAVAILABLE, "the sender is not a known member"));
+      return;
+    }
+    if (pauseReason != null) {
+      answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, pauseReason));
       return;
     }
     whenOpen(

@@ -93,10 +93,13 @@ public final class Leaderless implements Service {
 
   private boolean opened;
 
-  private final List<Consumer<String>> stopWaiters = new ArrayList<>();
+  private final List<Consumer<Optional<String>>> failureListeners = new ArrayList<>();
 
-  /// Why calls are refused, once the replica has stopped or stays dormant.
+  /// Why calls are refused, while the replica is paused, has stopped or stays dormant.
   private String failure = "the node is stopping";
+
+  /// Whether a disk error delays the storage's writes. New calls are refused meanwhile.
+  private boolean paused;
 
   private @Nullable NodeIdentity self;
   private @Nullable Parts parts;
@@ -112,6 +115,7 @@ public final class Leaderless implements Service {
     this.config = config;
     this.keys = host.keys(KEYS);
     this.storage = new Storage(host::timers, keys, this::stop);
+    keys.onPause(this::onPause);
     this.loading = host.timers(this::load);
     this.period = host.timers(_ -> onPeriod());
     this.voters = new VoterSets(storage, () -> parts().voterChange.onSetsChanged());
@@ -134,7 +138,7 @@ public final class Leaderless implements Service {
     host.answer(Questions.AskStatus.class, this::onStatus);
     host.answer(Questions.Collect.class, this::onCollect);
     host.answer(Questions.Snapshot.class, this::onSnapshot);
-    host.answer(Questions.AwaitStop.class, this::onAwaitStop);
+    host.answer(Questions.WatchFailures.class, this::onWatchFailures);
     host.answer(Questions.AskWhoCounts.class, (_, answer) -> answer.accept(config::weakestCounted));
     host.answer(Questions.AskKeepers.class, (_, answer) -> answer.accept(keepers()));
     host.answer(Questions.UseVoters.class, (question, _) -> onVoters(question.voters()));
@@ -237,7 +241,7 @@ public final class Leaderless implements Service {
   /// Starts the hand-over, in which a stopping node copies its data to the other replicas. This
   /// call is exempt from the limit on pending calls.
   private void onHandOver(Questions.HandOver question, Consumer<Answer<Boolean>> answer) {
-    switch (state) {
+    switch (paused ? State.STOPPED : state) {
       case DORMANT -> {
         staysDormant = true;
         answer.accept(Answer.of(true));
@@ -303,17 +307,18 @@ public final class Leaderless implements Service {
       answer.accept(true);
     } else {
       Call<Boolean> call = new Call<>(_ -> answer.accept(true), ErrorCode.UNAVAILABLE);
+      call.outlastsPause = true;
       calls.add(call);
       firstCopy.whenComplete(() -> call.answerOnceSaved(true));
     }
   }
 
-  private void onAwaitStop(Questions.AwaitStop question, Consumer<String> answer) {
-    if (state == State.STOPPED) {
-      answer.accept(failure);
-    } else {
-      stopWaiters.add(answer);
+  private void onWatchFailures(Questions.WatchFailures question, Consumer<Boolean> answer) {
+    failureListeners.add(question.listener());
+    if (isUnavailable()) {
+      question.listener().accept(Optional.of(failure));
     }
+    answer.accept(true);
   }
 
   /// One question, from its arrival to its answer.
@@ -322,6 +327,7 @@ public final class Leaderless implements Service {
     private final ErrorCode ifInterrupted;
     private long bytes;
     private boolean begun;
+    private boolean outlastsPause;
 
     /// The level at which [FirstCopy] must admit the call, or null if it need not.
     private @Nullable Consistency level;
@@ -364,7 +370,7 @@ public final class Leaderless implements Service {
         answer.accept(Answer.refused(refusal));
       } else if (state == State.DORMANT && ifDormant != null && heldAt == null) {
         answer.accept(Answer.of(ifDormant));
-      } else if (state == State.STOPPED || staysDormant) {
+      } else if (isUnavailable() || staysDormant) {
         answer.accept(Answer.refused(new Refusal(ErrorCode.UNAVAILABLE, failure)));
       } else if (calls.size() >= Limits.PENDING_MAX
           || callsBytes + bytes > Limits.PENDING_BYTES_MAX) {
@@ -382,6 +388,9 @@ public final class Leaderless implements Service {
     }
 
     private void begin(@Nullable T ifDormant, Consumer<Call<T>> action) {
+      if (!calls.contains(this)) {
+        return; // It was refused during a pause, and must have no effect.
+      }
       if (state == State.DORMANT && ifDormant != null) {
         accept(Answer.of(ifDormant));
       } else if (staysDormant) {
@@ -404,7 +413,9 @@ public final class Leaderless implements Service {
     }
 
     void interrupt() {
-      accept(Answer.refused(new Refusal(begun ? ifInterrupted : ErrorCode.UNAVAILABLE, failure)));
+      if (state == State.STOPPED || !outlastsPause) {
+        accept(Answer.refused(new Refusal(begun ? ifInterrupted : ErrorCode.UNAVAILABLE, failure)));
+      }
     }
 
     @Override
@@ -419,7 +430,7 @@ public final class Leaderless implements Service {
   // ----------------------------------------------------------------------------------- life cycle
 
   private void onRequest(NodeId from, byte[] body, Consumer<Outcome> answer) {
-    if (state == State.STOPPED || staysDormant) {
+    if (isUnavailable() || staysDormant) {
       answer.accept(new Outcome.Rejected(ErrorCode.UNAVAILABLE, failure));
     } else if (storage.overloaded() || deferred.size() >= DEFERRED_MESSAGES_MAX) {
       answer.accept(new Outcome.Rejected(ErrorCode.OVERLOADED, "the replica's disk is busy"));
@@ -430,7 +441,7 @@ public final class Leaderless implements Service {
 
   /// A dormant replica declines, and is woken by the round of anti-entropy that follows.
   private void onDigest(NodeId from, byte[] digest, Consumer<Outcome> answer) {
-    if (state == State.RUNNING && !storage.overloaded()) {
+    if (state == State.RUNNING && !paused && !storage.overloaded()) {
       parts().digests.onRequest(from, digest, answer);
     } else {
       answer.accept(Digests.DIFFERENT);
@@ -513,7 +524,27 @@ public final class Leaderless implements Service {
 
   private void onPeriod() {
     period.set(true, config.repairPeriod().toNanos());
-    parts().onPeriod();
+    if (!paused) {
+      parts().onPeriod();
+    }
+  }
+
+  private boolean isUnavailable() {
+    return state == State.STOPPED || paused;
+  }
+
+  /// What is already in memory is saved after the pause, and anti-entropy then fetches the rest.
+  private void onPause(Optional<String> reason) {
+    if (state == State.STOPPED) {
+      return;
+    }
+    paused = reason.isPresent();
+    if (paused) {
+      failure = "replicated data is unavailable until the disk works again: " + reason.get();
+      failCalls();
+    } else {
+      failureListeners.forEach(each -> each.accept(Optional.empty()));
+    }
   }
 
   private void stop(String reason) {
@@ -523,11 +554,14 @@ public final class Leaderless implements Service {
       host.trace(new LeaderlessTrace.ReplicaStopped(reason));
       period.cancel(true);
       firstCopy.onStopped();
-      deferred.clear();
-      List.copyOf(calls).forEach(Call::interrupt);
-      stopWaiters.forEach(each -> each.accept(failure));
-      stopWaiters.clear();
+      failCalls();
     }
+  }
+
+  private void failCalls() {
+    deferred.clear();
+    List.copyOf(calls).forEach(Call::interrupt);
+    failureListeners.forEach(each -> each.accept(Optional.of(failure)));
   }
 
   private Catalog catalog() {

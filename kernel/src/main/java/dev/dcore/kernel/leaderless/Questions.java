@@ -141,9 +141,10 @@ public final class Questions {
   /// members of release 0.7 keep it from counting voters.
   public record AskKeepers() implements Question<Optional<List<VoterList.Voter>>> {}
 
-  /// Waits until the replica stops, and answers with the reason. Subscribers receive no changes
-  /// after that.
-  public record AwaitStop() implements Question<String> {}
+  /// Registers a listener, which is called on the event loop. It receives the reason when the
+  /// replica stops or a disk error pauses it, and an empty value when a pause ends. Subscribers
+  /// receive no changes in between.
+  public record WatchFailures(Consumer<Optional<String>> listener) implements Question<Boolean> {}
 
   /// Cancels a subscription, and answers whether it existed.
   public record Unsubscribe(Subscribe subscription) implements Question<Boolean> {}

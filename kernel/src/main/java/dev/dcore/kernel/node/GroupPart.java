@@ -23,12 +23,13 @@ import dev.dcore.kernel.identity.NodeIdentity;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.overload.RecentSum;
-import dev.dcore.kernel.persistence.DiskEvent;
+import dev.dcore.kernel.persistence.Disk;
 import dev.dcore.kernel.persistence.SharedDisk;
 import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.replica.EraExchange;
 import dev.dcore.kernel.replica.GroupOrigin;
 import dev.dcore.kernel.replica.GroupReplica;
+import dev.dcore.kernel.replica.ReopeningReplica;
 import dev.dcore.kernel.replica.Steps;
 import dev.dcore.kernel.restore.Era;
 import dev.dcore.kernel.runtime.Command;
@@ -112,7 +113,11 @@ final class GroupPart
 
   private final RecentSum shedCalls = new RecentSum();
   private NodeId self = NodeId.NONE;
+  private @Nullable ReopeningReplica reopening;
+
+  /// The replica that [#reopening] has opened last.
   private @Nullable GroupReplica replica;
+
   private @Nullable EraExchange eras;
   private @Nullable StoreClients client;
   private @Nullable Upstream upstream;
@@ -217,16 +222,16 @@ final class GroupPart
     host.serve(
         Downstreams.SUBJECT,
         (from, body, answer) -> {
-          if (replica == null || hasPrivateStore()) {
+          if (reopening == null || hasPrivateStore()) {
             ErrorCode code = awaitsBootstrap() ? ErrorCode.UNAVAILABLE : ErrorCode.NOT_FOUND;
             answer.accept(new Outcome.Rejected(code, noReplica().sentence()));
           } else {
-            downstreams(host, replica).serve(from, body, answer);
+            downstreams(host, reopening).serve(from, body, answer);
           }
         });
   }
 
-  private Downstreams downstreams(Host host, GroupReplica served) {
+  private Downstreams downstreams(Host host, ReopeningReplica served) {
     if (downstreams == null) {
       relay = new CallRelay(router::nextRequest, this::call);
       downstreams =
@@ -392,23 +397,31 @@ final class GroupPart
   private void openGroup(GroupConfig group) {
     startClient(group, hasPrivateStore() ? List.of(self) : group.voters());
     if (group.replica()) {
-      GroupReplica opened =
-          new GroupReplica(
-              disk.of(this::onDisk),
-              state,
-              group.machine(),
-              self,
-              config.cluster(),
-              group,
+      reopening =
+          new ReopeningReplica(
+              disk,
+              "",
+              group.log().segmentBytes(),
               choices,
-              this,
-              steps);
-      replica = opened;
-      if (eras != null && !hasPrivateStore()) {
-        eras.attach(opened);
-      }
-      opened.open(now(), era);
+              (files, random) -> openReplica(group, files, random),
+              loop::halt);
+      reopening.open();
     }
+  }
+
+  private GroupReplica openReplica(GroupConfig group, Disk files, Choices random) {
+    if (replica != null && !state.durable()) {
+      state.clear(); // As after a restart, the state comes from the files.
+    }
+    GroupReplica opened =
+        new GroupReplica(
+            files, state, group.machine(), self, config.cluster(), group, random, this, steps);
+    replica = opened;
+    if (eras != null && !hasPrivateStore()) {
+      eras.attach(opened);
+    }
+    opened.open(now(), era);
+    return opened;
   }
 
   private boolean hasPrivateStore() {
@@ -481,7 +494,7 @@ final class GroupPart
       deferred.add(() -> toReplica(request, answer));
     } else if (upstream != null && client != null) {
       upstream.request(request, answer);
-    } else if (replica == null) {
+    } else if (reopening == null) {
       // UNAVAILABLE would make a client give up, so it is not used for client calls. The client
       // should try another node, which may have finished the bootstrap.
       boolean unavailable = awaitsBootstrap() && !(request instanceof GroupRequest.Call);
@@ -496,7 +509,7 @@ final class GroupPart
           new GroupAnswer.Replied(
               new ClientReply.NotLeader("the majority of the voters is leaving", NodeId.NONE)));
     } else {
-      replica.request(now(), request, answer);
+      reopening.request(now(), request, answer);
     }
   }
 
@@ -908,25 +921,19 @@ final class GroupPart
 
   // ------------------------------------------------------------------------------ the node's loop
 
-  private void onDisk(long nowNanos, DiskEvent event) {
-    if (replica != null) {
-      replica.onDisk(nowNanos, event);
-    }
-  }
-
   @Override
   public long deadlineNanos() {
     long local =
         Math.min(
             client == null ? Long.MAX_VALUE : client.deadlineNanos(), leaderExit.deadlineNanos());
-    return replica == null ? local : Math.min(local, replica.deadlineNanos());
+    return reopening == null ? local : Math.min(local, reopening.deadlineNanos());
   }
 
   @Override
   public void onWoken() {
     leaderExit.onWoken(now());
-    if (replica != null) {
-      replica.onWoken(now());
+    if (reopening != null) {
+      reopening.onWoken(now());
     }
     if (client != null) {
       client.onWoken();
@@ -936,8 +943,8 @@ final class GroupPart
   /// Called when the event loop has handled all waiting inputs, which ends its "turn". Proposes the
   /// requests among them as one batch.
   void onTurnEnded() {
-    if (replica != null) {
-      replica.onTurnEnded(now());
+    if (reopening != null && replica != null) {
+      reopening.onTurnEnded(now());
       reviewVotersIfChanged(replica);
     }
   }

@@ -10,14 +10,14 @@ import dev.dcore.kernel.persistence.SlotPairInput;
 import dev.dcore.kernel.service.DurableValue;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Stores a single value durably for a service, in the two files `service-NAME.0` and
 /// `service-NAME.1`.
 ///
 /// Invariant: a save's callback runs only when its value, or a later one, is durable. At most one
 /// write is in flight, and saves that arrive meanwhile are coalesced. A failed write is never
-/// retried, and halts the node as soon as a callback depends on it.
+/// retried. It halts the node if a callback depends on it; otherwise the next save reopens the
+/// files.
 final class SavedValue implements DurableValue {
   private static final String PREFIX = "service-";
   private static final int MAGIC = 0x44435356;
@@ -26,12 +26,15 @@ final class SavedValue implements DurableValue {
   private final EffectQueue<Runnable> queue;
   private final String name;
   private final Runnable onLoaded;
-  private final SlotFiles files;
+  private final SharedDisk disk;
+  private SlotFiles files;
   private byte[] value = {};
   private boolean loaded;
   private boolean saving;
   private boolean dirty;
-  private @Nullable String failure;
+
+  /// Whether the last write failed.
+  private boolean failed;
 
   /// The callbacks of the saves that are waiting for the next write.
   private List<Runnable> waiting = new ArrayList<>();
@@ -48,9 +51,14 @@ final class SavedValue implements DurableValue {
     this.queue = queue;
     this.name = name;
     this.onLoaded = onLoaded;
+    this.disk = disk;
+    this.files = newFiles();
+  }
+
+  private SlotFiles newFiles() {
     int bytesMax = SlotPair.HEADER_BYTES + BYTES_MAX;
     SlotPair slots = new SlotPair(MAGIC, bytesMax);
-    this.files = new SlotFiles(disk, slots, PREFIX + name, bytesMax, this::onResult);
+    return new SlotFiles(disk, slots, PREFIX + name, bytesMax, this::onResult);
   }
 
   void load() {
@@ -79,7 +87,6 @@ final class SavedValue implements DurableValue {
   public void save(byte[] next, Runnable onSaved) {
     set(next);
     waiting.add(onSaved);
-    haltIfStuck();
     writeIfIdle();
   }
 
@@ -98,9 +105,11 @@ final class SavedValue implements DurableValue {
     dirty = true;
   }
 
-  private void haltIfStuck() {
-    if (failure != null && (!loaded || !inFlight.isEmpty() || !waiting.isEmpty())) {
-      loop.halt(PREFIX + name + " cannot be saved: " + failure);
+  private void onFailed(String reason) {
+    failed = true;
+    saving = false;
+    if (!loaded || !inFlight.isEmpty() || !waiting.isEmpty()) {
+      loop.halt(PREFIX + name + " cannot be saved: " + reason);
     }
   }
 
@@ -110,12 +119,20 @@ final class SavedValue implements DurableValue {
       dirty = false;
       inFlight = waiting;
       waiting = new ArrayList<>();
-      files.step(loop.nowNanos(), new SlotPairInput.Store(value));
+      if (failed) {
+        failed = false;
+        files = newFiles();
+        load();
+      } else {
+        files.step(loop.nowNanos(), new SlotPairInput.Store(value));
+      }
     }
   }
 
   private void onResult(long nowNanos, SlotPairEffect result) {
     switch (result) {
+      case SlotPairEffect.Empty _, SlotPairEffect.Loaded _, SlotPairEffect.Damaged _ when loaded ->
+          files.step(nowNanos, new SlotPairInput.Store(value));
       case SlotPairEffect.Empty _ -> onLoaded();
       // The loaded value may exist only in the page cache, if the previous process crashed before
       // its sync. Write it again to make it durable before the service uses it.
@@ -131,10 +148,7 @@ final class SavedValue implements DurableValue {
         inFlight.forEach(queue::handle);
         writeIfIdle();
       }
-      case SlotPairEffect.StoreFailed(String reason) -> {
-        failure = reason;
-        haltIfStuck();
-      }
+      case SlotPairEffect.StoreFailed(String reason) -> onFailed(reason);
       case SlotPairEffect.ReadSlot _,
           SlotPairEffect.WriteSlot _,
           SlotPairEffect.SyncSlot _,

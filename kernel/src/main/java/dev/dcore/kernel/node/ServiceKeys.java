@@ -17,6 +17,7 @@ import dev.dcore.kernel.persistence.state.MemoryBytes;
 import dev.dcore.kernel.persistence.state.StateView;
 import dev.dcore.kernel.replica.GroupReplica;
 import dev.dcore.kernel.replica.GroupTrace;
+import dev.dcore.kernel.replica.ReopeningReplica;
 import dev.dcore.kernel.replica.Steps;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupConfig;
@@ -32,6 +33,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,14 +41,17 @@ import org.jspecify.annotations.Nullable;
 /// node as the only member. Its file names begin with the store's name.
 ///
 /// Invariant: writes are applied in order, and each is confirmed only when it is durable. At most
-/// one batch is in flight, and writes that arrive meanwhile form the next batch. After a failure,
-/// all writes fail.
+/// one batch is in flight, and writes that arrive meanwhile form the next batch. A disk error only
+/// *pauses* the store: the batch is proposed again once the replica has reopened, which is safe
+/// because applying edits twice has the same result. If the files are damaged, all writes fail.
 final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
   private static final String LOG = "wal";
 
   /// The delay before a rejected batch is proposed again. Batches are rejected while the replica
   /// replays a long log, which takes much longer than this.
   private static final long RETRY_NANOS = 10_000_000;
+
+  private static final GroupConfig CONFIG = GroupConfig.ofOwnStore().withMachine(new KeyEdits());
 
   private record Write(List<Edit> edits, int bytes, Consumer<String> saved) {}
 
@@ -55,17 +60,25 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
   private final String cluster;
   private final String name;
   private final Choices choices;
-  private final Disk disk;
+  private final SharedDisk disk;
   private final Runnable onLoaded;
   private final Deque<Write> waiting = new ArrayDeque<>();
   private List<Write> inFlight = List.of();
   private NodeId self = NodeId.NONE;
+  private @Nullable ReopeningReplica reopening;
+
+  /// The replica that [#reopening] has opened last.
   private @Nullable GroupReplica replica;
+
+  /// The replica that confirmed the latest write. It serves reads while its successor recovers.
+  private @Nullable GroupReplica readable;
+
+  private Consumer<Optional<String>> pauseListener = _ -> {};
+  private boolean paused;
 
   /// Whether an earlier run of the node has left files of this store on disk.
   private boolean filesExist;
 
-  private boolean open;
   private boolean isLeader;
 
   /// Why all writes fail; null until the first failure.
@@ -90,26 +103,22 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
     this.cluster = cluster;
     this.name = name;
     this.choices = choices;
-    this.disk = disk.of(this::onDisk, name + "-");
+    this.disk = disk;
     this.onLoaded = onLoaded;
   }
 
   void load() {
-    disk.list(0, LOG);
+    disk.of(this::onListed, name + "-").list(0, LOG);
   }
 
   void start(NodeId id) {
     self = id;
   }
 
-  private void onDisk(long nowNanos, DiskEvent event) {
-    if (replica != null) {
-      replica.onDisk(nowNanos, event);
-    } else {
-      // If the listing failed, assume that files exist. Opening them then reports the error.
-      filesExist = !(event instanceof DiskEvent.Listed listed) || !listed.files().isEmpty();
-      onLoaded.run();
-    }
+  private void onListed(long nowNanos, DiskEvent event) {
+    // If the listing failed, assume that files exist. Opening them then reports the error.
+    filesExist = !(event instanceof DiskEvent.Listed listed) || !listed.files().isEmpty();
+    onLoaded.run();
   }
 
   @Override
@@ -119,33 +128,36 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
 
   @Override
   public void open(Consumer<String> opened) {
-    if (replica == null) {
-      openReplica();
+    if (reopening == null) {
+      reopening =
+          new ReopeningReplica(
+              disk,
+              name + "-",
+              CONFIG.log().segmentBytes(),
+              choices,
+              this::openReplica,
+              loop::halt);
+      reopening.open();
     }
     // An empty write is a barrier: it completes only after the whole log is applied.
-    write(
-        List.of(),
-        failure -> {
-          open |= failure.isEmpty();
-          opened.accept(failure);
-        });
+    write(List.of(), opened);
   }
 
-  private void openReplica() {
-    GroupConfig config = GroupConfig.ofOwnStore().withMachine(new KeyEdits());
+  private GroupReplica openReplica(Disk files, Choices random) {
     GroupReplica current =
         new GroupReplica(
-            disk,
+            files,
             new MemoryBytes(),
-            config.machine(),
+            CONFIG.machine(),
             self,
             cluster,
-            config,
-            choices,
+            CONFIG,
+            random,
             this,
             new Steps(false, _ -> {}));
     replica = current;
     current.open(loop.nowNanos());
+    return current;
   }
 
   @Override
@@ -166,8 +178,8 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
 
   /// Returns the replica, or throws if the store is not open yet.
   private GroupReplica requireOpen() {
-    GroupReplica current = replica;
-    if (current == null || !open) {
+    GroupReplica current = readable;
+    if (current == null) {
       throw new IllegalStateException("the keys are not open");
     }
     return current;
@@ -193,11 +205,20 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
     return stopCause != null;
   }
 
+  @Override
+  public void onPause(Consumer<Optional<String>> listener) {
+    pauseListener = listener;
+  }
+
   private void proposeBatch() {
     GroupReplica current = replica;
     if (stopCause != null) {
       stop(stopCause);
-    } else if (current != null && isLeader && inFlight.isEmpty() && !waiting.isEmpty()) {
+    } else if (current != null
+        && isLeader
+        && !isReplicaPaused()
+        && inFlight.isEmpty()
+        && !waiting.isEmpty()) {
       List<Write> batch = new ArrayList<>();
       List<Edit> edits = new ArrayList<>();
       int bytes = 0;
@@ -213,19 +234,24 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
       current.request(
           loop.nowNanos(),
           new GroupRequest.Call(new ClientCall.Write(operation)),
-          answer -> queue.handle(() -> onSaved(answer)));
+          answer -> queue.handle(() -> onSaved(current, answer)));
     }
   }
 
-  private void onSaved(GroupAnswer answer) {
+  private void onSaved(GroupReplica writer, GroupAnswer answer) {
     if (answer instanceof GroupAnswer.Replied(ClientReply.Written _)) {
+      readable = writer;
+      if (paused && !isReplicaPaused()) {
+        paused = false;
+        pauseListener.accept(Optional.empty());
+      }
       List<Write> saved = inFlight;
       inFlight = List.of();
       saved.forEach(each -> each.saved().accept("")); // An empty error means success.
       proposeBatch();
-    } else if (answer instanceof GroupAnswer.Replied(ClientReply.NotLeader _)) {
-      // Retry later. Nothing was written: a restarted replica rejects writes while too much of its
-      // log is still unapplied.
+    } else if (answer instanceof GroupAnswer.Replied(ClientReply.NotLeader _)
+        || isReplicaPaused()) {
+      // Retry later. A restarted replica rejects writes while too much of its log is unapplied.
       inFlight.reversed().forEach(waiting::addFirst);
       inFlight = List.of();
       retryAtNanos = loop.nowNanos() + RETRY_NANOS;
@@ -233,6 +259,19 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
       // A group of one never loses its leadership, so any other answer means that the replica has
       // stopped.
       stop(((GroupAnswer.Replied) answer).reply().refusal());
+    }
+  }
+
+  private boolean isReplicaPaused() {
+    return reopening != null && reopening.isPaused();
+  }
+
+  private void pause(String reason) {
+    if (!paused) {
+      paused = true;
+      loop.trace(new RuntimeTrace.KeysStopped(name, reason));
+      write(List.of(), _ -> {}); // The first confirmed write ends the pause.
+      pauseListener.accept(Optional.of(reason));
     }
   }
 
@@ -250,12 +289,12 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
   }
 
   long deadlineNanos() {
-    return replica == null ? Long.MAX_VALUE : Math.min(retryAtNanos, replica.deadlineNanos());
+    return reopening == null ? Long.MAX_VALUE : Math.min(retryAtNanos, reopening.deadlineNanos());
   }
 
   void onWoken() {
-    if (replica != null) {
-      replica.onWoken(loop.nowNanos());
+    if (reopening != null) {
+      reopening.onWoken(loop.nowNanos());
     }
     if (loop.nowNanos() >= retryAtNanos) {
       retryAtNanos = Long.MAX_VALUE;
@@ -264,8 +303,8 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
   }
 
   void onTurnEnded() {
-    if (replica != null) {
-      replica.onTurnEnded(loop.nowNanos());
+    if (reopening != null) {
+      reopening.onTurnEnded(loop.nowNanos());
     }
   }
 
@@ -274,12 +313,16 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
   @Override
   public void send(NodeId to, RaftMessage message) {}
 
-  /// Fails all writes if the event says that the replica has stopped. Trace events are not
+  /// Pauses or stops the store if the event says that the replica has stopped. Trace events are not
   /// forwarded, because they would be mistaken for those of the node's replicated store.
   @Override
   public void trace(TraceEvent event) {
     if (event instanceof GroupTrace.Stopped(String reason)) {
-      failed(reason);
+      if (isReplicaPaused()) {
+        queue.handle(() -> pause(reason));
+      } else {
+        failed(reason);
+      }
     }
   }
 

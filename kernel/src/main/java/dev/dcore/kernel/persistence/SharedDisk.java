@@ -40,6 +40,11 @@ public final class SharedDisk {
     return new View(user, prefix);
   }
 
+  /// Returns whether no operation is in flight.
+  public boolean isIdle() {
+    return inFlight.isEmpty();
+  }
+
   /// Routes a completion of the underlying disk to its user.
   public void completed(long nowNanos, DiskEvent event) {
     Request request =

@@ -82,6 +82,7 @@ public final class EraExchange {
   /// The members that already have the restored state, mapped to the era that each has reported.
   private final Map<NodeId, StoreEra> holders = new TreeMap<>();
 
+  private @Nullable GroupReplica attached;
   private @Nullable Succession succession;
   private @Nullable StoreEra announced;
   private long nextSaveNanos = Long.MIN_VALUE;
@@ -102,8 +103,11 @@ public final class EraExchange {
     host.serve(SUBJECT, this::onAnnouncement);
   }
 
-  /// Connects this node's replica to the exchange. Call it before the replica opens.
+  /// Connects this node's replica to the exchange. Call it before the replica opens, and again for
+  /// each replica that replaces it.
   public void attach(GroupReplica replica) {
+    attached = replica;
+    informed.clear();
     succession = replica.succession();
     succession.listen(this::onChange, this::onForeignMessage);
     survivors.attach(succession);
@@ -150,7 +154,9 @@ public final class EraExchange {
 
   private void onAnnouncement(NodeId from, byte[] body, Consumer<Outcome> answer) {
     Succession replica = succession;
-    if (replica == null || replica.isReplicaStopped()) {
+    // A replica that will reopen asks for a retry below, or it might never hear of the era.
+    ReplicaFailure failure = attached == null ? null : attached.failure();
+    if (replica == null || (failure != null && !failure.transitory())) {
       answer.accept(new Outcome.Ok(new byte[0]));
       return;
     }

@@ -653,6 +653,11 @@ final class GroupCallers {
     serveWatches();
   }
 
+  /// Numbers new watches above those of an earlier replica, whose owners may still use their ids.
+  void numberWatchesAfter(GroupCallers earlier) {
+    lastWatch = earlier.lastWatch;
+  }
+
   void onWatch(byte[] question, Consumer<GroupAnswer> answer) {
     if (!open) {
       deferUntilOpen(() -> onWatch(question, answer), answer);

@@ -263,11 +263,10 @@ final class GroupDisk {
   void replaceLog(long nowNanos, ReplicaFailure damage) {
     if (logReplaced || !(listener.othersHoldData() || copy)) {
       // A file that could not be read counts as damaged, but may be intact.
-      String advice =
+      listener.onFailed(
           hasDiskFailed
-              ? "the disk has failed: start this node again, and restore a backup only if it fails again"
-              : "no other replica has the data: restore a backup";
-      listener.onFailed(damage.withAdvice(advice));
+              ? damage.asTransitory()
+              : damage.withAdvice("no other replica has the data: restore a backup"));
       return;
     }
     logReplaced = true;
@@ -648,7 +647,7 @@ final class GroupDisk {
       if (failure == null) {
         listener.onLogRead(nowNanos, activeLoader.entries(), logSuspect);
       } else if (activeLoader.replay().readFailed()) {
-        listener.onFailed(failure.withRestartAdvice());
+        listener.onFailed(failure.asTransitory());
       } else {
         replaceLog(nowNanos, failure);
       }
@@ -675,7 +674,7 @@ final class GroupDisk {
           failWrite("the log cannot be opened (" + reason + ")");
       case LogEffect.Refused(String reason) -> fail(reason);
       case LogEffect.Full(long _, String reason) ->
-          listener.onFailed(ReplicaFailure.diskFull(reason).withRestartAdvice());
+          listener.onFailed(ReplicaFailure.diskFull(reason).asTransitory());
       case LogEffect.Poisoned(long _, String reason) ->
           failWrite("the disk failed (" + reason + ")");
       case LogEffect.Closed _ -> salvage();
@@ -722,7 +721,7 @@ final class GroupDisk {
       logSuspect |= found.anew() || log.doubtful();
     }
     if (!found.readOnly().isEmpty()) {
-      ReplicaFailure full = ReplicaFailure.diskFull(found.readOnly()).withRestartAdvice();
+      ReplicaFailure full = ReplicaFailure.diskFull(found.readOnly()).asTransitory();
       readOnly = full;
       // Stop if there are other voters. A read-only log omits the entries that it cannot sync, and
       // peers may rely on this replica having them.
@@ -749,7 +748,7 @@ final class GroupDisk {
         listener.onStateLoaded();
         openLog(nowNanos);
       }
-      case CheckpointEffect.Unlisted unlisted -> fail(unlisted.sentence());
+      case CheckpointEffect.Unlisted unlisted -> failWrite(unlisted.sentence());
       case CheckpointEffect.Completed done -> {
         checkpointsCompleted++;
         checkpointFailure = null;
@@ -783,7 +782,7 @@ final class GroupDisk {
   }
 
   private void failWrite(String reason) {
-    listener.onFailed(writeFailure(reason).withRestartAdvice());
+    listener.onFailed(writeFailure(reason).asTransitory());
   }
 
   private void fail(String reason) {
@@ -799,6 +798,10 @@ final class GroupDisk {
   void noteMissingEntries(String text) {
     lossNoted = true;
     note(text);
+  }
+
+  boolean hasFailed() {
+    return hasDiskFailed;
   }
 
   boolean hasNotedLoss() {

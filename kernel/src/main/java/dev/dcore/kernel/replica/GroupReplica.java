@@ -389,6 +389,41 @@ public final class GroupReplica {
     return succession;
   }
 
+  // ------------------------------------------------------------------------------------- reopening
+
+  @Nullable ReplicaFailure failure() {
+    return phase.failure();
+  }
+
+  boolean hasOpened() {
+    return phase.hasOpened();
+  }
+
+  /// The index of the last applied entry, or 0 while the state cannot be read.
+  long position() {
+    return requests.isStateReadable() ? state.position() : 0;
+  }
+
+  boolean hasDurableBackend() {
+    return state.backend().durable();
+  }
+
+  boolean hasPartialDurableState() {
+    return hasDurableBackend() && installer.isLoading();
+  }
+
+  /// Stops a replica that is opening, after a disk error that it must not take for damage.
+  void abandon(long nowNanos, String reason) {
+    stop(ReplicaFailure.of(reason).asTransitory());
+    driver.drain(nowNanos);
+  }
+
+  /// Takes the place of a replica of the same files that has stopped.
+  void succeed(GroupReplica stopped) {
+    stopped.snapshots.release();
+    callers.numberWatchesAfter(stopped.callers);
+  }
+
   // -------------------------------------------------------------------------------- Raft's effects
 
   private void onEffect(RaftEffect effect) {
@@ -541,7 +576,7 @@ public final class GroupReplica {
         if (failure == null) {
           return progress instanceof Progress.Advanced;
         }
-        stop(failure.withRestartAdvice());
+        stop(failure.asTransitory());
       }
       case Progress.Rejected _ -> {
         callers.onOpen();
@@ -674,7 +709,10 @@ public final class GroupReplica {
     if (phase.isStopped()) {
       return;
     }
-    ReplicaFailure stopCause = failure.prefixed("the replica has stopped: ");
+    // A file that could not be read looks damaged or missing, but may be intact.
+    boolean mayPass = !phase.hasOpened() && disk.hasFailed() && !failure.fatal();
+    ReplicaFailure stopCause =
+        (mayPass ? failure.asTransitory() : failure).prefixed("the replica has stopped: ");
     phase = new ReplicaPhase.Stopped(stopCause, phase.hasOpened());
     outputs.trace(new GroupTrace.Stopped(failure.reason()));
     log.stop();

@@ -35,7 +35,7 @@ public sealed interface GroupTrace extends TraceRecord {
   @TraceName("group-noted")
   record Noted(String note) implements GroupTrace, Warning {}
 
-  /// The replica has stopped: it neither writes nor votes until the node restarts.
+  /// The replica has stopped: it neither writes nor votes until it is reopened.
   @TraceName("group-stopped")
   record Stopped(String reason) implements GroupTrace, Warning {}
 

@@ -19,7 +19,7 @@ sealed interface ReplicaPhase {
   /// Raft runs, and requests are served.
   record Running() implements ReplicaPhase {}
 
-  /// The replica neither writes nor votes until the node restarts.
+  /// The replica neither writes nor votes. After a disk error, [ReopeningReplica] replaces it.
   ///
   /// @param failure the error that is reported to callers
   /// @param hasOpened whether the state was recovered, so that it can still serve local reads

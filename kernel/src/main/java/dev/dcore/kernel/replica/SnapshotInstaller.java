@@ -129,7 +129,7 @@ final class SnapshotInstaller {
       return new Progress.Failed(
           failure
               .prefixed("the leader's snapshot could not be loaded completely: ")
-              .withRestartAdvice());
+              .asTransitory());
     }
     if (failure != null) {
       loading = null;

@@ -53,7 +53,7 @@ public sealed interface RuntimeTrace extends TraceRecord {
   /// The member list could not be saved. The save is retried.
   record SnapshotNotSaved(String reason) implements RuntimeTrace, Warning {}
 
-  /// A service's durable key-value storage accepts no more writes until the node restarts.
+  /// A service's durable key-value storage cannot write. After a disk error, it reopens.
   record KeysStopped(String keys, String reason) implements RuntimeTrace, Warning {}
 
   /// The node has stopped itself.

@@ -1,8 +1,10 @@
 package dev.dcore.kernel.service;
 
 import dev.dcore.kernel.annotations.Api;
+import dev.dcore.kernel.annotations.Internal;
 import dev.dcore.kernel.store.StateReader;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,9 +47,9 @@ public interface DurableKeys {
 
   /// Writes the edits atomically. Writes become durable in the order of the calls.
   ///
-  /// The outcome of a failed write is unknown: its edits may be present after a restart. The
-  /// failure also stops the store until the node restarts. A write that is issued while
-  /// [#isStopped] is true fails without any effect.
+  /// While the disk is full or failing, writes wait. If it keeps failing, the node halts. A write
+  /// fails only if the files are damaged, which stops the store. Its outcome is then unknown. A
+  /// write that is issued while [#isStopped] is true fails without any effect.
   ///
   /// @param saved a callback that receives an empty string once the edits are durable and readable,
   ///   or the reason for the failure
@@ -57,4 +59,11 @@ public interface DurableKeys {
   default boolean isStopped() {
     return false;
   }
+
+  /// Sets a listener that receives the reason when a disk error begins to delay the writes, and an
+  /// empty value when they continue.
+  ///
+  /// @hidden
+  @Internal
+  default void onPause(Consumer<Optional<String>> listener) {}
 }

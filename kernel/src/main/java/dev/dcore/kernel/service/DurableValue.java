@@ -23,7 +23,7 @@ public interface DurableValue {
   void save(byte[] value, Runnable saved);
 
   /// Like [#save], for a value that the service can learn again. If the disk fails, the node keeps
-  /// running, and the value stays in memory only.
+  /// running, and the value stays in memory until the next save.
   ///
   /// @hidden
   @Internal

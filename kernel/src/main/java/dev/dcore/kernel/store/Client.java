@@ -229,6 +229,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
       case ClientInput.Leader(NodeId newLeader) -> {
         leader = newLeader;
         if (!newLeader.equals(NodeId.NONE)) {
+          stopped.remove(NodeId.NONE); // Only a running replica learns of a leader.
           toLeader.onAnswered();
           toFollower.onAnswered();
           if (!sent.isEmpty() && !sent.getFirst().target.equals(newLeader)) {
@@ -656,7 +657,7 @@ public final class Client implements Protocol<ClientInput, ClientEffect> {
   }
 
   /// Fails all operations except local reads. Called when a majority of the replicas has stopped.
-  /// They stay stopped until an operator repairs them, so retries would not help.
+  /// They may stay stopped for long, so the callers get the reason at once.
   private void failAll(Effects<ClientEffect> effects) {
     Refusal reason = stoppedRefusal();
     stopped.clear();

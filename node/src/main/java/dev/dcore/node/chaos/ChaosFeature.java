@@ -6,7 +6,6 @@ import dev.dcore.kernel.chaos.Fault;
 import dev.dcore.kernel.chaos.Majority;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.MemberState;
-import dev.dcore.kernel.identity.Incarnation;
 import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.node.Chaos.Begun;
 import dev.dcore.node.Group;
@@ -27,7 +26,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -46,11 +44,6 @@ public final class ChaosFeature implements Feature, Served {
   private final StoreFeature store;
   private final Messages messages;
   private final @Nullable Faults faults;
-
-  /// The members that received a disk fault, each with its boot number (a count of its starts) at
-  /// that time. A disk fault stops the member's replica until the next restart, so an unchanged
-  /// boot number means that the replica is still down.
-  private final Map<String, Long> bootAtDiskFault = new ConcurrentHashMap<>();
 
   /// Creates the feature.
   ///
@@ -92,21 +85,11 @@ public final class ChaosFeature implements Feature, Served {
     requireValidDuration(duration);
     requireKnown(fault);
     requireRunning(fault.victim());
-    recordIfDiskFault(fault);
     String id = HexFormat.of().toHexDigits(context.scheduler().random().nextInt());
     List<String> missing = broadcast(id + " " + duration.toMillis() + " " + fault);
     context.scheduler().sleep(Faults.SOON); // The other members start after this delay.
     localFaults.begin(id, fault, duration);
     return new Begun(id, missing);
-  }
-
-  private void recordIfDiskFault(Fault fault) {
-    if (fault instanceof Fault.FailingDisk) {
-      context.members().stream()
-          .filter(member -> member.name().equals(fault.victim()))
-          .forEach(
-              member -> bootAtDiskFault.put(member.name(), Incarnation.boot(member.incarnation())));
-    }
   }
 
   /// Injects a fault that is already active on other members into this node too.
@@ -145,9 +128,7 @@ public final class ChaosFeature implements Feature, Served {
       // Do not count a member as dead if an injected partition explains its silence.
       boolean dead =
           !member.alive() && Majority.hearEachOther(context.name(), member.name(), activeFaults);
-      long boot = Incarnation.boot(member.incarnation());
-      if (member.state() == MemberState.LEFT
-          || bootAtDiskFault.getOrDefault(member.name(), -1L) == boot) {
+      if (member.state() == MemberState.LEFT) {
         gone.add(member.name());
       } else if (dead) {
         possiblyDead.add(member.name());
@@ -255,7 +236,6 @@ public final class ChaosFeature implements Feature, Served {
       Duration duration = Duration.ofMillis(Long.parseLong(parts[1]));
       requireValidDuration(duration);
       Fault fault = Fault.parse(parts[2]);
-      recordIfDiskFault(fault);
       localFaults.beginSoon(parts[0], fault, duration);
     }
     return new byte[0];

@@ -18,8 +18,8 @@ import dev.dcore.node.base.Texts;
 import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.OrderlyStop;
 import dev.dcore.node.gossip.GossipStore;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -43,9 +43,10 @@ final class LocalCrdts implements CrdtPort {
 
   private final NodeContext context;
   private final Set<ItemWatch> watches = new OrderedSet<>();
+  private final Set<ItemWatch> clientWatches = new OrderedSet<>();
   private final AtomicBoolean stopListenerRegistered = new AtomicBoolean();
 
-  /// Why the replica has stopped. Tracked only after the first watch is opened.
+  /// Why the replica is stopped or paused. Tracked only after the first watch is opened.
   private volatile @Nullable String stopReason;
 
   LocalCrdts(NodeContext context) {
@@ -136,30 +137,31 @@ final class LocalCrdts implements CrdtPort {
     ItemWatch watch = watch(object);
     String reason = stopReason;
     if (reason != null) {
-      endWatches(reason);
+      warn(object, reason);
     }
     return context.subscribe(watch, listener);
   }
 
-  /// Returns a watch that ends when the replica stops.
+  /// Returns a watch, which continues after a pause of the replica.
   ///
   /// @throws IllegalStateException if the node is stopped or overloaded
   private ItemWatch watch(ObjectId object) {
-    ItemWatch watch = new ItemWatch(context, this, object, watches::remove);
+    ItemWatch watch = new ItemWatch(context, this, object, this::onClosed);
     watches.add(watch);
     watch.open();
     if (!stopListenerRegistered.getAndSet(true)
-        && !context.tell(new Questions.AwaitStop(), this::onStopped)) {
+        && !context.tell(new Questions.WatchFailures(this::onFailure), _ -> {})) {
       stopListenerRegistered.set(false);
       throw watch.closeAsRejected();
     }
     return watch;
   }
 
-  /// As [#watch], but throws if the replica has stopped, so that the client fails over to another
-  /// agent.
+  /// As [#watch], but throws or ends when the replica stops or pauses, so that the client fails
+  /// over to another agent.
   ItemWatch watchForClient(ObjectId object) throws DcoreException {
     ItemWatch watch = watch(object);
+    clientWatches.add(watch);
     String reason = stopReason;
     if (reason != null) {
       watch.close();
@@ -168,26 +170,29 @@ final class LocalCrdts implements CrdtPort {
     return watch;
   }
 
-  private void onStopped(String reason) {
-    stopReason = reason;
-    context.scheduler().execute(() -> endWatches(reason));
+  private void onClosed(ItemWatch watch) {
+    watches.remove(watch);
+    clientWatches.remove(watch);
   }
 
-  /// Closes the watches and logs a warning. A member's own listeners cannot fail over, and have no
-  /// other way to learn of the failure.
-  private void endWatches(String reason) {
-    Set<ObjectId> logged = new LinkedHashSet<>();
-    for (ItemWatch watch : List.copyOf(watches)) {
-      watch.close();
-      if (logged.add(watch.object())) {
-        LoggerFactory.getLogger(LocalCrdts.class)
-            .warn(
-                "Listeners of {} receive no more changes from {}: {}",
-                CrdtNames.describe(watch.object()),
-                context.name(),
-                reason);
-      }
-    }
+  private void onFailure(Optional<String> reason) {
+    stopReason = reason.orElse(null);
+    reason.ifPresent(it -> context.scheduler().execute(() -> tellWatchers(it)));
+  }
+
+  private void tellWatchers(String reason) {
+    List.copyOf(clientWatches).forEach(ItemWatch::close);
+    List.copyOf(watches).stream().map(ItemWatch::object).distinct().forEach(it -> warn(it, reason));
+  }
+
+  /// A member's own listeners cannot fail over, and have no other way to learn of the failure.
+  private void warn(ObjectId object, String reason) {
+    LoggerFactory.getLogger(LocalCrdts.class)
+        .warn(
+            "Listeners of {} receive no changes from {} while {}",
+            CrdtNames.describe(object),
+            context.name(),
+            reason);
   }
 
   /// Completes once the replica has handed over its data, or has given up and logged that.

@@ -237,7 +237,7 @@ public enum Alert {
       0,
       of(Metric.CRDT_STOPPED).above(0),
       "{agent} has stopped its replica of the replicated data types",
-      "run `dcore crdt status` on the agent to see the cause, then fix its disk and restart it"),
+      "run `dcore crdt status` on the agent to see the cause, then fix its disk"),
   GOSSIP_CUT_OFF(
       CRITICAL,
       30,

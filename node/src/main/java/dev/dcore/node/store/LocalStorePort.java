@@ -163,7 +163,8 @@ public final class LocalStorePort implements StorePort {
   }
 
   /// Returns whether this node's replica has stopped, for example because its disk is full. Local
-  /// reads then stay stale. The value is updated only when a watch asks for its next notices.
+  /// reads then stay stale. The value is updated only when a watch opens or asks for its next
+  /// notices.
   public boolean isFrozen() {
     return frozen;
   }
@@ -178,7 +179,12 @@ public final class LocalStorePort implements StorePort {
     private final CompletableFuture<Long> watch;
 
     private Notices(CompletableFuture<GroupAnswer.Watching> opened) {
-      this.watch = opened.thenApply(GroupAnswer.Watching::watch);
+      this.watch =
+          opened.thenApply(
+              watching -> {
+                frozen = false;
+                return watching.watch();
+              });
     }
 
     /// Waits for the next change notices.

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /// No change is lost, because the underlying watch starts before the snapshot (a [Listing]) is
 /// read. No change is repeated, because changes that the snapshot already contains are skipped. If
 /// the underlying watch ends, as when a client's agent fails, this class opens a new one and
-/// delivers a new snapshot.
+/// delivers a new snapshot. While the node's replica is stopped, it polls the keys instead.
 public final class TextWatch implements Watch<KeyChange> {
   private final KeyValues store;
   private final byte[] prefix;
@@ -52,6 +52,9 @@ public final class TextWatch implements Watch<KeyChange> {
 
   /// The revision of the last snapshot, or null while a new snapshot is being read.
   private @Nullable Long snapshotRevision;
+
+  /// The last snapshot, as long as no underlying watch follows it.
+  private KeyChange.@Nullable Snapshot polled;
 
   /// Starts reading the first snapshot in the background.
   ///
@@ -122,11 +125,13 @@ public final class TextWatch implements Watch<KeyChange> {
         }
         reloadSnapshotAfter(backoff.next());
       }
-      case KvUpdate.Changes(long _, List<KvChange> changes) ->
-          changes.stream()
-              .filter(each -> each.item().revision() > listed)
-              .map(TextWatch::change)
-              .forEach(ready::add);
+      case KvUpdate.Changes(long _, List<KvChange> changes) -> {
+        polled = null;
+        changes.stream()
+            .filter(each -> each.item().revision() > listed)
+            .map(TextWatch::change)
+            .forEach(ready::add);
+      }
       case KvUpdate.Progress _ -> {}
       case KvUpdate.Resync(long revision) -> {
         if (revision > listed) {
@@ -144,9 +149,15 @@ public final class TextWatch implements Watch<KeyChange> {
   private boolean awaitListing(long nanos) throws InterruptedException {
     try {
       Listing listing = snapshotFuture.get(nanos, TimeUnit.NANOSECONDS);
-      ready.add(new KeyChange.Snapshot(listing.keys()));
+      KeyChange.Snapshot snapshot = new KeyChange.Snapshot(listing.keys());
+      if (!snapshot.equals(polled)) {
+        ready.add(snapshot);
+      }
       snapshotRevision = listing.revision();
-      backoff.reset();
+      polled = updates.isClosed() ? snapshot : null;
+      if (polled == null) {
+        backoff.reset();
+      }
       return true;
     } catch (TimeoutException | CancellationException _) {
       return false;
@@ -154,6 +165,7 @@ public final class TextWatch implements Watch<KeyChange> {
       if (Failures.causeOf(e) instanceof Coded failed
           && (failed.code().retryable()
               || failed.code().indeterminate()
+              || LocalStorePort.meansNoReplica(failed.code())
               || failed.code() == ErrorCode.COMPACTED)) {
         reloadSnapshotAfter(backoff.next());
         return true;
@@ -185,7 +197,13 @@ public final class TextWatch implements Watch<KeyChange> {
   /// no change falls between the read and the watch.
   private void resubscribe() {
     if (updates.isClosed() && !closed) {
-      updates = subscribe(store, prefix).join();
+      try {
+        updates = subscribe(store, prefix).join();
+      } catch (CompletionException e) {
+        if (!LocalStorePort.meansNoReplica(ErrorCode.of(e))) {
+          throw e;
+        }
+      }
       if (closed) {
         updates.close();
       }

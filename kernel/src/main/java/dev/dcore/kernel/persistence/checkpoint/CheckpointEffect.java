@@ -30,7 +30,7 @@ public sealed interface CheckpointEffect {
   record Unlisted(String reason) implements CheckpointEffect {
     /// Returns the message for the operator.
     public String sentence() {
-      return "its checkpoints cannot be listed (" + reason + "); start this node again";
+      return "its checkpoints cannot be listed (" + reason + ")";
     }
   }
 

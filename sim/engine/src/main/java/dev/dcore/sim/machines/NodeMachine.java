@@ -3,7 +3,6 @@ package dev.dcore.sim.machines;
 import dev.dcore.io.platform.Platform;
 import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.runtime.Delivery;
-import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.threads.SimThread;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -118,11 +117,6 @@ final class NodeMachine extends Machine {
   /// machine is in the state that the program expects.
   @Override
   boolean recover() {
-    if (isRestartable() && state == State.RUNNING && process.disk().failing()) {
-      String description = process + " is restarted because its disk has failed";
-      simulation.observer().struck(new Fault(process.name(), "restart", description, 0));
-      process.kill();
-    }
     restart();
     return !isRestartable() || state == State.RUNNING;
   }

@@ -98,7 +98,6 @@ public final class SimulatedCluster {
   private final @Nullable Subject subject;
 
   private final Story story;
-  private final StoppedReplicas stoppedReplicas = new StoppedReplicas();
   private final SampledProperties properties;
   private final EnumSet<FaultKind> excluded = EnumSet.copyOf(FaultPlan.ON_REQUEST);
   private final Map<SimProcess, List<Service>> services = new LinkedHashMap<>();
@@ -123,8 +122,7 @@ public final class SimulatedCluster {
     this.story = new Story(simulation);
     this.churn = new Churn(simulation, trial.nodes(), this::addNode);
     this.properties = new SampledProperties(simulation.queue(), reason -> failure(reason, null));
-    simulation.observe(
-        Observer.both(story, Observer.both(stoppedReplicas, new OversizedMessages())));
+    simulation.observe(Observer.both(story, new OversizedMessages()));
     trial.watch().accept(simulation);
   }
 
@@ -305,7 +303,6 @@ public final class SimulatedCluster {
             () -> {
               runFor(time);
               faults.schedule().heal();
-              stoppedReplicas.restart();
             });
     if (!violations.isEmpty()) {
       throw failure(String.join("; ", violations), null);

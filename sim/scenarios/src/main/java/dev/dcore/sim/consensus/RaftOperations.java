@@ -2,8 +2,6 @@ package dev.dcore.sim.consensus;
 
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.NodeId;
-import dev.dcore.kernel.monitoring.TraceEvent;
-import dev.dcore.kernel.replica.GroupTrace;
 import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.GroupAnswer;
 import dev.dcore.kernel.runtime.GroupRequest;
@@ -104,13 +102,6 @@ final class RaftOperations implements Nemesis, Observer {
                 faults.count(Faults.label(action), 1);
               }
             });
-  }
-
-  @Override
-  public void traced(SimProcess process, TraceEvent event) {
-    if (event instanceof GroupTrace.Stopped) {
-      restartSoon(process);
-    }
   }
 
   @Override

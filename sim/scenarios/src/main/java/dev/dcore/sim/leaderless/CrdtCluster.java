@@ -282,6 +282,11 @@ final class CrdtCluster implements Observer {
   public void traced(SimProcess process, TraceEvent event) {
     if (event instanceof LeaderlessTrace trace) {
       onTrace(replicas.get(process.index()), trace);
+    } else if (event instanceof RuntimeTrace.KeysStopped) {
+      if (!process.disk().failing()) {
+        violate(process.name() + " stops on a healthy disk: " + TraceText.of(event));
+      }
+      replicas.get(process.index()).onPaused();
     } else if (event instanceof RuntimeTrace.Booted booted && hasTemporaries()) {
       onBooted(replicas.get(process.index()), Objects.requireNonNull(NodeId.parse(booted.id())));
     }
@@ -343,14 +348,9 @@ final class CrdtCluster implements Observer {
         exposure.onRemovalReported(replica);
         discards.onRemovalReported(replica);
       }
-      case LeaderlessTrace.ReplicaStopped _ -> {
-        if (!replica.process.disk().failing()) {
-          violate(replica.name() + " stops on a healthy disk: " + TraceText.of(trace));
-        }
-        replica.after(0, replica.process::kill);
-        restartSoon(replica.process);
-      }
-      case LeaderlessTrace.SiblingsDropped _, LeaderlessTrace.ReplicaMessageDropped _ ->
+      case LeaderlessTrace.ReplicaStopped _,
+          LeaderlessTrace.SiblingsDropped _,
+          LeaderlessTrace.ReplicaMessageDropped _ ->
           violate(replica.name() + " reports " + TraceText.of(trace));
       case LeaderlessTrace.ReplicaRepaired _, LeaderlessTrace.StoppedWithUnsentUpdates _ -> {}
     }

@@ -269,7 +269,8 @@ final class CrdtNemesis implements Nemesis {
           }
           after(SLOT_NANOS + awayNanos, () -> cluster.start(victim));
         };
-    victim.ask(new Questions.HandOver(HAND_OVER_NANOS), _ -> victim.after(0, stop));
+    // A node stops even if a disk error prevents the hand-over.
+    victim.send(new Questions.HandOver(HAND_OVER_NANOS), _ -> victim.after(0, stop));
   }
 
   /// Wipes a member's disk shortly before a value expires, and partitions the member once it has

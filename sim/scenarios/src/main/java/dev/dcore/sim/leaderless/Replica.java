@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +91,17 @@ final class Replica {
           Data.OBJECTS.forEach(this::listen);
           scan(state -> state.forEach(this::onFound));
         });
+  }
+
+  /// A disk error may have cut the first scan short, so the listener repeats it after the pause.
+  void onPaused() {
+    Consumer<Optional<String>> onFailure =
+        reason -> {
+          if (reason.isEmpty()) {
+            later(() -> scan(state -> state.forEach(this::onFound)));
+          }
+        };
+    later(() -> send(new Questions.WatchFailures(onFailure), _ -> {}));
   }
 
   private void onFound(Row key, List<Long> values) {
@@ -235,7 +247,7 @@ final class Replica {
 
   /// Sends a request, unless the node is down. An injected crash can occur during any request, even
   /// between two consecutive calls of this method.
-  private <A> void send(Question<A> question, Consumer<A> answer) {
+  <A> void send(Question<A> question, Consumer<A> answer) {
     if (process.running()) {
       process.ask(question, answer);
     }

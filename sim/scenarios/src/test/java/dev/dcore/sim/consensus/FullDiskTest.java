@@ -18,7 +18,7 @@ import dev.dcore.sim.runtime.SimProcess;
 import org.junit.jupiter.api.Test;
 
 /// Checks that a replica reports a full disk as full, whichever write fails first, and a failing
-/// one as failing.
+/// one as failing. It waits for space however long that takes.
 final class FullDiskTest {
   private final SimulatedGroup group =
       new SimulatedGroup(
@@ -63,9 +63,9 @@ final class FullDiskTest {
     assertEquals(ErrorCode.FAILED_PRECONDITION, failure(node).code());
   }
 
-  /// The files are intact, so another start is all that the replica needs.
+  /// The files are intact, so the replica only has to reopen.
   @Test
-  void whicheverOperationFailsDuringAStartTheAdviceIsToStartAgain() {
+  void whicheverOperationFailsDuringAStartTheReplicaReopens() {
     SimProcess node = started();
     write(node);
     int stops = 0;
@@ -79,10 +79,10 @@ final class FullDiskTest {
       node.disk().failWith(0.05);
       group.runFor(2);
       node.disk().failWith(0);
-      Refusal why = failure(node);
-      if (!why.equals(Refusal.NONE)) {
+      if (!failure(node).equals(Refusal.NONE)) {
         stops++;
-        assertTrue(why.sentence().contains("start this node again"), why.sentence());
+        group.runFor(5);
+        assertEquals(Refusal.NONE, failure(node));
       }
     }
     assertTrue(stops > 20, stops + " stops");
@@ -112,9 +112,14 @@ final class FullDiskTest {
   private void assertFull(SimProcess node, String cause) {
     Refusal why = failure(node);
     assertTrue(why.sentence().contains(cause), why.sentence());
-    assertTrue(
-        why.sentence().contains("free some space and start this node again"), why.sentence());
+    assertTrue(why.sentence().contains("free some space"), why.sentence());
     assertEquals(ErrorCode.STORE_FULL, why.code());
+
+    group.runFor(120);
+    assertEquals(why, failure(node));
+    node.disk().capacity(Long.MAX_VALUE);
+    group.runFor(10);
+    group.put(node, "has", "room");
   }
 
   private Refusal failure(SimProcess node) {

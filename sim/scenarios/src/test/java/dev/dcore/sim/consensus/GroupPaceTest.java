@@ -92,9 +92,12 @@ final class GroupPaceTest {
       breakCheckpoint(node, ordinal);
     }
 
-    write(node, 60, 1_000);
+    String stopped = "";
+    for (int i = 0; i < 60 && stopped.isEmpty(); i++) {
+      write(node, 1, 1_000);
+      stopped = group.status(node).stopped();
+    }
 
-    String stopped = group.status(node).stopped();
     assertTrue(stopped.contains("its log has reached its maximum size"), stopped);
   }
 

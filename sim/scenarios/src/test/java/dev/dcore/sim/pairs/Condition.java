@@ -120,6 +120,13 @@ enum Condition {
       assertTrue(hasStopped(site.node("n1")));
       assertTrue(disk().counts().of(DiskFault.FULL) > 0);
     }
+
+    @Override
+    boolean lift(Site site) throws Exception {
+      disk().capacity(Long.MAX_VALUE);
+      Thread.sleep(Duration.ofSeconds(10));
+      return true;
+    }
   },
 
   RESTORE("restore") {

@@ -16,6 +16,8 @@ enum Outcome {
   WORKS,
   /// A listener receives nothing more, or what the caller held is gone.
   ENDS,
+  /// A listener receives nothing until the condition ends, and then what it has missed.
+  WAITS,
   DENIED,
   FULL,
   UNAVAILABLE,

@@ -55,6 +55,11 @@ final class Pair {
       failures.put(round, e.toString());
       outcomes.put(round, Outcome.of(e));
     }
+    if (round == Round.LIFTED
+        && outcome() == Outcome.ENDS
+        && outcomes.get(round) == Outcome.WORKS) {
+      outcomes.replaceAll((_, earlier) -> earlier == Outcome.ENDS ? Outcome.WAITS : earlier);
+    }
   }
 
   private boolean works(Round round) throws Exception {
@@ -111,7 +116,8 @@ final class Pair {
       if (use instanceof Use.Listener listener
           && listener.durable()
           && !failures.containsKey(round)) {
-        boolean expected = outcome == Outcome.WORKS || outcome() == Outcome.WORKS;
+        boolean expected =
+            outcome == Outcome.WORKS || outcome() == Outcome.WORKS || outcome() == Outcome.WAITS;
         require(
             listener.received().contains(round.value(name)) == expected,
             "wrong delivery of " + round);
@@ -126,7 +132,7 @@ final class Pair {
     boolean duringOutage =
         switch (outcome) {
           case WORKS, UNAVAILABLE, TIMEOUT, INDETERMINATE -> true;
-          case ENDS -> use instanceof Use.Listener;
+          case ENDS, WAITS -> use instanceof Use.Listener;
           case DENIED, FULL, REFUSED, WRONG -> false;
         };
     return switch (round) {

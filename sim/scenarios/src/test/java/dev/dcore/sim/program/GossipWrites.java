@@ -90,13 +90,19 @@ final class GossipWrites {
     }
     Simulated.heal();
     for (String member : cluster.agents) {
-      try {
-        cluster.node(member).keyValues().put("probe", "");
-        cluster.node(member).crdts().map("probe", String.class).put(member, "");
-      } catch (DcoreException _) {
-        cluster.crash(member); // A replica whose disk has failed waits for a restart.
-        cluster.start(member);
-      }
+      assertTrue(
+          Awaited.within(Duration.ofSeconds(15), () -> acceptsWrites(member)),
+          member + " does not recover from its disk's errors");
+    }
+  }
+
+  private boolean acceptsWrites(String member) throws InterruptedException {
+    try {
+      cluster.node(member).keyValues().put("probe", "");
+      cluster.node(member).crdts().map("probe", String.class).put(member, "");
+      return true;
+    } catch (DcoreException _) {
+      return false;
     }
   }
 
