@@ -76,6 +76,8 @@ module dev.dcore.node {
       dev.dcore.cli;
   exports dev.dcore.node.chaos to
       dev.dcore.cli;
+  exports dev.dcore.node.doctor to
+      dev.dcore.cli;
   exports dev.dcore.node.diagnostics to
       dev.dcore.cli;
   exports dev.dcore.node.reconciliation to

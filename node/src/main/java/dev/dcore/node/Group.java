@@ -130,7 +130,8 @@ public abstract class Group {
     throw Fakes.notOverridden(this);
   }
 
-  /// Transfers leadership to another voter. Fails if the target is not a voter.
+  /// Transfers leadership to another voter, and completes once that voter leads. Fails if the
+  /// target is not a voter, or does not take over within a few election timeouts.
   public abstract CompletableFuture<Void> transferLeadership(NodeId to);
 
   /// Writes a checkpoint of this node's replica, in the background.

@@ -122,7 +122,7 @@ public final class Dashboard {
       tab.value(
           """
           setInterval(() => {
-            if (document.getElementById('troubles').textContent.includes('n2 is dead')) {
+            if (document.getElementById('accused').textContent.includes('n2 is dead')) {
               window.shownAt ??= Date.now();
             }
           }, 20)\

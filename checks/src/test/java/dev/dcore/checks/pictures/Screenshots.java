@@ -59,7 +59,7 @@ class Screenshots {
         run(dcore, "event deploy v2.4");
         String victim = dcore.leader().equals("n4") ? "n3" : "n4";
         Dcore.signal("KILL", dcore.pid(victim));
-        tab.await("document.querySelector('#troubles').innerText.includes('is dead')");
+        tab.await("document.querySelector('#troubles').innerText.includes('dead')");
         write(dcore, 200, 240);
         tab.await("document.querySelector('#store-note').innerText.match(/(\\d+) keys/)[1] >= 240");
         tab.await(ROUND_TRIPS_SETTLED);

@@ -2,6 +2,7 @@ package dev.dcore.cli.cluster;
 
 import dev.dcore.cli.agents.ClusterFile.RecordedNode;
 import dev.dcore.cli.command.Output;
+import dev.dcore.node.doctor.ClusterChecks;
 import dev.dcore.node.endpoints.Caller;
 import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.members.MembersApi.MemberInfo;
@@ -115,7 +116,7 @@ public final class Readiness {
   static @Nullable String disagreement(Map<String, List<MemberInfo>> views) {
     for (var view : views.entrySet()) {
       MemberInfo self = view.getValue().getFirst();
-      if (!isHealthyPhase(self.phase())) {
+      if (!ClusterChecks.isHealthyPhase(self.phase())) {
         return view.getKey() + " is still " + self.phase();
       }
       for (var other : views.entrySet()) {
@@ -125,12 +126,6 @@ public final class Readiness {
       }
     }
     return null;
-  }
-
-  /// Returns whether an agent in this lifecycle phase is healthy. A draining agent counts as
-  /// healthy, because an operator asked it to drain.
-  public static boolean isHealthyPhase(String phase) {
-    return phase.equals("up") || phase.equals("draining");
   }
 
   private static boolean isAlive(MemberInfo seen, MemberInfo self) {

@@ -4,15 +4,14 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.kernel.base.ShownText;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.admin.JsonObject;
+import dev.dcore.node.base.Words;
 import dev.dcore.node.endpoints.Json;
-import dev.dcore.node.process.OperatingSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -24,11 +23,6 @@ public final class Output extends HelpOption {
   /// Maximum column width. Longer cells are ignored when sizing a column; otherwise one key of 64
   /// KiB would pad every row to that length.
   private static final int COLUMN_CHARS_MAX = 200;
-
-  /// Words that need no quoting in a shell.
-  private static final Pattern PLAIN = Pattern.compile("[\\w./:=+@%,-]+");
-
-  private static final Pattern PLAIN_IN_CMD = Pattern.compile("[\\w./:+@~\\\\-]+");
 
   @Option(names = "--json", description = "Prints the output as JSON.")
   private boolean json;
@@ -187,7 +181,7 @@ public final class Output extends HelpOption {
 
   /// Returns a number with its noun: `1 key`, `2 keys`.
   public static String count(long number, String noun) {
-    return number + " " + noun + (number == 1 ? "" : "s");
+    return Words.count(number, noun);
   }
 
   /// Formats a value for a table cell. A null or empty value becomes a dash.
@@ -197,17 +191,7 @@ public final class Output extends HelpOption {
 
   /// Quotes an argument for this system's shell, which is cmd on Windows.
   public static String quoted(String word) {
-    return quoted(word, OperatingSystem.current() == OperatingSystem.WINDOWS);
-  }
-
-  static String quoted(String word, boolean windows) {
-    if (!windows) {
-      return PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
-    }
-    // Double any trailing backslashes, which would otherwise escape the closing quote.
-    return PLAIN_IN_CMD.matcher(word).matches()
-        ? word
-        : '"' + word.replaceFirst("\\\\+\\z", "$0$0") + '"';
+    return Words.quoted(word);
   }
 
   /// Formats a byte count with a binary unit, such as `1.5 MiB`.

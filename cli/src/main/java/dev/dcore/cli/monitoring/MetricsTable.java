@@ -1,9 +1,8 @@
 package dev.dcore.cli.monitoring;
 
 import dev.dcore.cli.command.Output;
+import dev.dcore.node.base.Words;
 import dev.dcore.node.monitoring.Sample;
-import java.math.BigDecimal;
-import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -97,7 +96,7 @@ public final class MetricsTable {
             .map(each -> bound(each.labels().getOrDefault("le", "+Inf")))
             .min(Comparator.naturalOrder())
             .orElse(Double.POSITIVE_INFINITY);
-    return number(count)
+    return Words.number(count)
         + (Double.isInfinite(bound) ? ", some very slow" : ", 99 % within " + seconds(bound));
   }
 
@@ -115,14 +114,7 @@ public final class MetricsTable {
     }
     return name.endsWith("_ratio")
         ? String.format(Locale.ROOT, "%.0f %%", 100 * value)
-        : number(value);
-  }
-
-  /// Formats a number without an exponent, to three significant digits or as a whole number.
-  public static String number(double value) {
-    return value == Math.rint(value) || Math.abs(value) >= 100 || !Double.isFinite(value)
-        ? String.format(Locale.ROOT, "%.0f", value)
-        : BigDecimal.valueOf(value).round(new MathContext(3)).toPlainString();
+        : Words.number(value);
   }
 
   private static String seconds(double value) {

@@ -11,6 +11,7 @@ import dev.dcore.node.endpoints.Json;
 import dev.dcore.node.store.GroupApi;
 import dev.dcore.node.store.GroupApi.Follower;
 import dev.dcore.node.store.GroupApi.GroupStatus;
+import dev.dcore.node.store.Votes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,27 +43,6 @@ public record StoreView(
     @Nullable Votes votes,
     @Nullable String conflict) {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
-
-  /// If the leader has not heard from a follower for this long, the follower's lag is reported as
-  /// unknown. Even an idle leader hears from each follower several times a second.
-  private static final long SILENCE_MILLIS_MAX = 3_000;
-
-  /// Voter counts.
-  ///
-  /// @param heard the number of responsive voters, including the leader
-  public record Votes(long voters, long heard) {
-    /// Returns how many more voters can fail while the store still accepts writes.
-    public long spare() {
-      return Math.max(0, heard - (voters / 2 + 1));
-    }
-
-    public String text() {
-      String voterCount = voters == 1 ? "1 agent votes" : voters + " agents vote";
-      return (heard < voters ? heard + " of " + voters + " voters answer" : voterCount)
-          + ", so the store survives "
-          + (spare() == 0 ? "no loss" : "the loss of " + spare());
-    }
-  }
 
   /// One agent's replica. Values that no agent has reported are null.
   ///
@@ -143,24 +123,17 @@ public record StoreView(
     Map<String, String> transfers = new LinkedHashMap<>();
     Votes votes = null;
     if (leader != null) {
-      long heard = leader.voters().contains(leader.name()) ? 1 : 0;
       term = leader.term();
       commit = leader.commit();
       lags.put(leader.name(), 0L);
       for (Follower follower : leader.followers()) {
-        boolean unresponsive = follower.heardMillis() > SILENCE_MILLIS_MAX;
+        boolean unresponsive = Votes.isSilent(follower);
         lags.put(follower.name(), unresponsive ? null : follower.lag());
         if (!unresponsive && follower.receivesSnapshot()) {
           transfers.put(follower.name(), transfer(follower, leader));
         }
-        // Recent contact does not prove that a follower is still available. Its replica may have
-        // stopped since. Or its agent may have lost its data directory and restarted with a new id.
-        // The leader then has no name for the old id, and reports the id itself as `name`.
-        String name = follower.name();
-        boolean responsive = !unresponsive && !stopped.contains(name) && NodeId.parse(name) == null;
-        heard += responsive && follower.votes() ? 1 : 0;
       }
-      votes = new Votes(leader.voters().size(), heard);
+      votes = Votes.of(leader, stopped);
     }
     Map<String, Replica> replicas = replicas(groups, lags);
     transfers.forEach(
@@ -315,20 +288,5 @@ public record StoreView(
             conflict,
             lags,
             replicas));
-  }
-
-  /// Says what to do about a voter that is not running.
-  public static String missingVoterRemedy(GroupStatus group, String id) {
-    if (2 * group.missingVoterIds().size() >= group.voterIds().size()) {
-      return "start it with its data, because no vote can move without a majority; if that"
-          + " majority is lost for good, run `dcore voters --take-over`";
-    }
-    String name = group.voters().get(group.voterIds().indexOf(id));
-    if (group.followers().stream()
-        .anyMatch(each -> !each.votes() && each.lag() != null && each.name().equals(name))) {
-      return "the new " + name + " takes its vote once it has caught up, unless it is temporary";
-    }
-    return "start it%s, or move its vote with `dcore voters --remove %s --add OTHER`"
-        .formatted(name.equals(id) ? "" : " (on an empty directory if its disk is lost)", name);
   }
 }

@@ -14,6 +14,7 @@ import dev.dcore.node.endpoints.Caller;
 import dev.dcore.node.store.GroupApi;
 import dev.dcore.node.store.GroupApi.Follower;
 import dev.dcore.node.store.GroupApi.GroupStatus;
+import dev.dcore.node.store.Votes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -305,7 +306,7 @@ public final class VotersCommand extends AskingCommand {
       if (each.name() == null || group.missingVoterIds().contains(each.id())) {
         String voter = Objects.requireNonNullElse(each.name(), each.id());
         advice.append("the voter " + voter + " is not running: ");
-        advice.append(StoreView.missingVoterRemedy(group, each.id()) + "\n");
+        advice.append(Votes.missingVoterRemedy(group, each.id()) + "\n");
       }
     }
     return advice.toString();
@@ -313,7 +314,7 @@ public final class VotersCommand extends AskingCommand {
 
   private static String faultToleranceWarning(List<Replica> replicas) {
     long voters = replicas.stream().filter(Replica::votes).count();
-    StoreView.Votes votes = new StoreView.Votes(voters, voters);
+    Votes votes = new Votes(voters, voters);
     return votes.spare() == 0 ? votes.text() + "\n" : "";
   }
 }

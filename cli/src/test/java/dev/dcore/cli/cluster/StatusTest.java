@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.cli.store.GroupStatuses;
 import dev.dcore.cli.store.StoreView;
 import dev.dcore.node.store.GroupApi.GroupStatus;
+import dev.dcore.node.store.Votes;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -119,8 +120,7 @@ class StatusTest {
         n3       -    -        -           -
         """,
         StoreView.of(List.of(GroupStatuses.of(leader))).table());
-    assertEquals(
-        new StoreView.Votes(3, 2), StoreView.of(List.of(GroupStatuses.of(leader))).votes());
+    assertEquals(new Votes(3, 2), StoreView.of(List.of(GroupStatuses.of(leader))).votes());
   }
 
   /// The voter responded until it was killed, and its name now belongs to a node with another ID.
@@ -156,7 +156,7 @@ class StatusTest {
                 new StoreView.Replica("n1", 0L, 41L, 30L, "memory", null, null),
                 new StoreView.Replica(
                     "n2", 5L, 36L, 0L, "rocksdb", "its last checkpoint failed", null)),
-            new StoreView.Votes(5, 4),
+            new Votes(5, 4),
             null),
         List.of(
             new ClusterStatus.NodeStatus("n2", null, "dead", "127.0.0.1:7102", "127.0.0.1:7202"),

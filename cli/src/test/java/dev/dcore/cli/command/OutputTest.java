@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.dcore.cli.StandardStreams;
 import dev.dcore.kernel.cluster.NaturalOrder;
 import dev.dcore.kernel.errors.ErrorCode;
+import dev.dcore.node.base.Words;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -16,11 +17,11 @@ import picocli.CommandLine;
 class OutputTest {
   @Test
   void aWordIsQuotedForTheShellOfItsSystem() {
-    assertEquals("bin/dcore", Output.quoted("bin/dcore", false));
-    assertEquals("'my apps/dcore'", Output.quoted("my apps/dcore", false));
-    assertEquals("bin\\dcore.cmd", Output.quoted("bin\\dcore.cmd", true));
-    assertEquals("\"C:\\my apps\\dcore\"", Output.quoted("C:\\my apps\\dcore", true));
-    assertEquals("\"C:\\my apps\\\\\"", Output.quoted("C:\\my apps\\", true));
+    assertEquals("bin/dcore", Words.quoted("bin/dcore", false));
+    assertEquals("'my apps/dcore'", Words.quoted("my apps/dcore", false));
+    assertEquals("bin\\dcore.cmd", Words.quoted("bin\\dcore.cmd", true));
+    assertEquals("\"C:\\my apps\\dcore\"", Words.quoted("C:\\my apps\\dcore", true));
+    assertEquals("\"C:\\my apps\\\\\"", Words.quoted("C:\\my apps\\", true));
   }
 
   /// A second JSON document would break a program that parses a single document or a stream of

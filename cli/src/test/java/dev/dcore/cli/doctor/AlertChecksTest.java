@@ -7,6 +7,7 @@ import dev.dcore.cli.Dcore;
 import dev.dcore.kernel.testing.Needs;
 import dev.dcore.kernel.testing.Programs;
 import dev.dcore.node.diagnostics.Finding;
+import dev.dcore.node.doctor.AlertChecks;
 import dev.dcore.node.monitoring.Alert;
 import dev.dcore.node.monitoring.Sample;
 import java.nio.charset.StandardCharsets;

@@ -15,6 +15,8 @@ import dev.dcore.node.Node;
 import dev.dcore.node.NodeBuilder;
 import dev.dcore.node.agent.Agent;
 import dev.dcore.node.diagnostics.Finding;
+import dev.dcore.node.doctor.StoreChecks;
+import dev.dcore.node.doctor.ViewChecks;
 import dev.dcore.node.members.MembersApi.MemberInfo;
 import dev.dcore.node.members.MembersApi.ViewInfo;
 import dev.dcore.node.members.MembersApi.ViewMember;
@@ -52,7 +54,7 @@ class DoctorTest {
 
   private static String stuck(ViewMember... members) {
     ViewInfo view = new ViewInfo("a", 1, true, List.of(members));
-    return AgentChecks.findStuckView(view).map(Finding::sentence).orElse("");
+    return ViewChecks.findStuckView(view).map(Finding::sentence).orElse("");
   }
 
   @Test
@@ -270,13 +272,13 @@ class DoctorTest {
     MemberInfo alive = row("n2", "alive", 5);
     assertEquals(
         "n1 sees n2 alive in incarnation 5, and n3 sees it dead in incarnation 5",
-        AgentChecks.difference("n1", List.of(alive), "n3", List.of(row("n2", "dead", 5))));
+        ViewChecks.difference("n1", List.of(alive), "n3", List.of(row("n2", "dead", 5))));
     assertEquals(
         "n3 does not know n2, which n1 knows",
-        AgentChecks.difference("n1", List.of(alive), "n3", List.of()));
+        ViewChecks.difference("n1", List.of(alive), "n3", List.of()));
     assertEquals(
         "n1 does not know n2, which n3 knows",
-        AgentChecks.difference("n1", List.of(), "n3", List.of(alive)));
+        ViewChecks.difference("n1", List.of(), "n3", List.of(alive)));
   }
 
   private static MemberInfo row(String name, String state, long incarnation) {

@@ -7,6 +7,7 @@ import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.node.admin.AdminClient;
 import dev.dcore.node.store.GroupApi;
 import dev.dcore.node.store.GroupApi.GroupStatus;
+import dev.dcore.node.store.Votes;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -35,9 +36,9 @@ class VotersWaitTest {
         """
         {"voters": ["a", "b", "c"], "voterIds": ["0a", "0b", "0c"], "missingVoterIds": [%s]}
         """;
-    String one = StoreView.missingVoterRemedy(GroupStatuses.of(group.formatted("\"0b\"")), "0b");
+    String one = Votes.missingVoterRemedy(GroupStatuses.of(group.formatted("\"0b\"")), "0b");
     String two =
-        StoreView.missingVoterRemedy(GroupStatuses.of(group.formatted("\"0b\", \"0c\"")), "0b");
+        Votes.missingVoterRemedy(GroupStatuses.of(group.formatted("\"0b\", \"0c\"")), "0b");
 
     assertTrue(one.contains("empty directory") && one.contains("--remove b --add"), one);
     assertTrue(two.contains("--take-over") && !two.contains("empty directory"), two);

@@ -2,6 +2,7 @@ package dev.dcore.node.adminserver;
 
 import dev.dcore.io.http.Answer;
 import dev.dcore.io.http.Request;
+import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.node.Node;
@@ -46,6 +47,15 @@ final class NodeRoutes {
     Probe.serve(diagnostics, DiagnosticsApi.LIVE, () -> Health.live(node).reasons());
     Probe.serve(diagnostics, DiagnosticsApi.READY, () -> Health.ready(node).reasons());
     Probe.serve(diagnostics, DiagnosticsApi.STARTUP, this::whyNotStarted);
+    routes.local.add(DiagnosticsApi.READY, _ -> requireReady());
+  }
+
+  private DiagnosticsApi.HealthInfo requireReady() throws RequestRefused {
+    List<String> reasons = Health.ready(node).reasons();
+    if (!reasons.isEmpty()) {
+      throw new RequestRefused(503, String.join("; ", reasons));
+    }
+    return new DiagnosticsApi.HealthInfo(true, reasons, null, null);
   }
 
   /// Returns the reasons why the startup probe fails. The probe passes even if the node has not

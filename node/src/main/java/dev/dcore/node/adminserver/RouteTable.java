@@ -23,6 +23,7 @@ import dev.dcore.node.base.Unfinished;
 import dev.dcore.node.context.Feature;
 import dev.dcore.node.context.Pass;
 import dev.dcore.node.endpoints.Endpoint;
+import dev.dcore.node.endpoints.LocalCalls;
 import dev.dcore.node.endpoints.OpenApi;
 import dev.dcore.node.endpoints.Served;
 import dev.dcore.node.endpoints.Server;
@@ -73,6 +74,7 @@ public final class RouteTable extends Routes {
   private final RequestGrants grants;
   private final Map<String, Map<String, Entry>> byPath = new LinkedHashMap<>();
   private final Map<Endpoint<?, ?>, String> featureByEndpoint = new LinkedHashMap<>();
+  final LocalCalls local = new LocalCalls();
   private final Semaphore freeStreams = new Semaphore(STREAMS_MAX);
 
   private RouteTable(
@@ -228,7 +230,8 @@ public final class RouteTable extends Routes {
           featureByEndpoint.put(endpoint, subject);
           add(endpoint, handler);
         },
-        new Gate());
+        new Gate(),
+        local);
   }
 
   private final class Gate implements Server.Gate {

@@ -2,6 +2,7 @@ package dev.dcore.node.dashboard;
 
 import dev.dcore.node.admin.Role;
 import dev.dcore.node.base.Field;
+import dev.dcore.node.diagnostics.Finding;
 import dev.dcore.node.endpoints.Endpoint;
 import dev.dcore.node.endpoints.Media;
 import dev.dcore.node.endpoints.None;
@@ -9,6 +10,7 @@ import dev.dcore.node.endpoints.Param;
 import dev.dcore.node.members.MembersApi.Change;
 import dev.dcore.node.members.MembersApi.Drained;
 import dev.dcore.node.store.GroupApi.GroupStatus;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,11 @@ public final class DashboardApi {
           .returns(Summary.class)
           .needs(Role.READ);
 
+  public static final Endpoint<None, Diagnosis> DIAGNOSIS =
+      Endpoint.get("/v1/dashboard/findings", "Returns what `dcore doctor` finds in the cluster.")
+          .returns(Diagnosis.class)
+          .needs(Role.READ);
+
   public static final Endpoint<None, List<Change>> EVENTS =
       Endpoint.get("/v1/dashboard/events", "Returns the last 300 membership changes, newest first.")
           .returnsList(Change.class)
@@ -45,7 +52,7 @@ public final class DashboardApi {
           .needs(Role.OPERATE);
 
   public static final Endpoint<Lead, Leading> LEAD =
-      Endpoint.post("/v1/dashboard/lead", "Asks the leader to transfer leadership to a voter.")
+      Endpoint.post("/v1/dashboard/lead", "Makes a voter the leader, and returns once it leads.")
           .takes(Lead.class)
           .returns(Leading.class)
           .needs(Role.OPERATE);
@@ -61,6 +68,18 @@ public final class DashboardApi {
       @Field("The holder of the request's token.") String holder,
       @Field("The role of that token.") Role role,
       @Field("The status of up to 200 agents.") List<AgentInfo> agents) {}
+
+  public record Diagnosis(
+      List<Finding> findings,
+      @Field("Null unless the store's leader has answered.") @Nullable Tolerance tolerance,
+      @Field("The number of running members that were not checked.") int unchecked,
+      @Field(value = "The age of the oldest evidence.", name = "ageMillis") Duration age,
+      @Field(value = "How much longer good news may be believed.", name = "validMillis")
+          Duration valid) {}
+
+  public record Tolerance(
+      @Field("How many more voters can fail while the store accepts writes.") long survives,
+      String sentence) {}
 
   public record AgentInfo(
       String name,

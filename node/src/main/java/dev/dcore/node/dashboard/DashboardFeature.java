@@ -2,17 +2,16 @@ package dev.dcore.node.dashboard;
 
 import static dev.dcore.node.admin.Routes.await;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import dev.dcore.io.http.Request;
 import dev.dcore.io.http.RequestRefused;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.errors.ErrorCode;
 import dev.dcore.kernel.identity.NodeId;
+import dev.dcore.kernel.transport.Address;
 import dev.dcore.node.MemberChange;
 import dev.dcore.node.Messages;
 import dev.dcore.node.Subscription;
 import dev.dcore.node.admin.AgentFacts;
-import dev.dcore.node.admin.JsonObject;
 import dev.dcore.node.base.Failures;
 import dev.dcore.node.context.FanOut;
 import dev.dcore.node.context.Feature;
@@ -20,18 +19,20 @@ import dev.dcore.node.context.NodeContext;
 import dev.dcore.node.context.Pass;
 import dev.dcore.node.dashboard.DashboardApi.AgentInfo;
 import dev.dcore.node.dashboard.DashboardApi.Details;
+import dev.dcore.node.dashboard.DashboardApi.Lead;
 import dev.dcore.node.dashboard.DashboardApi.Leading;
 import dev.dcore.node.dashboard.DashboardApi.Summary;
-import dev.dcore.node.endpoints.Json;
 import dev.dcore.node.endpoints.Served;
 import dev.dcore.node.endpoints.Server;
 import dev.dcore.node.members.MemberRoutes;
 import dev.dcore.node.members.MembersApi.Change;
 import dev.dcore.node.members.MembersApi.Drained;
 import dev.dcore.node.members.MembersFeature;
+import dev.dcore.node.store.GroupApi;
 import dev.dcore.node.store.GroupApi.GroupStatus;
 import dev.dcore.node.store.StoreFeature;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -62,10 +63,9 @@ public final class DashboardFeature implements Feature, Served {
   private static final Duration DETAILS_TIMEOUT = Duration.ofMillis(1_500);
 
   /// How long details are cached, so that many browsers cause no more requests than one.
-  private static final long CACHE_NANOS = 900_000_000;
+  private static final Duration DETAILS_PAUSE = Duration.ofMillis(900);
 
-  /// The timeout for an action that is forwarded to another agent. It is long enough for a
-  /// leadership transfer.
+  /// The timeout for an action that is forwarded to another agent.
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10);
 
   /// The maximum number of membership events to keep. The web page has the same limit.
@@ -73,9 +73,6 @@ public final class DashboardFeature implements Feature, Served {
 
   private static final String DETAILS = "dcore-details";
   private static final String DRAIN = "dcore-drain";
-  private static final String LEAD = "dcore-lead";
-
-  private record Cached(long nanos, List<AgentInfo> agents) {}
 
   /// The response of an agent that refused a forwarded action. Every response is first decoded as
   /// this record, to find out whether it is an error.
@@ -92,7 +89,7 @@ public final class DashboardFeature implements Feature, Served {
   /// itself.
   private final Deque<Change> events = new ArrayDeque<>();
 
-  private @Nullable Cached cached;
+  private final Cached<List<AgentInfo>> agents;
 
   public DashboardFeature(
       NodeContext context, StoreFeature store, Messages messages, MembersFeature members) {
@@ -100,6 +97,7 @@ public final class DashboardFeature implements Feature, Served {
     this.store = store;
     this.messages = messages;
     this.members = members.routes();
+    this.agents = new Cached<>(context.scheduler());
   }
 
   @Override
@@ -112,13 +110,14 @@ public final class DashboardFeature implements Feature, Served {
         DashboardApi.DRAIN,
         parameters ->
             forward(parameters.member(), DRAIN, parameters.on().toString(), Drained.class));
-    server.serve(
-        DashboardApi.LEAD,
-        parameters -> forward(leader(), LEAD, parameters.member(), Leading.class));
-    messages.onUnordered(DETAILS, (_, _) -> bytes(details(server.facts())));
+    server.serve(DashboardApi.LEAD, request -> lead(request));
+    Examiner examiner =
+        new Examiner(
+            context, messages, new LocalWitness(server, context.scheduler()), this::queried);
+    server.serve(DashboardApi.DIAGNOSIS, _ -> examiner.diagnosis());
+    messages.onUnordered(DETAILS, (_, _) -> Wire.bytes(details(server.facts())));
     messages.onUnordered(
-        DRAIN, (on, _) -> runForwarded(() -> members.drain(text(on).equals("true"))));
-    messages.onUnordered(LEAD, (to, _) -> runForwarded(() -> transferLeadership(text(to))));
+        DRAIN, (on, _) -> runForwarded(() -> members.drain(Wire.text(on).equals("true"))));
     if (!context.isStopped()) {
       Subscription _ = context.subscribe(context.memberChanges(), this::remember);
     }
@@ -149,27 +148,18 @@ public final class DashboardFeature implements Feature, Served {
         store.coordinator(),
         client.name(),
         Objects.requireNonNull(client.role(), "a caller of this endpoint must have a role"),
-        agents());
+        agents.get(DETAILS_PAUSE, this::queryAgents));
   }
 
-  private synchronized List<AgentInfo> agents() {
-    Cached last = cached;
-    if (last != null && context.scheduler().nanoTime() - last.nanos() < CACHE_NANOS) {
-      return last.agents();
-    }
-    String leader = leaderOrEmpty();
+  private List<AgentInfo> queryAgents() {
     Map<String, CompletableFuture<byte[]>> answers = new TreeMap<>();
     FanOut fanOut = new FanOut(context.scheduler());
-    context.members().stream()
+    queried().stream()
         .filter(Member::alive)
-        // Always include the leader, because only it knows the replicas' progress.
-        .sorted(Comparator.comparing(member -> !member.id().toString().equals(leader)))
-        .limit(QUERIED_AGENTS_MAX)
         .forEach(member -> answers.put(member.name(), fanOut.submit(() -> askForDetails(member))));
-    List<AgentInfo> agents = new ArrayList<>();
-    answers.forEach((name, answer) -> agents.add(agent(name, answer)));
-    cached = new Cached(context.scheduler().nanoTime(), agents);
-    return agents;
+    List<AgentInfo> all = new ArrayList<>();
+    answers.forEach((name, answer) -> all.add(agent(name, answer)));
+    return all;
   }
 
   private CompletableFuture<byte[]> askForDetails(Member member) {
@@ -179,7 +169,7 @@ public final class DashboardFeature implements Feature, Served {
 
   private static AgentInfo agent(String name, CompletableFuture<byte[]> answer) {
     try {
-      return new AgentInfo(name, read(answer.join(), Details.class), null);
+      return new AgentInfo(name, Wire.read(answer.join(), Details.class), null);
     } catch (CompletionException e) {
       return new AgentInfo(name, null, String.valueOf(Failures.causeOf(e).getMessage()));
     } catch (IOException _) {
@@ -197,7 +187,7 @@ public final class DashboardFeature implements Feature, Served {
     }
     FileStore disk = Files.getFileStore(context.dataDirectory());
     return new Details(
-        facts.admin(),
+        reachableAdmin(facts),
         facts.startedAt(),
         disk.getUsableSpace(),
         disk.getTotalSpace(),
@@ -205,31 +195,37 @@ public final class DashboardFeature implements Feature, Served {
         storeError);
   }
 
-  private String leader() throws RequestRefused {
-    NodeId leader = await(store.groupRoutes().group().status()).raft().leader();
-    if (leader == null) {
-      throw new RequestRefused(
-          409, ErrorCode.UNAVAILABLE, "the store has no leader: retry after the election");
-    }
-    return leader.toString();
+  /// An admin API that listens on all interfaces is reached at the member's own host.
+  private static String reachableAdmin(AgentFacts facts) {
+    Address admin = Address.parse(facts.admin());
+    return InetAddress.ofLiteral(admin.host()).isAnyLocalAddress()
+        ? new Address(Address.parse(facts.address()).host(), admin.port()).toString()
+        : facts.admin();
   }
 
-  private String leaderOrEmpty() {
+  /// Returns the members to query: this one, the leader, and then the others that may be running.
+  private List<Member> queried() {
+    List<Member> all = context.members();
+    NodeId self = all.getFirst().id();
+    NodeId leader = leader();
+    return all.stream()
+        .filter(member -> member.state().participates())
+        // Only the leader knows the replicas' progress.
+        .sorted(Comparator.comparing(it -> !it.id().equals(self) && !it.id().equals(leader)))
+        .limit(QUERIED_AGENTS_MAX)
+        .toList();
+  }
+
+  private @Nullable NodeId leader() {
     try {
-      return leader();
+      return await(store.groupRoutes().group().status()).raft().leader();
     } catch (RequestRefused _) {
-      return "";
+      return null;
     }
   }
 
-  private Leading transferLeadership(String to) throws RequestRefused {
-    Member member =
-        context.members().stream()
-            .filter(each -> each.name().equals(to))
-            .findFirst()
-            .orElseThrow(() -> members.unknown(to));
-    await(store.groupRoutes().group().transferLeadership(member.id()));
-    return new Leading(to);
+  private Leading lead(Lead request) throws RequestRefused {
+    return new Leading(store.groupRoutes().transfer(new GroupApi.Transfer(request.member())).to());
   }
 
   private <A> A forward(String member, String name, String text, Class<A> type)
@@ -237,10 +233,10 @@ public final class DashboardFeature implements Feature, Served {
     byte[] body = text.getBytes(StandardCharsets.UTF_8);
     byte[] answer = await(messages.request(member, name, body, byte[].class, CHANGE_TIMEOUT));
     try {
-      Refusal refusal = read(answer, Refusal.class);
+      Refusal refusal = Wire.read(answer, Refusal.class);
       Integer status = refusal.refused();
       if (status == null) {
-        return read(answer, type);
+        return Wire.read(answer, type);
       }
       ErrorCode code = Objects.requireNonNullElse(refusal.code(), RequestRefused.codeOf(status));
       throw new RequestRefused(status, code, String.valueOf(refusal.error()));
@@ -252,21 +248,9 @@ public final class DashboardFeature implements Feature, Served {
   /// Performs an action that another agent sent through [#forward], and encodes the outcome.
   private static byte[] runForwarded(Callable<Record> change) throws Exception {
     try {
-      return bytes(change.call());
+      return Wire.bytes(change.call());
     } catch (RequestRefused e) {
-      return bytes(new Refusal(e.status(), e.getMessage(), e.code()));
+      return Wire.bytes(new Refusal(e.status(), e.getMessage(), e.code()));
     }
-  }
-
-  private static byte[] bytes(Record record) throws IOException {
-    return JSON.std.with(JSON.Feature.WRITE_NULL_PROPERTIES).asBytes(Json.object(record));
-  }
-
-  private static <A> A read(byte[] bytes, Class<A> type) throws IOException {
-    return Json.read(type, JsonObject.parse(text(bytes)));
-  }
-
-  private static String text(byte[] bytes) {
-    return new String(bytes, StandardCharsets.UTF_8);
   }
 }

@@ -16,6 +16,7 @@ import dev.dcore.node.base.HttpCaller;
 import dev.dcore.node.base.Unfinished;
 import dev.dcore.node.context.Pass;
 import dev.dcore.node.context.Scheduler;
+import dev.dcore.node.monitoring.AgentMetrics;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
@@ -41,9 +42,15 @@ public final class Server {
   private final Routes routes;
   private final BiConsumer<Endpoint<?, ?>, Routes.BodyHandler> register;
   private final Gate gate;
+  private final LocalCalls local;
 
   /// @param register a callback that registers an endpoint's handler in `routes`
-  public Server(Routes routes, BiConsumer<Endpoint<?, ?>, Routes.BodyHandler> register, Gate gate) {
+  public Server(
+      Routes routes,
+      BiConsumer<Endpoint<?, ?>, Routes.BodyHandler> register,
+      Gate gate,
+      LocalCalls local) {
+    this.local = local;
     this.gate = gate;
     this.routes = routes;
     this.register = register;
@@ -75,6 +82,7 @@ public final class Server {
   }
 
   public <Q, A> void serve(Endpoint<Q, A> endpoint, Handler<Q, A> handler) {
+    local.add(endpoint, handler);
     respond(endpoint, (arguments, _) -> endpoint.answer(handler.answer(arguments)));
   }
 
@@ -218,6 +226,24 @@ public final class Server {
     InetAddress client = request.client();
     return request.header("Authorization") == null
         && (client == null || !client.isLoopbackAddress());
+  }
+
+  /// Calls one of this agent's operations without HTTP, with the rights of `pass`.
+  public <Q, A> A callLocally(Pass pass, Endpoint<Q, A> endpoint, Q arguments)
+      throws RequestRefused, IOException, InterruptedException {
+    require(endpoint.need().refusal(pass, arguments));
+    try {
+      return pass.call(() -> local.call(endpoint, arguments));
+    } catch (IOException | InterruptedException e) {
+      throw e;
+    } catch (Exception e) {
+      throw refusal(e);
+    }
+  }
+
+  /// Returns this agent's metrics in the Prometheus format.
+  public String metrics() {
+    return routes.metrics().scrape(AgentMetrics.TEXT);
   }
 
   /// Describes the serving agent.

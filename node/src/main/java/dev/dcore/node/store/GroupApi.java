@@ -25,11 +25,10 @@ public final class GroupApi {
           .needs(Role.READ);
 
   public static final Endpoint<Transfer, Transferred> TRANSFER =
-      Endpoint.post(
-              "/v1/group/transfer", "Asks the leader to transfer leadership to another voter.")
+      Endpoint.post("/v1/group/transfer", "Makes a voter the leader, and returns once it leads.")
           .takes(Transfer.class)
           .returns(Transferred.class)
-          .accepted()
+          .refuses(409, "The member is not a voter, or has not taken over.")
           .refuses(404, "The agent does not know this member.")
           .needs(Role.OPERATE);
 

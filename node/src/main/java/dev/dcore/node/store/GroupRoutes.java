@@ -154,7 +154,8 @@ public record GroupRoutes(NodeContext context, StoreFeature store) {
     }
   }
 
-  private GroupApi.Transferred transfer(GroupApi.Transfer request) throws RequestRefused {
+  /// Returns once the voter leads.
+  public GroupApi.Transferred transfer(GroupApi.Transfer request) throws RequestRefused {
     await(group().transferLeadership(member(request.to())));
     return new GroupApi.Transferred(store.origin(), request.to());
   }

@@ -55,6 +55,16 @@ public final class ReplicaGroup extends Group {
       "the voters have changed, but the new ones have not yet copied the replicated data: keep the"
           + " former voters running until `dcore crdt status --json` no longer lists them";
 
+  /// A transfer gets one election timeout to begin the election, and one to win it. This margin
+  /// covers slow disks, and the time until the news arrives.
+  private static final Duration TRANSFER_MARGIN = Duration.ofSeconds(2);
+
+  private static final Duration TRANSFER_POLL = Duration.ofMillis(50);
+
+  private static final String NOT_TAKEN_OVER =
+      "the voter has not taken over the leadership: check with `dcore voters` that it is running"
+          + " and has caught up";
+
   private final ReplicaClient replica;
   final StoredKeyValues keys;
 
@@ -223,7 +233,26 @@ public final class ReplicaGroup extends Group {
 
   @Override
   public CompletableFuture<Void> transferLeadership(NodeId to) {
-    return change(new GroupRequest.TransferLeadership(to));
+    // The leader answers when the transfer begins, and abandons it after one election timeout.
+    Duration patience = replica.timing().election().multipliedBy(2).plus(TRANSFER_MARGIN);
+    return change(new GroupRequest.TransferLeadership(to))
+        .thenCompose(_ -> awaitLeader(to, patience.dividedBy(TRANSFER_POLL)));
+  }
+
+  private CompletableFuture<Void> awaitLeader(NodeId wanted, long pollsLeft) {
+    return status()
+        .thenCompose(
+            status -> {
+              if (wanted.equals(status.raft().leader())) {
+                return CompletableFuture.completedFuture(null);
+              } else if (pollsLeft == 0) {
+                return CompletableFuture.failedFuture(
+                    new GroupFailed(ErrorCode.FAILED_PRECONDITION, NOT_TAKEN_OVER));
+              }
+              Executor later = replica.context().scheduler().after(TRANSFER_POLL);
+              return CompletableFuture.runAsync(() -> {}, later)
+                  .thenCompose(_ -> awaitLeader(wanted, pollsLeft - 1));
+            });
   }
 
   @Override

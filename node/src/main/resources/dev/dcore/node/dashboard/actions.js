@@ -2,33 +2,57 @@
 // outcome is shown afterwards.
 
 import { ask } from './link.js';
-import { bytes, clock, el, icon, millis, own } from './dom.js';
-import { accusation, leader, model, standing } from './model.js';
+import { bytes, clock, el, icon, list, millis, own, say } from './dom.js';
+import { accusation, inOrder, leader, model, standing } from './model.js';
+
+const OUTDATED = 'The cluster has changed since this question was asked. Nothing was done.';
+
+/** Brings the open dialog up to date. */
+let refresh = () => {};
+
+export function drawDialog() {
+  refresh();
+}
 
 /**
  * Asks for confirmation, sends the request, and shows its outcome.
  *
+ * @param outcome describes the agent's answer
+ * @param applies whether the question still makes sense
  * @param more a form element that supplies additional parameters
  */
-export function openQuestion(question, label, method, path, parameters = {}, more = null) {
+function openQuestion(
+  { question, label, method = 'POST', path, parameters, outcome, applies = () => true, more = null }) {
   const dialog = document.getElementById('question');
   const answer = el('p', { class: 'answer', role: 'status' });
   const yes = el('button', { class: 'danger' }, label);
   const close = el('button', { type: 'button', click: () => dialog.close() }, 'Cancel');
+  let sent = false;
+  const withdrawIfOutdated = () => {
+    if (!sent && !applies()) {
+      say(answer, OUTDATED);
+      yes.hidden = true;
+      close.textContent = 'Close';
+    }
+  };
   const form = el('form', {
     async submit(event) {
       event.preventDefault();
+      withdrawIfOutdated();
+      if (yes.hidden) {
+        return;
+      }
+      sent = true;
       const chosen = Object.fromEntries(new FormData(form));
       yes.disabled = true;
       answer.textContent = 'Waiting for the agent…';
       try {
-        await ask(method, path, { ...parameters, ...chosen });
-        answer.textContent = 'Done.';
+        say(answer, outcome(await ask(method, path, { ...parameters, ...chosen })));
         yes.hidden = true;
       } catch (failure) {
-        answer.textContent = failure.status
+        say(answer, failure.status
           ? `Error: ${failure.message}.`
-          : 'No response. The change may have been applied, so check before you retry.';
+          : 'No response. The change may have been applied, so check before you retry.');
         yes.disabled = false;
       }
       close.textContent = 'Close';
@@ -37,6 +61,7 @@ export function openQuestion(question, label, method, path, parameters = {}, mor
   },
   el('h2', { id: 'question-title' }, own(question)), more, answer,
   el('p', { class: 'buttons' }, yes, close));
+  refresh = withdrawIfOutdated;
   dialog.replaceChildren(form);
   dialog.showModal();
   close.focus();
@@ -44,11 +69,36 @@ export function openQuestion(question, label, method, path, parameters = {}, mor
 
 /** Shows a member's details and actions. */
 export function openMember(id) {
-  const member = model.members.get(id);
-  if (member === undefined) {
-    return;
-  }
   const dialog = document.getElementById('details');
+  let shown = null;
+  refresh = () => {
+    const member = model.members.get(id);
+    if (member === undefined) {
+      dialog.close();
+      return;
+    }
+    const [facts, buttons] = [el('div', {}, ...details(member)), actions(member)];
+    // Replace only what differs, so that the buttons keep the focus.
+    if (!shown?.facts.isEqualNode(facts)) {
+      shown?.facts.replaceWith(facts);
+      shown = { ...shown, facts };
+    }
+    if (!shown.buttons?.isEqualNode(buttons)) {
+      shown.buttons = buttons;
+      dialog.replaceChildren(shown.facts, buttons);
+      buttons.lastChild.focus();
+    }
+  };
+  if (model.members.has(id)) {
+    refresh();
+    dialog.showModal();
+  }
+}
+
+const actions = member => el('form', { method: 'dialog', class: 'buttons' },
+  ...changes(member), el('button', { autofocus: true }, 'Close'));
+
+function details(member) {
   const agent = model.agents.find(each => each.name === member.name);
   const { kind, word } = standing(member);
   const facts = {
@@ -64,19 +114,17 @@ export function openMember(id) {
     ...Object.fromEntries(Object.entries(member.tags).map(([key, value]) => [`Tag ${key}`, value])),
   };
   const pairs = Object.entries(facts).filter(([, value]) => value !== null && value !== undefined);
-  dialog.replaceChildren(
+  return [
     el('h2', { id: 'details-title' }, icon(kind), own(member.name)),
     el('dl', {}, ...pairs.flatMap(([name, value]) =>
       [el('dt', {}, own(name)), el('dd', {}, own(String(value)))])),
     ...reasons(member),
-    el('form', { method: 'dialog', class: 'buttons' },
-      ...changes(member), el('button', { autofocus: true }, 'Close')));
-  dialog.showModal();
+  ];
 }
 
 function reasons(member) {
   const why = model.why.get(member.id);
-  if (why === undefined) {
+  if (why === undefined || model.lost) {
     return [];
   }
   const steps = (title, all) => [
@@ -96,33 +144,74 @@ function reasons(member) {
 }
 
 /** Returns buttons for the actions that the user's role allows on this member. */
-function changes(member) {
-  if (model.role === 'read') {
+function changes({ id, name, state, phase }) {
+  if (model.role === 'read' || model.lost) {
     return [];
   }
-  const { name } = member;
-  const button = (label, question, path, parameters) => el('button', {
+  const button = change => el('button', {
     type: 'button',
     click() {
       document.getElementById('details').close();
-      openQuestion(question, label, 'POST', path, parameters);
+      openQuestion(change);
     },
-  }, label);
-  if (member.state !== 'alive') {
-    return member.state === 'left' ? [] : [
-      button('Mark as left', `Mark ${name} as left? Do this only if it is permanently gone.`,
-        '/v1/force-leave', { member: member.id }),
-    ];
+  }, change.label);
+  if (state !== 'alive') {
+    return state === 'left' ? [] : [button({
+      label: 'Mark as left',
+      question: `Mark ${name} as left? Do this only if it is permanently gone.`,
+      path: '/v1/force-leave',
+      parameters: { member: id },
+      applies: () => ['suspect', 'dead'].includes(model.members.get(id)?.state),
+      outcome: ({ before }) => `${name} was ${before}, and is now marked as left.`,
+    })];
   }
+  const on = phase !== 'draining';
+  const drain = button({
+    label: on ? 'Drain' : 'Stop draining',
+    question: on
+      ? `Drain ${name}? Its resources will move to other members.`
+      : `Let ${name} accept work again?`,
+    path: '/v1/dashboard/drain',
+    parameters: { member: id, on },
+    outcome: answer => `${name} is ${answer.phase}.`,
+  });
   const leads = leader();
-  const votes = leads?.voterIds.includes(member.id) && leads.name !== name;
-  return [
-    member.phase === 'draining'
-      ? button('Stop draining', `Let ${name} accept work again?`,
-        '/v1/dashboard/drain', { member: member.id, on: false })
-      : button('Drain', `Drain ${name}? Its resources will move to other members.`,
-        '/v1/dashboard/drain', { member: member.id, on: true }),
-    votes && button('Make leader', `Transfer leadership from ${leads.name} to ${name}?`,
-      '/v1/dashboard/lead', { member: name }),
-  ].filter(each => each);
+  return !leads?.voterIds.includes(id) || leads.name === name ? [drain] : [drain, button({
+    label: 'Make leader',
+    question: `Transfer leadership to ${name}?`,
+    path: '/v1/dashboard/lead',
+    parameters: { member: id },
+    outcome: () => `${name} is the leader.`,
+  })];
+}
+
+export function openHeal() {
+  openQuestion({
+    label: 'Clear all faults',
+    question: 'Clear all injected faults?',
+    method: 'DELETE',
+    path: '/v1/chaos',
+    outcome: ({ missing }) => (missing.length === 0
+      ? 'All faults are cleared.'
+      : `Not cleared on ${list(missing)}, which could not be reached. Faults there last until they `
+        + 'expire, unless you run dcore chaos heal on that machine.'),
+  });
+}
+
+export function openMove(name) {
+  const owner = model.resources?.resources.find(each => each.name === name)?.owner;
+  const hosts = inOrder().filter(each => standing(each).kind === 'up' && each.name !== owner);
+  const to = el('select', { name: 'to', required: true },
+    el('option', { value: '' }, hosts.length === 0 ? 'No other member is up' : 'Choose a member'),
+    ...hosts.map(({ name: host }) => el('option', { value: host }, host)));
+  openQuestion({
+    label: 'Move',
+    question: `Move ${name} to another member?`,
+    path: '/v1/resources/move',
+    parameters: { name },
+    outcome: moved => (moved.owner
+      ? `${name} is now on ${moved.owner}.`
+      : `${name} has no owner: ${moved.reason}.`),
+    more: el('label', {}, 'New owner ', to),
+  });
 }

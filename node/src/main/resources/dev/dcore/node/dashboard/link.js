@@ -8,6 +8,13 @@ const SILENCE_MILLIS_MAX = 12_000;
 const ANSWER_MILLIS_MAX = 15_000;
 const PAUSE_MILLIS = 500;
 
+/** The stream's empty lines go on while the agent's node is frozen, so the page also probes it. */
+const PROBE_MILLIS = 1_500;
+const PROBE_MILLIS_MAX = 4_500;
+
+/** A browser refuses to send other characters in a header. */
+const TOKEN = /^[!-~]{1,1000}$/;
+
 /** The delay before a failover. An agent that merely restarts is back sooner. */
 const LOST_MILLIS = 1_500;
 
@@ -15,9 +22,10 @@ const LOST_MILLIS = 1_500;
 let session = { token: '', others: [] };
 
 export class Refused extends Error {
-  constructor(status, sentence) {
+  constructor(status, sentence, code = null) {
     super(sentence);
     this.status = status;
+    this.code = code;
   }
 }
 
@@ -34,8 +42,13 @@ export function begin() {
 }
 
 export function use(token) {
-  keep({ ...session, token });
+  keep({ token, others: [] });
 }
+
+/** Whether the page has a token to try. If not, `denial()` says why the last one was refused. */
+export const hasToken = () => session.token !== '';
+
+export const denial = () => session.denial ?? null;
 
 function keep(next) {
   session = next;
@@ -55,7 +68,10 @@ export function learn(agents, granted) {
   }
 }
 
-function send(method, path, parameters, signal) {
+async function send(method, path, parameters, signal) {
+  if (!TOKEN.test(session.token)) {
+    throw new Refused(401, 'the token has characters that no token has, such as quotes or spaces');
+  }
   const query = new URLSearchParams(parameters).toString();
   return fetch(query ? `${path}?${query}` : path, {
     method,
@@ -68,20 +84,38 @@ function send(method, path, parameters, signal) {
 async function refusal(answer) {
   const { status } = answer;
   const json = await answer.json().catch(() => ({}));
-  return new Refused(status, json.error ?? `the agent responded with status ${status}`);
+  return new Refused(status, json.error ?? `the agent responded with status ${status}`, json.code);
 }
 
 /** Calls the agent. Throws `Refused` with the agent's message on an error status. */
-export async function ask(method, path, parameters = {}) {
-  const answer = await send(method, path, parameters, AbortSignal.timeout(ANSWER_MILLIS_MAX));
+export async function ask(method, path, parameters = {}, millisMax = ANSWER_MILLIS_MAX) {
+  const answer = await send(method, path, parameters, AbortSignal.timeout(millisMax));
   if (!answer.ok) {
     throw await refusal(answer);
   }
   return answer.json();
 }
 
+/** Throws unless the agent's node is responsive. The failure's `since` is when it was asked. */
+async function probe() {
+  const since = Date.now();
+  try {
+    await ask('GET', '/health/live', {}, PROBE_MILLIS_MAX);
+  } catch (failure) {
+    throw Object.assign(new Refused(failure.status, failure.message), { since });
+  }
+}
+
+async function probeUntil(stop) {
+  for (await pause(PROBE_MILLIS); !stop.signal.aborted; await pause(PROBE_MILLIS)) {
+    await probe().catch(failure => stop.abort(failure));
+  }
+}
+
 async function read(path, onObject) {
+  await probe();
   const stop = new AbortController();
+  probeUntil(stop);
   let silence = setTimeout(() => stop.abort(), SILENCE_MILLIS_MAX);
   try {
     const answer = await send('GET', path, {}, stop.signal);
@@ -103,30 +137,35 @@ async function read(path, onObject) {
   }
 }
 
-const pause = millis => new Promise(done => setTimeout(done, millis));
+export const pause = millis => new Promise(done => setTimeout(done, millis));
 
 /**
- * Follows a stream for as long as the page is open. `onLost` gets the time when the connection
- * was lost. `onLocked` returns a promise that resolves when the user has entered another token.
+ * Follows a stream for as long as the token is valid. `onLost` gets the time when the connection
+ * was lost, and the agent's own explanation, if any. `onDenied` must hide the page, which is then
+ * replaced by another agent's, or by an empty one that asks for a token.
  */
-export async function follow(path, onObject, onLost, onLocked) {
+export async function follow(path, onObject, onLost, onDenied) {
   let since = null;
   for (;;) {
+    let failure = null;
     try {
       await read(path, object => {
         since = null;
         onObject(object);
       });
-    } catch (failure) {
-      if (failure.status === 401 || failure.status === 403) {
-        if (!(await failOver(false))) {
-          await onLocked(session.token === '' ? null : failure.message);
-        }
-        continue;
-      }
+    } catch (caught) {
+      failure = caught;
     }
-    since ??= Date.now();
-    onLost(since);
+    if (failure?.status === 401 || failure?.status === 403) {
+      onDenied();
+      if (!(await failOver(false))) {
+        keep({ token: '', others: [], denial: failure.message });
+        location.reload();
+      }
+      return;
+    }
+    since ??= failure?.since ?? Date.now();
+    onLost(since, failure?.status ? failure.message : null);
     await pause(PAUSE_MILLIS);
     if (Date.now() - since >= LOST_MILLIS) {
       await failOver(true);
@@ -159,11 +198,11 @@ async function failOver(back) {
   return true;
 }
 
-/** A cross-origin response is opaque, but shows that the agent is running. */
+/** A cross-origin response is opaque, but a prompt one shows that the agent is not frozen. */
 async function isReachable(admin) {
   try {
     const signal = AbortSignal.timeout(LOST_MILLIS);
-    await fetch(`${location.protocol}//${admin}/dashboard/page.css`, { mode: 'no-cors', signal });
+    await fetch(`${location.protocol}//${admin}/health/live`, { mode: 'no-cors', signal });
     return true;
   } catch {
     return false;

@@ -5,7 +5,8 @@ import { byName, list } from './dom.js';
 /**
  * The state of the page. `members` are by id and have `accuser`, the member that suspects them.
  * `joined` changes whenever members are added. `why` has explanations by id. A part that the agent
- * does not provide is null.
+ * does not provide, or that has expired, is null; `failures` then has the reason, by the part's name.
+ * `lost` is null while the agent answers.
  */
 export const model = {
   observer: '',
@@ -23,9 +24,13 @@ export const model = {
   resources: null,
   aggregates: null,
   faults: null,
+  locks: null,
+  diagnosis: null,
+  failures: {},
+  membersChangedAt: -Infinity,
   loaded: false,
   locked: false,
-  lostSince: 0,
+  lost: null,
 };
 
 let sorted = [];
@@ -42,6 +47,9 @@ export function inOrder() {
 
 /** Returns the icon and the label for a member's state. */
 export function standing(member) {
+  if (model.lost) {
+    return { kind: 'left', word: 'unknown' };
+  }
   if (member.state !== 'alive') {
     return { kind: member.state, word: member.state };
   }
@@ -62,8 +70,42 @@ export function urgency(member) {
 
 /** Returns the store's status as its leader reports it, or null. */
 export function leader() {
-  const leaders = model.agents.map(agent => agent.group).filter(group => group?.role === 'leader');
+  const leaders = model.agents.map(agent => agent.group).filter(group => group?.role === 'leader' && !group.stopped);
   return leaders.sort((a, b) => b.term - a.term)[0] ?? null;
+}
+
+/**
+ * Returns the agent's diagnosis if it may be taken for good news: it has not expired, and no member
+ * has changed since its evidence was gathered.
+ */
+export function freshDiagnosis() {
+  const { diagnosis } = model;
+  const fresh = diagnosis && !diagnosis.expired && diagnosis.takenAt > model.membersChangedAt;
+  return fresh ? diagnosis : null;
+}
+
+/**
+ * Returns the locks with their holders, from the keys `dcore/lock/NAME/w/ID` and `…/r/ID`. The
+ * oldest key holds a lock, and readers share it up to the first writer.
+ */
+export function heldLocks() {
+  const keys = (model.locks?.keys ?? []).filter(each => typeof each.key === 'string');
+  const claims = keys.map(({ key, value, createRevision }) => {
+    const [, , name, mode] = key.split('/');
+    return { name, writes: mode === 'w', holder: value, createRevision };
+  }).filter(each => each.name !== undefined);
+  const locks = [...Map.groupBy(claims, each => each.name)].map(([name, queue]) => {
+    queue.sort((a, b) => a.createRevision - b.createRevision);
+    const writer = queue.findIndex(each => each.writes);
+    const holders = queue.slice(0, writer < 0 ? queue.length : Math.max(1, writer));
+    return {
+      name: name.replaceAll('%2F', '/').replaceAll('%25', '%'),
+      holders: holders.map(each => each.holder),
+      waiting: queue.length - holders.length,
+    };
+  });
+  // The page of keys may end within the last lock's queue.
+  return model.locks?.more ? locks.slice(0, -1) : locks;
 }
 
 /** How many entries each replica lacks, by its member's name. */

@@ -1,7 +1,8 @@
 // The entry point. Keeps the model up to date from the agent; the views only draw it.
 
-import { ask, begin, follow, learn, use } from './link.js';
-import { model } from './model.js';
+import { ask, begin, denial, follow, hasToken, learn, pause, use } from './link.js';
+import { say } from './dom.js';
+import { leader, model } from './model.js';
 import { changed, draw } from './views.js';
 
 const EVENTS_MAX = 300;
@@ -10,10 +11,24 @@ const EVENTS_MAX = 300;
 const EXPLAINED_MAX = 5;
 
 const ASKED_MAX = 64;
+const LOCK_KEYS_MAX = 200;
 
+/** How often a poll that is not due checks again. */
+const IDLE_MILLIS = 200;
+
+/** A part expires if its next poll is this late. */
+const LATE_MILLIS = 8_000;
+
+/** An agent needs this long to examine a cluster in trouble. */
+const DIAGNOSIS_MILLIS_MAX = 45_000;
+
+/** The codes with which an agent says that the cluster lacks a feature. */
+const ABSENT = ['NOT_FOUND', 'UNSUPPORTED', 'FAILED_PRECONDITION'];
+
+const POLLED = ['diagnosis', 'resources', 'locks', 'aggregates', 'faults', 'reachability', 'topology'];
 
 function onObject(change) {
-  document.body.classList.remove('stale');
+  setLost(null);
   if (change.kind === 'resync') {
     const accusers = new Map([...model.members].map(([id, member]) => [id, member.accuser]));
     model.members = new Map(change.members.map(
@@ -53,6 +68,7 @@ function onMember(kind, accuser, member) {
     model.members.set(member.id, { ...member, accuser: isAccused ? accuser ?? before : null });
   }
   model.why.delete(member.id);
+  model.membersChangedAt = performance.now();
   changed('members');
 }
 
@@ -70,12 +86,53 @@ async function explain() {
   }));
 }
 
-async function summary() {
-  const answer = await ask('GET', '/v1/dashboard');
-  Object.assign(model, answer);
-  learn(answer.agents, answer.holder !== 'owner');
+const expiries = new Map();
+
+/** Calls `expire` after this time, unless the part is renewed before. */
+function expireIn(name, millis, expire) {
+  clearTimeout(expiries.get(name));
+  expiries.set(name, setTimeout(expire, millis));
+}
+
+function set(name, value, failure = null) {
+  model[name] = model.lost ? null : value;
+  model.failures[name] = model.lost ? null : failure;
+  changed(name);
+}
+
+function forgetAgents() {
+  model.agents = [];
   changed('agents');
 }
+
+async function summary() {
+  const answer = await ask('GET', '/v1/dashboard');
+  if (!model.lost) {
+    Object.assign(model, answer);
+    learn(answer.agents, answer.holder !== 'owner');
+    changed('agents');
+    expireIn('agents', LATE_MILLIS, forgetAgents);
+  }
+}
+
+/** Problems stay listed until the next diagnosis. Only the good news expires. */
+async function diagnose() {
+  try {
+    const answer = await ask('GET', '/v1/dashboard/findings', {}, DIAGNOSIS_MILLIS_MAX);
+    const diagnosis = { ...answer, takenAt: performance.now() - answer.ageMillis };
+    set('diagnosis', diagnosis);
+    expireIn('diagnosis', answer.validMillis, () => {
+      diagnosis.expired = true;
+      changed('diagnosis');
+    });
+  } catch (failure) {
+    set('diagnosis', null, reasonOf(failure));
+  }
+}
+
+const NO_ANSWER = 'the agent has not answered';
+
+const reasonOf = failure => (failure.status ? failure.message : NO_ANSWER);
 
 async function roundTrips() {
   for (const { id, rttMillis } of await ask('GET', '/v1/members')) {
@@ -87,76 +144,92 @@ async function roundTrips() {
   changed('members');
 }
 
-/** Fills a part of the model from a route, or clears it if the agent lacks the feature. */
-const part = (name, path) => async () => {
-  try {
-    model[name] = await ask('GET', path);
-  } catch (failure) {
-    if (![404, 409].includes(failure.status)) {
-      throw failure;
+/** Keeps a part of the model up to date from a route, for as long as `wanted` holds. */
+function poll(millis, name, path, parameters = {}, wanted = () => true) {
+  repeat(millis, async () => {
+    if (!wanted()) {
+      set(name, null);
     }
-    model[name] = null;
-  }
-  changed(name);
-};
-
-/** This queries every member, so it is skipped in large clusters. */
-async function reachability() {
-  if (model.members.size <= ASKED_MAX) {
-    await part('reachability', '/v1/reachability')();
-  }
+    while (!wanted()) {
+      await pause(IDLE_MILLIS);
+    }
+    try {
+      set(name, await ask('GET', path, parameters));
+      expireIn(name, millis + LATE_MILLIS, () => set(name, null, NO_ANSWER));
+    } catch (failure) {
+      clearTimeout(expiries.get(name));
+      set(name, null, ABSENT.includes(failure.code) ? null : reasonOf(failure));
+    }
+  });
 }
 
-/** Repeats work while the page is visible. Ignores failures, since the stream reports outages. */
+/** Repeats work while the page is visible and connected. What it fails to renew expires. */
 async function repeat(millis, work) {
   for (;;) {
-    if (!document.hidden && model.loaded && !document.body.classList.contains('stale')) {
+    const due = !document.hidden && model.loaded && !model.lost;
+    if (due) {
       await work().catch(() => {});
     }
-    await new Promise(done => setTimeout(done, model.loaded ? millis : 100));
+    await pause(due ? millis : IDLE_MILLIS);
   }
 }
 
-function onLost(since) {
+function onLost(since, reason) {
   if (Date.now() - since > 300) {
-    document.body.classList.add('stale');
-    model.lostSince = since;
+    setLost({ since, reason });
+    POLLED.forEach(name => set(name, null));
+    forgetAgents();
+  }
+}
+
+function setLost(lost) {
+  if (model.lost || lost) {
+    model.lost = lost;
+    document.body.classList.toggle('stale', lost !== null);
     changed('link');
+    changed('members');
   }
 }
 
 /** Waits until the user has typed a token. */
-function onLocked(reason) {
+async function askForToken() {
   const login = document.getElementById('login');
   const form = login.querySelector('form');
-  if (reason !== null) {
-    document.getElementById('login-note').textContent =
-      `Access denied: ${reason}. Run dcore dashboard again, or enter another token.`;
+  if (denial() !== null) {
+    say(document.getElementById('login-note'),
+      `Access denied: ${denial()}. Run dcore dashboard again, or enter another token.`);
   }
   model.locked = true;
   changed('link');
-  login.showModal();
-  return new Promise(done => {
-    login.addEventListener('close', () => {
-      model.locked = false;
-      changed('link');
-      use(form.elements.token.value.trim());
-      form.reset();
-      done();
-    }, { once: true });
-  });
+  while (!hasToken()) {
+    login.showModal();
+    await new Promise(done => login.addEventListener('close', done, { once: true }));
+    use(form.elements.token.value.trim());
+  }
+  form.reset();
+  model.locked = false;
+  changed('link');
 }
 
 begin();
 // Reload when a new URL from `dcore dashboard` is opened in the same tab.
 addEventListener('hashchange', () => location.hash.includes('token=') && location.reload());
 draw();
-follow('/v1/events', onObject, onLost, onLocked);
+if (!hasToken()) {
+  await askForToken();
+}
+follow('/v1/events', onObject, onLost, () => {
+  document.documentElement.hidden = true;
+});
 repeat(500, explain);
 repeat(2_000, summary);
-repeat(3_000, part('resources', '/v1/resources'));
-repeat(3_000, part('aggregates', '/v1/aggregates'));
-repeat(3_000, part('faults', '/v1/chaos'));
+repeat(1_000, diagnose);
 repeat(10_000, roundTrips);
-repeat(15_000, reachability);
-repeat(30_000, part('topology', '/v1/topology'));
+poll(3_000, 'resources', '/v1/resources');
+poll(3_000, 'locks', '/v1/kv/list', { prefix: 'dcore/lock/', limit: LOCK_KEYS_MAX, read: 'local' },
+  () => leader() !== null || model.coordinator !== 'raft');
+poll(3_000, 'aggregates', '/v1/aggregates');
+poll(3_000, 'faults', '/v1/chaos');
+// This queries every member, so it is skipped in large clusters.
+poll(15_000, 'reachability', '/v1/reachability', {}, () => model.members.size <= ASKED_MAX);
+poll(30_000, 'topology', '/v1/topology');

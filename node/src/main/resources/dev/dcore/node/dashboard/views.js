@@ -1,13 +1,15 @@
 // The views of the model. Each view is redrawn when a part of the model that it shows
 // has changed, but at most ten times a second.
 
-import { openMember, openQuestion } from './actions.js';
+import { drawDialog, openHeal, openMember, openMove } from './actions.js';
 import {
-  byName, bytes, clock, count, el, icon, keyed, mark, millis, own, say, sizeOf, span, svg, whole,
-  SHAPES,
+  byName, bytes, clock, count, el, icon, keyed, list, mark, millis, own, say, sizeOf, span, svg,
+  whole, SHAPES,
 } from './dom.js';
 import { drawMap } from './map.js';
-import { accusation, inOrder, lags, leader, model, standing, urgency } from './model.js';
+import {
+  accusation, freshDiagnosis, heldLocks, inOrder, lags, leader, model, standing, urgency,
+} from './model.js';
 
 /** The minimum interval between redraws, because a thousand members may change at once. */
 const DRAWN_MILLIS = 100;
@@ -15,7 +17,8 @@ const DRAWN_MILLIS = 100;
 /** The rows shown initially. The user can search, or ask for more. */
 const ROWS_MAX = 20;
 const MORE_ROWS = 100;
-const TROUBLES_MAX = 8;
+const FINDINGS_MAX = 12;
+const ACCUSED_MAX = 5;
 const REPLICAS_MAX = 12;
 const OWNERS_MAX = 10;
 const EVENT_ROWS_MAX = 20;
@@ -25,18 +28,19 @@ const TIMELINE_HEIGHT = 42;
 /** A small cluster gets larger text on a wall display. */
 const FEW_MAX = 12;
 
-const ROOM_SHORT = 0.8;
-const DISK_SHORT = 0.1;
-
 const byId = id => document.getElementById(id);
 
 const views = [
-  [['members', 'agents', 'faults', 'link'], figures],
-  [['members', 'agents', 'reachability'], troubles],
+  [['members', 'agents', 'diagnosis', 'link'], figures],
+  [['members', 'diagnosis', 'link'], findings],
+  [['members'], accused],
+  [['members', 'agents', 'link'], drawDialog],
   [['members', 'agents', 'search'], members],
   [['members', 'agents', 'topology'], drawMap],
-  [['members', 'agents'], store],
+  [['reachability'], brokenPaths],
+  [['members', 'agents', 'diagnosis'], store],
   [['resources', 'members', 'agents'], resources],
+  [['locks'], locks],
   [['aggregates'], aggregates],
   [['faults', 'agents'], faults],
   [['events'], events],
@@ -82,8 +86,12 @@ export function draw() {
     rowsMax += MORE_ROWS;
     changed('search');
   });
-  byId('heal').addEventListener('click', () =>
-    openQuestion('Clear all injected faults?', 'Clear all faults', 'DELETE', '/v1/chaos'));
+  byId('resource-search').addEventListener('input', () => changed('resources'));
+  byId('more-resources').addEventListener('click', () => {
+    resourceRowsMax += MORE_ROWS;
+    changed('resources');
+  });
+  byId('heal').addEventListener('click', openHeal);
   setInterval(() => changed('events'), 5_000);
   changed('link');
 }
@@ -93,13 +101,17 @@ const COUNTED = ['up', 'joining', 'draining', 'suspect', 'dead', 'left'];
 function figures() {
   const kinds = [...model.members.values()].map(member => standing(member).kind);
   const counted = COUNTED.map(kind => [kind, kinds.filter(each => each === kind).length])
-    .filter(([, number]) => number > 0);
+    .filter(([, number]) => number > 0 && !model.lost);
   const leads = leader();
   const shown = counted.map(([kind, number]) => ({ name: kind, value: whole(number), kind }));
   if (leads !== null) {
     shown.push({ name: 'leader', value: leads.name });
     shown.push({ name: 'term', value: whole(leads.term) });
     shown.push({ name: 'store usage', value: percent(leads.heldBytes / leads.heldBytesMax) });
+  }
+  const tolerance = freshDiagnosis()?.tolerance;
+  if (tolerance) {
+    shown.push({ name: 'can lose', value: count(tolerance.survives, 'voter') });
   }
   keyed(byId('figures'), shown, each => each.name,
     each => el('div', { class: each.kind ? 'count' : null },
@@ -108,17 +120,16 @@ function figures() {
     (row, each) => say(row.querySelector('bdi'), each.value));
   document.documentElement.classList.toggle('few', kinds.length <= FEW_MAX);
   say(byId('cluster'), model.cluster ?? 'dcore');
-  const stale = document.body.classList.contains('stale');
-  byId('link').classList.toggle('lost', stale);
-  say(byId('link'), connection(stale));
+  byId('link').classList.toggle('lost', model.lost !== null);
+  say(byId('link'), connection());
 }
 
-function connection(stale) {
+function connection() {
   if (model.locked) {
     return 'Waiting for a token';
   }
-  if (stale) {
-    return `Disconnected since ${clock(model.lostSince)}. Reconnecting…`;
+  if (model.lost) {
+    return `Disconnected since ${clock(model.lost.since)}. Reconnecting…`;
   }
   const role = model.holder && model.role === 'read' ? ', read-only' : '';
   return model.loaded ? `Live from ${model.observer}${role}` : 'Connecting…';
@@ -126,48 +137,71 @@ function connection(stale) {
 
 const percent = part => `${part > 0 && part < 0.01 ? '< 1' : Math.round(part * 100)} %`;
 
-function troubles() {
-  const found = inOrder()
-    .filter(member => ['suspect', 'dead'].includes(member.state))
-    .sort((a, b) => urgency(a) - urgency(b))
-    .map(member => ({ kind: member.state, name: member.name, text: accusation(member) }));
-  const leads = leader();
-  const replicas = model.agents.filter(agent => agent.group);
-  if (replicas.length > 0 && replicas.every(agent => agent.group.leader === null)) {
-    found.unshift({ kind: 'dead', name: '', text: 'The store has no leader, so writes stall.' });
+const FINDING_KINDS = { wrong: 'dead', note: 'suspect' };
+
+/** Shows the problems that the agent has found. The page has no checks of its own. */
+function findings() {
+  const all = model.diagnosis?.findings ?? [];
+  const found = Object.keys(FINDING_KINDS).flatMap(level => all.filter(it => it.level === level));
+  const shown = found.slice(0, FINDINGS_MAX)
+    .map(({ level, sentence }) => ({ kind: FINDING_KINDS[level], text: sentence }));
+  if (found.length > shown.length) {
+    const text = `And ${whole(found.length - shown.length)} more: run \`dcore doctor\`.`;
+    shown.push({ kind: 'suspect', text });
   }
-  for (const { name, error, trouble, group, diskFree, diskTotal } of model.agents) {
-    const texts = [
-      error && `is not responding: ${error}`,
-      trouble && `cannot report its replica's status: ${trouble}`,
-      group?.stopped && `has stopped its replica: ${group.stopped}`,
-      group?.failing && `cannot write checkpoints: ${group.failing}`,
-      group?.notes,
-      diskFree < diskTotal * DISK_SHORT && `has only ${bytes(diskFree)} of disk space left`,
-    ];
-    texts.filter(text => text).forEach(text => found.push({ kind: 'suspect', name, text }));
+  if (found.length === 0 && (model.loaded || model.lost)) {
+    shown.push(withoutFindings());
   }
-  const broken = model.reachability?.broken ?? [];
-  for (const { from, to, bothWays } of broken.filter(each => each.certain)) {
-    found.push({ kind: 'suspect', name: from, text: bothWays
-      ? `and ${to} cannot reach each other directly.`
-      : `cannot reach ${to} directly.` });
-  }
-  if (leads !== null && leads.heldBytes > leads.heldBytesMax * ROOM_SHORT) {
-    found.push({ kind: 'suspect', name: '', text: 'The store is nearly full: delete keys.' });
-  }
-  const shown = found.slice(0, TROUBLES_MAX);
-  const rest = found.length - shown.length;
-  if (rest > 0) {
-    shown.push({ kind: 'suspect', name: '', text: `And ${whole(rest)} more.` });
-  }
-  if (model.loaded && found.length === 0) {
-    shown.push({ kind: 'up', name: '', text: 'No problems.' });
-  }
-  keyed(byId('troubles'), shown, each => `${each.kind} ${each.name} ${each.text}`,
-    each => el('li', { class: each.kind === 'up' ? 'well' : '' },
-      icon(each.kind), el('b', {}, own(each.name)), each.name ? ' ' : '', own(each.text)),
+  keyed(byId('troubles'), shown, each => `${each.kind} ${each.text}`,
+    each => el('li', { class: ['up', 'joining'].includes(each.kind) ? 'well' : '' },
+      icon(each.kind),
+      el('bdi', {}, ...each.text.split('`').map((part, i) => (i % 2 ? el('code', {}, part) : part)))),
     () => {});
+  const unchecked = model.diagnosis?.unchecked ?? 0;
+  say(byId('troubles-note'), [
+    found.length > 0 ? `As seen from ${model.observer}.` : '',
+    unchecked > 0 ? `${count(unchecked, 'member')} not checked.` : '',
+  ].join(' ').trim());
+}
+
+function withoutFindings() {
+  const unknown = model.lost
+    ? model.lost.reason ?? 'the agent does not answer'
+    : model.failures.diagnosis;
+  if (unknown) {
+    return { kind: 'suspect', text: `The cluster's health is unknown: ${unknown}.` };
+  }
+  return freshDiagnosis()
+    ? { kind: 'up', text: 'No problems.' }
+    : { kind: 'joining', text: 'Checking…' };
+}
+
+/** Says why members are suspected or dead. */
+function accused() {
+  const shown = inOrder()
+    .filter(member => ['suspect', 'dead'].includes(standing(member).kind))
+    .sort((a, b) => urgency(a) - urgency(b))
+    .slice(0, ACCUSED_MAX)
+    .map(member => ({ kind: member.state, name: member.name, text: accusation(member) }));
+  keyed(byId('accused'), shown, each => `${each.kind} ${each.name} ${each.text}`,
+    each => el('li', {}, icon(each.kind), el('b', {}, own(each.name)), ' ', own(each.text)),
+    () => {});
+}
+
+function brokenPaths() {
+  const texts = (model.reachability?.broken ?? []).filter(each => each.certain)
+    .slice(0, ACCUSED_MAX)
+    .map(({ from, to, bothWays }) => (bothWays
+      ? `${from} and ${to} cannot reach each other directly.`
+      : `${from} cannot reach ${to} directly.`));
+  keyed(byId('broken'), texts, text => text, text => el('li', {}, icon('suspect'), own(text)),
+    () => {});
+}
+
+/** Shows a name in a table, where a long one is cut and shown whole as a tooltip. */
+function sayName(element, name) {
+  say(element, name);
+  mark(element, 'title', element.textContent);
 }
 
 let rowsMax = ROWS_MAX;
@@ -184,14 +218,14 @@ function members() {
   keyed(byId('member-rows'), shown, member => member.id, memberRow, (row, member) => {
     const { kind, word } = standing(member);
     const cells = row.cells;
-    say(cells[0].querySelector('bdi'), member.name);
+    sayName(cells[0].querySelector('bdi'), member.name);
     if (row.kind !== kind) {
       row.kind = kind;
       cells[1].firstChild.replaceWith(icon(kind));
     }
     say(cells[1].lastChild, word);
-    say(cells[2].firstChild, member.zone ?? '–');
-    const time = member.state === 'alive' ? member.rttMillis : null;
+    sayName(cells[2].firstChild, member.zone ?? '–');
+    const time = member.state === 'alive' && !model.lost ? member.rttMillis : null;
     say(cells[3], member.name === model.observer ? 'local' : millis(time));
     say(cells[4], whole(lag.get(member.name)));
     say(cells[5], bytes(agents.get(member.name)?.diskFree));
@@ -229,47 +263,92 @@ function store() {
       : 'This cluster has no replicated store.');
     return;
   }
+  const tolerance = freshDiagnosis()?.tolerance;
+  const followed = replicas.find(agent => agent.group.leader)?.group.leader;
+  const withoutLeader = followed
+    ? `The leader, ${followed}, has not reported.`
+    : `${model.observer} reaches no leader, so writes through it wait.`;
   say(byId('store-note'), leads === null
-    ? 'There is no leader. Writes wait until a majority of the voters elects one.'
+    ? withoutLeader
     : `${leads.name} is the leader in term ${whole(leads.term)}. ${count(leads.keys ?? 0, 'key')}, `
-      + `${bytes(leads.heldBytes)} of ${bytes(leads.heldBytesMax)} used.`);
+      + `${bytes(leads.heldBytes)} of ${bytes(leads.heldBytesMax)} used.`
+      + (tolerance ? ` ${tolerance.sentence}.` : ''));
+  replicaRows(replicas, leads);
+}
+
+/** Lists the replicas that answer, and every voter. */
+function replicaRows(replicas, leads) {
   const lag = lags();
-  const voters = new Set((leads ?? replicas[0].group).voterIds);
+  const { voters, voterIds } = leads ?? replicas[0].group;
   const ids = new Map([...model.members.values()].map(member => [member.name, member.id]));
-  const rows = replicas
-    .map(({ name, group }) => (
-      { name, group, lag: lag.get(name), votes: voters.has(ids.get(name)) }))
+  const answering = replicas.map(({ name, group }) => (
+    { name, group, lag: lag.get(name), votes: voterIds.includes(ids.get(name)) }));
+  const silent = voters
+    .map((name, i) => ({ name, votes: true, state: model.members.get(voterIds[i])?.state ?? 'gone' }))
+    .filter(({ name }) => !answering.some(each => each.votes && each.name === name));
+  const rows = [...silent, ...answering]
     .sort((a, b) => (b.group === leads) - (a.group === leads) || b.votes - a.votes
       || (b.lag ?? 0) - (a.lag ?? 0) || byName(a, b));
   const rest = rows.length - REPLICAS_MAX;
   say(byId('replica-note'), rest > 0 ? `${whole(rest)} more not shown, with no greater lag.` : '');
-  keyed(byId('replica-rows'), rows.slice(0, REPLICAS_MAX), each => each.name,
-    each => el('tr', {}, el('td', {}, own(each.name)), el('td'), el('td', { class: 'number' }),
+  keyed(byId('replica-rows'), rows.slice(0, REPLICAS_MAX), each => `${each.votes} ${each.name}`,
+    each => el('tr', {}, el('td', {}, own('')), el('td', { class: 'state' }), el('td', { class: 'number' }),
       el('td', { class: 'number' }), el('td', { class: 'number wide' })),
     (row, each) => {
       const cells = row.cells;
-      say(cells[1], each.group === leads ? 'leader' : each.votes ? 'voter' : 'learner');
-      say(cells[2], whole(each.group.applied));
+      const role = each.group === leads ? 'leader' : each.votes ? 'voter' : 'learner';
+      sayName(cells[0].firstChild, each.name);
+      say(cells[1], each.group || each.state === 'alive' ? role : `voter, ${each.state}`);
+      say(cells[2], whole(each.group?.applied));
       say(cells[3], whole(each.lag));
-      say(cells[4], whole(each.group.checkpoint));
+      say(cells[4], whole(each.group?.checkpoint));
     });
 }
 
+let resourceRowsMax = ROWS_MAX;
+
 function resources() {
   const known = model.resources?.resources ?? [];
-  byId('resources').hidden = known.length === 0;
-  const shown = known.toSorted(byName).slice(0, ROWS_MAX);
+  const failure = model.failures.resources;
+  byId('resources').hidden = known.length === 0 && !failure;
+  byId('resource-table').hidden = known.length === 0;
+  const wanted = byId('resource-search').querySelector('input').value.trim().toLowerCase();
+  const found = known
+    .filter(each => [each.name, each.type, each.owner].join(' ').toLowerCase().includes(wanted))
+    .sort((a, b) => Boolean(a.owner) - Boolean(b.owner) || byName(a, b));
+  const shown = found.slice(0, resourceRowsMax);
+  byId('resource-search').hidden = known.length <= ROWS_MAX && wanted === '';
+  byId('more-resources').hidden = found.length <= shown.length;
+  say(byId('more-resources'), `Show more (${whole(found.length)} in total)`);
   const may = model.role !== 'read';
   keyed(byId('resource-rows'), shown, each => each.name, resourceRow, (row, each) => {
     const cells = row.cells;
-    say(cells[1].firstChild, each.type);
+    sayName(cells[0].firstChild, each.name);
+    sayName(cells[1].firstChild, each.type);
     const owner = each.owner ?? '–';
     say(cells[2].firstChild, each.movesTo ? `${owner} → ${each.movesTo}` : owner);
     mark(cells[2], 'title', each.reason);
     cells[3].firstChild.hidden = !may;
   });
-  say(byId('resource-note'), known.length > shown.length
-    ? `Showing the first ${ROWS_MAX} of ${whole(known.length)}. ${shares(known)}` : '');
+  say(byId('resource-note'), failure
+    ? `The resources cannot be listed: ${failure}.`
+    : known.length > ROWS_MAX ? shares(known) : '');
+}
+
+function locks() {
+  const held = heldLocks();
+  const failure = model.failures.locks;
+  byId('locks').hidden = held.length === 0 && !failure && !model.locks?.more;
+  keyed(byId('lock-rows'), held, each => each.name,
+    () => el('tr', {}, el('td', {}, own('')), el('td', {}, own('')), el('td', { class: 'number' })),
+    (row, each) => {
+      sayName(row.cells[0].firstChild, each.name);
+      sayName(row.cells[1].firstChild, list(each.holders));
+      say(row.cells[2], whole(each.waiting));
+    });
+  say(byId('lock-note'), failure
+    ? `The locks cannot be listed: ${failure}.`
+    : model.locks?.more ? 'There are more: run dcore kv list --prefix dcore/lock/' : '');
 }
 
 /** Lists the number of resources per owner, in descending order. */
@@ -280,13 +359,7 @@ function shares(known) {
 }
 
 function resourceRow({ name }) {
-  const move = () => {
-    const hosts = inOrder().filter(member => member.state === 'alive');
-    const to = el('select', { name: 'to' },
-      ...hosts.map(({ name: host }) => el('option', { value: host }, host)));
-    openQuestion(`Move ${name} to another member?`, 'Move', 'POST', '/v1/resources/move', { name },
-      el('label', {}, 'New owner ', to));
-  };
+  const move = () => openMove(name);
   return el('tr', {},
     el('td', {}, own(name)),
     el('td', { class: 'wide' }, own('')),

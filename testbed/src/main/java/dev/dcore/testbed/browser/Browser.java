@@ -59,8 +59,18 @@ public final class Browser implements AutoCloseable {
   ///
   /// @param directory where Chromium keeps its profile
   public static Browser start(Path directory) throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(
+    return start(directory, "127.0.0.1", List.of());
+  }
+
+  /// Starts Chromium in the calling thread's network namespace.
+  ///
+  /// @param host the only host that it can reach; may end with `*`
+  /// @param options further options for Chromium
+  public static Browser start(Path directory, String host, List<String> options)
+      throws IOException, InterruptedException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
                 "chromium",
                 "--headless=new",
                 "--no-sandbox",
@@ -70,9 +80,12 @@ public final class Browser implements AutoCloseable {
                 "--disable-background-networking",
                 "--disable-component-update",
                 "--disable-sync",
-                "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+                "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE " + host,
                 "--remote-debugging-port=0",
-                "--user-data-dir=" + directory)
+                "--user-data-dir=" + directory));
+    command.addAll(options);
+    Process process =
+        new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("chromium.log").toFile())
             .start();
@@ -190,7 +203,7 @@ public final class Browser implements AutoCloseable {
                 "Target.attachToTarget",
                 new JsonObject().with("targetId", target).with("flatten", true))
             .exact("sessionId");
-    Tab tab = new Tab(session);
+    Tab tab = new Tab(target, session);
     tab.call(
         "Emulation.setDeviceMetricsOverride",
         new JsonObject()
@@ -206,10 +219,12 @@ public final class Browser implements AutoCloseable {
   }
 
   /// An open page.
-  public final class Tab {
+  public final class Tab implements AutoCloseable {
+    private final String target;
     private final String session;
 
-    private Tab(String session) {
+    private Tab(String target, String session) {
+      this.target = target;
       this.session = session;
     }
 
@@ -255,6 +270,11 @@ public final class Browser implements AutoCloseable {
       }
     }
 
+    /// Makes this the visible tab. A hidden page is not drawn.
+    public void show() throws IOException {
+      call("Page.bringToFront", new JsonObject());
+    }
+
     /// Switches the page to the dark or the light color scheme.
     public void dark(boolean on) throws IOException {
       JsonObject scheme =
@@ -268,6 +288,12 @@ public final class Browser implements AutoCloseable {
     public byte[] screenshot() throws IOException {
       JsonObject answer = call("Page.captureScreenshot", new JsonObject().with("format", "png"));
       return Base64.getDecoder().decode(answer.exact("data"));
+    }
+
+    /// Closes the tab, which frees its connections: a browser opens only six to one server.
+    @Override
+    public void close() throws IOException {
+      Browser.this.call(null, "Target.closeTarget", new JsonObject().with("targetId", target));
     }
   }
 

@@ -22,6 +22,7 @@ import dev.dcore.node.dashboard.DashboardApi;
 import dev.dcore.node.dashboard.DashboardApi.AgentInfo;
 import dev.dcore.node.dashboard.DashboardApi.Details;
 import dev.dcore.node.dashboard.DashboardApi.Summary;
+import dev.dcore.node.diagnostics.DiagnosticsApi;
 import dev.dcore.node.endpoints.Json;
 import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.members.MembersApi.MemberInfo;
@@ -123,6 +124,8 @@ public final class SimulatedFeed implements RequestHandler, AutoCloseable {
       return MembersApi.MEMBERS.answer(MemberInfo.listOf(members));
     } else if (path.equals(DashboardApi.SUMMARY.path())) {
       return DashboardApi.SUMMARY.answer(summary());
+    } else if (path.equals(DiagnosticsApi.LIVE.path())) {
+      return DiagnosticsApi.LIVE.answer(new DiagnosticsApi.HealthInfo(true, List.of(), null, null));
     } else if (path.equals(DashboardApi.EVENTS.path())) {
       return DashboardApi.EVENTS.answer(List.of());
     } else if (path.equals(NetworkApi.TOPOLOGY.path())) {
@@ -233,7 +236,7 @@ public final class SimulatedFeed implements RequestHandler, AutoCloseable {
 
   @Override
   public Answer refusal(int status, String message) {
-    String json = "{\"error\":\"" + message.replace('"', '\'') + "\"}";
+    String json = "{\"error\":\"" + message.replace('"', '\'') + "\",\"code\":\"NOT_FOUND\"}";
     return Answer.of(status, "application/json", json.getBytes(StandardCharsets.UTF_8));
   }
 

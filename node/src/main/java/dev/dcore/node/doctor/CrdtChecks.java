@@ -1,13 +1,10 @@
-package dev.dcore.cli.doctor;
+package dev.dcore.node.doctor;
 
-import dev.dcore.cli.command.Output;
 import dev.dcore.kernel.cluster.marks.Mark;
-import dev.dcore.node.crdt.CrdtApi;
+import dev.dcore.node.base.Words;
 import dev.dcore.node.crdt.CrdtApi.ReplicaInfo;
 import dev.dcore.node.crdt.CrdtApi.ReplicaStatus;
 import dev.dcore.node.diagnostics.Finding;
-import dev.dcore.node.endpoints.Caller;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -22,13 +19,9 @@ final class CrdtChecks {
   private final List<ReplicaStatus> replicas = new ArrayList<>();
   private final List<Mark> marks = new ArrayList<>();
 
-  void ask(Caller agent, Mark mark) {
-    try {
-      replicas.add(Output.shown(agent.call(CrdtApi.STATUS)));
-      marks.add(mark);
-    } catch (IOException _) {
-      // Skip this agent. Its replica has stopped, which [AlertChecks] reports.
-    }
+  void add(ReplicaStatus replica, Mark mark) {
+    replicas.add(replica);
+    marks.add(mark);
   }
 
   List<Finding> findings() {
@@ -51,7 +44,7 @@ final class CrdtChecks {
               CHECK,
               ("%s is a replica that no agent can reach: start it, or run `dcore "
                       + "write-off %s` if it is permanently lost")
-                  .formatted(member, Output.quoted(member))));
+                  .formatted(member, Words.quoted(member))));
     }
     found.addAll(checkMinimum(replicas, marks));
     return found;
@@ -76,7 +69,7 @@ final class CrdtChecks {
                         + "consistency `all` fail and the metadata of former writers is not "
                         + "cleaned up: start the missing agents, or restart the agents with a "
                         + "lower number")
-                    .formatted(each.agent(), minimum, Output.count(members.size(), "replica"))));
+                    .formatted(each.agent(), minimum, Words.count(members.size(), "replica"))));
       } else if (minimum != null && minimum < counting && each.voters() == null) {
         return List.of(
             Finding.note(
@@ -97,13 +90,13 @@ final class CrdtChecks {
           CHECK,
           "%s on %s, with the same digest"
               .formatted(
-                  Output.count(first.objects(), "object"), Output.count(replicas.size(), "agent")));
+                  Words.count(first.objects(), "object"), Words.count(replicas.size(), "agent")));
     }
     return Finding.note(
         CHECK,
         ("the replicas differ, by up to %s at their last comparison. This is normal "
                 + "during writes; if it persists, run `dcore crdt status` and `dcore reachability`")
-            .formatted(Output.count(lagMax(replicas), "update")));
+            .formatted(Words.count(lagMax(replicas), "update")));
   }
 
   private static long lagMax(List<ReplicaStatus> replicas) {

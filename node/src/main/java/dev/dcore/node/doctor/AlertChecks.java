@@ -1,22 +1,12 @@
-package dev.dcore.cli.doctor;
+package dev.dcore.node.doctor;
 
-import dev.dcore.cli.agents.AgentCalls;
-import dev.dcore.cli.command.Output;
-import dev.dcore.cli.monitoring.MetricsCommand;
-import dev.dcore.cli.monitoring.MetricsTable;
 import dev.dcore.kernel.base.ShownText;
-import dev.dcore.node.MemberReport;
-import dev.dcore.node.Overview;
-import dev.dcore.node.admin.AdminClient;
-import dev.dcore.node.diagnostics.DiagnosticsApi;
+import dev.dcore.node.base.Words;
 import dev.dcore.node.diagnostics.Finding;
-import dev.dcore.node.endpoints.Caller;
-import dev.dcore.node.members.MembersApi;
 import dev.dcore.node.monitoring.Alert;
 import dev.dcore.node.monitoring.Sample;
-import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -28,14 +18,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// The part of `dcore doctor` that checks for the same problems as the Prometheus alerts. It
 /// reports every [Alert] whose condition holds now, unless another check has explained the same
 /// problem better.
-final class AlertChecks {
-  /// Request timeout. An agent may itself wait several seconds for a store leader or for
-  /// unresponsive members.
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+public final class AlertChecks {
+  /// The words of the alerts' conditions, which include the series that they read.
+  private static final Set<String> SERIES =
+      Arrays.stream(Alert.values())
+          .flatMap(each -> Arrays.stream(each.expression().split("\\W+")))
+          .collect(Collectors.toSet());
 
   /// Cluster-wide alerts. Every agent raises them, so only the first agent's alert is reported.
   private static final Set<Alert> CLUSTER_WIDE =
@@ -53,57 +46,28 @@ final class AlertChecks {
   /// The raised alerts, keyed by message so that an alert about the shared store appears only once.
   private final Map<String, RaisedAlert> raised = new LinkedHashMap<>();
 
-  private final List<Finding> nonAlertFindings = new ArrayList<>();
-  private boolean versionsKnown;
-
-  /// Fetches an agent's metrics and evaluates the alerts.
-  ///
-  /// @param check the agent's name, which labels the findings
-  /// @param agentLabel how messages refer to the agent, such as `n1 (pid 4711)`
-  void ask(String check, String agentLabel, AdminClient client) {
-    AdminClient agentClient = client.within(TIMEOUT);
-    try {
-      List<Sample> samples = MetricsCommand.samples(agentClient);
-      evaluate(check, agentLabel, samples);
-      if (Alert.NOT_READY.worst(samples).isPresent()) {
-        checkReadiness(check, agentLabel, Caller.of(agentClient));
-      }
-    } catch (IOException e) {
-      nonAlertFindings.add(
-          Finding.note(check, agentLabel + " did not return its metrics: " + e.getMessage()));
-    }
-    try {
-      if (!versionsKnown) {
-        Overview overview =
-            Caller.of(client.within(AgentCalls.SURVEY_TIMEOUT)).call(MembersApi.OVERVIEW);
-        nonAlertFindings.addAll(TimingChecks.findings(Output.shown(overview)));
-        versions(
-                overview.members().stream()
-                    .collect(
-                        Collectors.toMap(
-                            MemberReport::name, MemberReport::version, (first, _) -> first)))
-            .ifPresent(nonAlertFindings::add);
-        versionsKnown = true;
-      }
-    } catch (IOException _) {
-      // Ask the next agent for the versions instead.
-    }
+  /// Keeps only the lines of an agent's metrics that an alert reads.
+  static List<String> relevant(String metrics) {
+    return metrics
+        .lines()
+        .filter(line -> !line.startsWith("#") && SERIES.contains(line.split("[{ ]", 2)[0]))
+        .toList();
   }
 
-  private void checkReadiness(String check, String agentLabel, Caller agent) throws IOException {
-    // Replace the metric's alert with the readiness endpoint's answer, which gives the reason.
+  /// Replaces an agent's "not ready" alert with its readiness probe's answer, which gives the
+  /// reason.
+  ///
+  /// @param reason null if the probe has passed since
+  void explainReadiness(String check, String agentLabel, @Nullable String reason) {
     raised.values().removeIf(it -> it.alert == Alert.NOT_READY && it.finding.check().equals(check));
-    try {
-      var _ = agent.call(DiagnosticsApi.READY);
-    } catch (AdminClient.Refused e) {
-      raise(
-          Alert.NOT_READY, check, Alert.NOT_READY.problem(agentLabel, "") + ": " + e.getMessage());
+    if (reason != null) {
+      raise(Alert.NOT_READY, check, Alert.NOT_READY.problem(agentLabel, "") + ": " + reason);
     }
   }
 
   /// Raises each alert whose condition holds for an agent's metrics, unless a more severe alert
   /// suppresses it.
-  void evaluate(String check, String agentLabel, List<Sample> samples) {
+  public void evaluate(String check, String agentLabel, List<Sample> samples) {
     for (Alert each : Alert.values()) {
       Alert worse = SUPPRESSED_BY.get(each);
       if (worse == null || worse.worst(samples).isEmpty()) {
@@ -119,7 +83,7 @@ final class AlertChecks {
       UnaryOperator<String> labels =
           name -> ShownText.of(breach.labels().getOrDefault(name, name.toUpperCase(Locale.ROOT)));
       if (subjects.add(alert.problem(agentLabel, "", labels))) {
-        String problem = alert.problem(agentLabel, MetricsTable.number(breach.value()), labels);
+        String problem = alert.problem(agentLabel, Words.number(breach.value()), labels);
         raise(alert, check, problem + ": " + alert.remedy());
       }
     }
@@ -137,7 +101,7 @@ final class AlertChecks {
   /// Returns a finding if the members run different versions.
   ///
   /// @param byMember the version of each member
-  static Optional<Finding> versions(Map<String, String> byMember) {
+  public static Optional<Finding> versions(Map<String, String> byMember) {
     Map<String, List<String>> members = new TreeMap<>();
     new TreeMap<>(byMember)
         .forEach(
@@ -160,13 +124,13 @@ final class AlertChecks {
   /// @param explained the alerts whose problems other checks have reported
   /// @param others the findings of the other checks. If they include an error about an agent or the
   ///   store, that agent's "not ready" alert is omitted
-  List<Finding> findings(Set<Alert> explained, List<Finding> others) {
+  public List<Finding> findings(Set<Alert> explained, List<Finding> others) {
     Set<String> failed =
         others.stream()
             .filter(each -> each.level() == Finding.Level.WRONG)
             .map(Finding::check)
             .collect(Collectors.toSet());
-    List<Finding> found = new ArrayList<>(nonAlertFindings);
+    List<Finding> found = new ArrayList<>();
     for (RaisedAlert each : raised.values()) {
       boolean redundant =
           each.alert == Alert.NOT_READY

@@ -1,4 +1,4 @@
-package dev.dcore.cli.doctor;
+package dev.dcore.node.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

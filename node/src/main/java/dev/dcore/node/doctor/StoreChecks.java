@@ -1,9 +1,9 @@
-package dev.dcore.cli.doctor;
+package dev.dcore.node.doctor;
 
-import dev.dcore.cli.store.StoreView;
 import dev.dcore.node.diagnostics.Finding;
 import dev.dcore.node.monitoring.Alert;
 import dev.dcore.node.store.GroupApi.GroupStatus;
+import dev.dcore.node.store.Votes;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The checks that `dcore doctor` runs on the replicated store. They find stopped replicas, failing
 /// checkpoints, missing voters, and risks to the majority.
-final class StoreChecks {
-
+public final class StoreChecks {
   private final List<Finding> findings;
 
   private final Set<Alert> explained = EnumSet.noneOf(Alert.class);
@@ -24,13 +23,19 @@ final class StoreChecks {
   /// recent list of voters.
   private @Nullable GroupStatus newest;
 
+  /// The status of the leader with the highest term.
+  private @Nullable GroupStatus leader;
+
   /// Whether any responding replica is the leader or knows one.
   private boolean hasLeader;
+
+  /// The names of the voters that have reported on their running replica.
+  private final Set<String> heard = new HashSet<>();
 
   /// The names of the running agents whose replica has stopped or has not opened.
   private final Set<String> agentsWithoutReplica = new HashSet<>();
 
-  StoreChecks(List<Finding> findings) {
+  public StoreChecks(List<Finding> findings) {
     this.findings = findings;
   }
 
@@ -43,7 +48,7 @@ final class StoreChecks {
   ///
   /// @param label how messages refer to the agent, such as `n1 (pid 4711)`
   /// @param policyBlocks whether the agent is the leader and its quorum policy blocks all writes
-  void replica(String label, GroupStatus group, boolean policyBlocks) {
+  public void replica(String label, GroupStatus group, boolean policyBlocks) {
     String check = group.name();
     String stopped = group.stopped();
     String notes = group.notes();
@@ -87,9 +92,20 @@ final class StoreChecks {
         findings.add(finding);
       }
     }
+    if (stopped == null && group.voters().contains(check)) {
+      heard.add(check);
+    }
     hasLeader |= stopped == null && group.leader() != null;
+    boolean leads = stopped == null && group.leads() && group.upstream() == null;
+    if (leads && (leader == null || group.term() > leader.term())) {
+      leader = group;
+    }
+    keepIfNewest(group);
+  }
+
+  private void keepIfNewest(GroupStatus group) {
     GroupStatus known = newest;
-    if (stopped == null
+    if (group.stopped() == null
         && (known == null
             || group.commit() > known.commit()
             || (group.leads() && group.commit() == known.commit()))) {
@@ -105,21 +121,38 @@ final class StoreChecks {
 
   /// Reports a store without a leader. That may be transient, since an election takes a second or
   /// two.
-  void leader() {
-    if (newest != null && !hasLeader) {
+  public void leader() {
+    GroupStatus group = newest;
+    if (group != null && !hasLeader) {
       explained.add(Alert.NO_LEADER);
+      // A majority that was not asked may have a leader, on the other side of a partition.
+      String problem =
+          2 * heard.size() >= group.voters().size()
+              ? "the store has no leader, so it accepts no writes"
+              : "the store has no leader that the checked agents can reach, so their writes fail,"
+                  + " though the other voters may have one";
       findings.add(
           Finding.wrong(
               "store",
-              "the store has no leader, so it accepts no writes: if this lasts longer than a "
-                  + "few seconds, check that a majority of its voters is running and connected "
-                  + "(`dcore voters`, `dcore reachability`)"));
+              problem
+                  + ": if this lasts longer than a few seconds, check that a majority of its"
+                  + " voters is running and connected (`dcore voters`, `dcore reachability`)"));
     }
+  }
+
+  /// Returns the store's fault tolerance, or null if its leader has not answered.
+  ///
+  /// @param silent the names of the members that did not answer
+  @Nullable Votes votes(Set<String> silent) {
+    GroupStatus group = leader;
+    Set<String> stopped = new HashSet<>(silent);
+    stopped.addAll(agentsWithoutReplica);
+    return group == null ? null : Votes.of(group, stopped);
   }
 
   /// Says how to replace a voter that is not running, while a majority is.
   String replacement(String id) {
-    return StoreView.missingVoterRemedy(Objects.requireNonNull(newest), id);
+    return Votes.missingVoterRemedy(Objects.requireNonNull(newest), id);
   }
 
   /// Reports every voter that is not alive. If all are alive, reports how many can vote.
@@ -128,7 +161,8 @@ final class StoreChecks {
   /// @param alive the ids of all live agents
   /// @param remedy a function that returns advice for the operator, given the missing voter's id
   ///   and whether a majority is alive
-  void voters(Set<String> recorded, Set<String> alive, BiFunction<String, Boolean, String> remedy) {
+  public void voters(
+      Set<String> recorded, Set<String> alive, BiFunction<String, Boolean, String> remedy) {
     GroupStatus group = newest;
     if (group == null) {
       return;
@@ -139,7 +173,7 @@ final class StoreChecks {
     int needed = ids.size() / 2 + 1;
     if (aliveCount == ids.size()) {
       long voting = aliveCount - names.stream().filter(agentsWithoutReplica::contains).count();
-      StoreView.Votes votes = new StoreView.Votes(aliveCount, voting);
+      Votes votes = new Votes(aliveCount, voting);
       if (voting < aliveCount) {
         findings.add(Finding.note("store", votes.text()));
       } else if (votes.spare() == 0 && recorded.size() > aliveCount) {

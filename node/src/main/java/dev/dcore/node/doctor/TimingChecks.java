@@ -1,4 +1,4 @@
-package dev.dcore.cli.doctor;
+package dev.dcore.node.doctor;
 
 import dev.dcore.node.MemberReport;
 import dev.dcore.node.Overview;
