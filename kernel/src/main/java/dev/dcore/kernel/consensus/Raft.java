@@ -377,9 +377,9 @@ public final class Raft implements Protocol<RaftInput, RaftEffect> {
     return replica.leads();
   }
 
-  /// Whether this node is the leader and has committed entries that are not yet on its own disk.
-  public boolean isOutpaced() {
-    return replica.leads() && replica.commit() > replica.durable();
+  /// Returns the last index that is durable on this node.
+  public long durable() {
+    return replica.durable();
   }
 
   /// Returns the index up to which no election can undo this leader's log, or 0 on other nodes. A

@@ -39,6 +39,8 @@ import org.jspecify.annotations.NullMarked;
 //   machine of a dead process refuses connections, so waiting for the timeout adds nothing. A
 //   firewall refuses them too, so each voter needs its own evidence before it grants a pre-vote.
 //   Reads, leases and sessions never relied on the timeout.
+// - Elections wait for slow disks instead of doubling their timeout. A backoff would need several
+//   terms to reach the speed of the disks, and would delay every split vote on fast ones.
 // - A leader appends a client's command only behind its predecessor. The client learns of a lost
 //   command after it has sent the next, so it cannot keep the order alone.
 // - The calls and replies of one turn share a frame, once a busy peer has offered to read such

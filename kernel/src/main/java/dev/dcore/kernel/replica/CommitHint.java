@@ -76,10 +76,6 @@ final class CommitHint {
     dirty = true;
   }
 
-  boolean isWriting() {
-    return writing;
-  }
-
   long deadlineNanos() {
     return dirty && !writing ? pausedUntilNanos : NEVER;
   }

@@ -270,14 +270,8 @@ public final class GroupReplica {
   /// Handles the completion of a disk operation.
   public void onDisk(long nowNanos, DiskEvent event) {
     driver.setTime(nowNanos);
-    boolean wasWritingHint = hint.isWriting();
     disk.onCompletion(event);
     sharedDisk.completed(nowNanos, event);
-    // Writing the commit hint does not count as progress. The hint is not synced, so its write
-    // completes even on a hung disk.
-    if (wasWritingHint == hint.isWriting()) {
-      watchdog.onDiskProgress();
-    }
     driver.drain(nowNanos);
   }
 
@@ -300,12 +294,8 @@ public final class GroupReplica {
     TimerQueue<RaftTimer> timers = driver.timers();
     for (var due = timers.poll(nowNanos); due != null; due = timers.poll(nowNanos)) {
       stepIfActive(nowNanos, new RaftInput.TimerFired(due.key()));
-      if (due.key() == RaftTimer.HEARTBEAT && watchdog.onHeartbeat(driver.raft().isOutpaced())) {
-        disk.note(
-            "the disk completed no operation for longer than the election timeout, so leadership"
-                + " is being transferred: check whether the disk is overloaded or failing");
-        // NONE lets Raft choose the most up-to-date voter.
-        stepIfActive(nowNanos, new RaftInput.Transfer(NodeId.NONE));
+      if (due.key() == RaftTimer.HEARTBEAT) {
+        handOverIfDiskLags(nowNanos);
       }
     }
     if (!phase.isStopped()) {
@@ -316,6 +306,19 @@ public final class GroupReplica {
       applyBatch(nowNanos);
     }
     driver.drain(nowNanos);
+  }
+
+  private void handOverIfDiskLags(long nowNanos) {
+    Raft raft = driver.raft();
+    if (raft.leads()
+        && watchdog.onHeartbeat(
+            raft.term(), raft.lastIndex(), raft.majorityIndex(), raft.durable())) {
+      disk.note(
+          "the disk fell more than the election timeout behind the other voters, so this node gave"
+              + " up the leadership: check whether the disk is overloaded or failing");
+      // NONE lets Raft choose the most up-to-date voter.
+      stepIfActive(nowNanos, new RaftInput.Transfer(NodeId.NONE));
+    }
   }
 
   /// Called at the end of each iteration of the event loop. Proposes all writes that arrived during
@@ -438,6 +441,8 @@ public final class GroupReplica {
     long nowNanos = driver.nowNanos();
     steps.effect(effect);
     switch (effect) {
+      case RaftEffect.Send(NodeId to, RaftMessage.AskChunk request) ->
+          installer.whenReadyForChunk(() -> log.send(to, request));
       case RaftEffect.Send(NodeId to, RaftMessage message) -> log.send(to, message);
       case RaftEffect.SaveBallot(Ballot ballot) -> {
         log.onBallotRequested();

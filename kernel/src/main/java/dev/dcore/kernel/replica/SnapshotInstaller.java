@@ -71,6 +71,11 @@ final class SnapshotInstaller {
     return failure == null;
   }
 
+  /// See [StagedSnapshot#whenReadyForChunk].
+  void whenReadyForChunk(Runnable request) {
+    staged.whenReadyForChunk(request);
+  }
+
   /// Drops the staged chunks.
   void drop() {
     staged.drop();

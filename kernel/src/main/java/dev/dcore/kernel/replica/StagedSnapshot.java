@@ -11,7 +11,9 @@ import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.persistence.state.StateStore;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A snapshot that a follower is receiving. Its chunks are staged in a file, because memory has
@@ -24,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 final class StagedSnapshot {
   static final String FILE = "state.received";
 
-  /// Maximum number of chunk writes in flight. It bounds memory use when the disk is slower than
-  /// the network.
-  private static final int WRITES_IN_FLIGHT_MAX = 128;
+  /// The next chunk is not requested while this many bytes wait for the disk. That bounds memory
+  /// use when the disk is slower than the network.
+  private static final long UNWRITTEN_BYTES_MAX = 4L << 20;
 
   /// While loading, a durable backend is flushed after this many bytes. Otherwise its write buffer
   /// could fill up and block the event loop.
@@ -53,7 +55,14 @@ final class StagedSnapshot {
   private long staleTicket;
 
   private ByteBuffer buffer = ByteBuffer.allocate(0);
-  private int writesInFlight;
+
+  /// The size of each write in flight by its ticket, including those of dropped snapshots.
+  private final Map<Long, Integer> unwritten = new LinkedHashMap<>();
+
+  private long unwrittenBytes;
+
+  /// The request for the next chunk, while it waits for the disk.
+  private @Nullable Runnable heldRequest;
 
   /// How many of [#chunks] have been read back for the backend.
   private int loadedChunks;
@@ -98,8 +107,6 @@ final class StagedSnapshot {
     if (end + content.length > bytesMax) {
       refusal =
           ReplicaFailure.of("it exceeds this replica's memory limit of " + bytesMax + " bytes");
-    } else if (writesInFlight == WRITES_IN_FLIGHT_MAX) {
-      refusal = ReplicaFailure.of("the disk is too slow to store it");
     }
     if (refusal != null) {
       drop();
@@ -107,10 +114,26 @@ final class StagedSnapshot {
     }
     int checksum = ChunkFormat.checksum(chunks.size(), end, ByteBuffer.wrap(content));
     chunks.add(new Chunk(end, content.length, checksum));
-    writesInFlight++;
-    disk.write(++lastTicket, FILE, end, content);
+    unwritten.put(++lastTicket, content.length);
+    unwrittenBytes += content.length;
+    disk.write(lastTicket, FILE, end, content);
     end += content.length;
     return null;
+  }
+
+  /// Runs the request for the next chunk as soon as the disk has caught up. It replaces any earlier
+  /// request that still waits.
+  void whenReadyForChunk(Runnable request) {
+    heldRequest = request;
+    requestIfReady();
+  }
+
+  private void requestIfReady() {
+    Runnable request = heldRequest;
+    if (request != null && unwrittenBytes < UNWRITTEN_BYTES_MAX) {
+      heldRequest = null;
+      request.run();
+    }
   }
 
   /// Drops all staged chunks.
@@ -122,7 +145,7 @@ final class StagedSnapshot {
     }
     chunks.clear();
     end = 0;
-    writesInFlight = 0;
+    heldRequest = null;
     loadedChunks = 0;
     fragments = new ChunkFragments();
     cleared = false;
@@ -157,6 +180,11 @@ final class StagedSnapshot {
   }
 
   private void onDisk(DiskEvent event) {
+    Integer written = unwritten.remove(event.ticket());
+    if (written != null) {
+      unwrittenBytes -= written;
+      requestIfReady();
+    }
     if (event.ticket() <= staleTicket || failure != null) {
       return;
     }
@@ -167,8 +195,6 @@ final class StagedSnapshot {
       case DiskEvent.Done _, DiskEvent.Read _, DiskEvent.Listed _ -> {
         if (event.ticket() == flushTicket) {
           readNext();
-        } else {
-          writesInFlight--;
         }
       }
     }

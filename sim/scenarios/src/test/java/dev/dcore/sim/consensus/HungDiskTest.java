@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.consensus.RaftConfig;
-import dev.dcore.kernel.store.KvMessages;
-import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.SimProcess;
@@ -14,7 +12,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Tests a leader whose disk hangs or is slow.
+/// Tests a leader whose disk hangs.
 @Tag("slow")
 @Tag("soak")
 final class HungDiskTest {
@@ -59,24 +57,6 @@ final class HungDiskTest {
     group.runFor(2);
     assertEquals("later", group.get(hung, "k", ReadLevel.LOCAL));
     assertEquals(term, group.status(next).raft().term());
-  }
-
-  /// Each disk operation takes more than half an election timeout, and each write needs several.
-  @Test
-  void aSlowDiskIsNoReasonToHandOver() {
-    SimulatedGroup group = started(1);
-    SimProcess slow = group.leader();
-    long term = group.status(slow).raft().term();
-    KvOp.Put put = new KvOp.Put(new byte[] {1}, new byte[100]);
-    for (int i = 0; i < 50; i++) {
-      group.ask(slow, SimulatedGroup.write(KvMessages.MUTATIONS.encode(put)));
-      slow.disk().hang();
-      group.simulation.runFor(Duration.ofMillis(300).toNanos());
-      slow.disk().answer();
-      group.simulation.runFor(1);
-    }
-
-    assertEquals(term, group.status(slow).raft().term());
   }
 
   private static SimulatedGroup started(long seed) {

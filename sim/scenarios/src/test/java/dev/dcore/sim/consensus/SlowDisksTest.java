@@ -1,20 +1,25 @@
 package dev.dcore.sim.consensus;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.consensus.RaftConfig;
 import dev.dcore.kernel.consensus.RaftStatus;
 import dev.dcore.kernel.runtime.GroupConfig;
+import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvOp;
+import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.SimProcess;
-import dev.dcore.sim.time.EventQueue;
+import dev.dcore.sim.transport.NetworkTap;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -38,11 +43,7 @@ final class SlowDisksTest {
   @Seeds(6)
   void failoverTakesUnderFiveSecondsAt200MillisecondsPerOperation(long seed) {
     SimulatedGroup group = started(seed, seed % 2 == 0 ? 3 : 5, false);
-    SplittableRandom phase = new SplittableRandom(seed);
-    for (SimProcess each : group.voters()) {
-      group.simulation.runFor(phase.nextLong(200 * MILLISECOND));
-      slowDown(group, each, 200);
-    }
+    group.voters().forEach(each -> each.disk().slowDown(200 * MILLISECOND));
     SimProcess writer = follower(group);
     group.put(writer, "k", "before");
 
@@ -61,7 +62,8 @@ final class SlowDisksTest {
     SplittableRandom random = new SplittableRandom(seed);
     group
         .voters()
-        .forEach(each -> slowDown(group, each, 1 + random.nextInt(10 << random.nextInt(10))));
+        .forEach(
+            each -> each.disk().slowDown(random.nextInt(10 << random.nextInt(10)) * MILLISECOND));
     SimProcess old = group.leader();
     long term = raft(group, old).term();
 
@@ -80,11 +82,11 @@ final class SlowDisksTest {
   /// The client is slowed down, and none of its writes fails.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aSlowLeaderBoundsItsBacklog(boolean storageEngine) {
+  void aSlowLeaderBoundsItsBacklogAndHandsOver(boolean storageEngine) {
     SimulatedGroup group = started(1, 5, storageEngine);
     SimProcess slow = group.leader();
     SimProcess writer = follower(group);
-    slowDown(group, slow, 300);
+    slow.disk().slowDown(300 * MILLISECOND);
 
     long peak = 0;
     for (int i = 0; i < 60; i++) {
@@ -96,6 +98,64 @@ final class SlowDisksTest {
     }
 
     assertTrue(peak > BACKLOG_BYTES_MAX / 4 && peak <= BACKLOG_BYTES_MAX, "peak " + peak);
+    assertNotEquals(slow, group.leader());
+  }
+
+  /// The batches differ between the disks, so the leader's is often the last to have an entry.
+  @Seeds(3)
+  void equallySlowDisksAreNoReasonToHandOver(long seed) {
+    SimulatedGroup group = started(seed, 3, false);
+    SimProcess leader = group.leader();
+    long term = raft(group, leader).term();
+    group.put(leader, "session", "open");
+    group.voters().forEach(each -> each.disk().slowDown(1_000 * MILLISECOND));
+
+    SplittableRandom pause = new SplittableRandom(seed);
+    long last = 0;
+    for (int i = 0; i < 40; i++) {
+      last = group.begin(leader, new KvOp.Put(LARGE.key(), new byte[1]));
+      group.simulation.runFor(pause.nextLong(1_500 * MILLISECOND));
+    }
+    group.runFor(8);
+
+    assertTrue(group.succeeded(last));
+    assertEquals(term, raft(group, leader).term());
+  }
+
+  /// The snapshot has 8 MB, and the follower may hold half of that for its disk.
+  @Test
+  void aSlowFollowerRequestsASnapshotAtThePaceOfItsDisk() {
+    SimulatedGroup group = new SimulatedGroup(1, 3, 3);
+    group.startAll();
+    group.runFor(3);
+    SimProcess leader = group.leader();
+    SimProcess slow = follower(group);
+    slow.kill();
+    group.runFor(6);
+    for (int i = 0; i < 32; i++) {
+      var _ = group.submit(leader, new KvOp.Put(Bytes.utf8("k" + i), new byte[260_000]));
+    }
+    group.put(leader, "last", "value");
+    var _ = group.request(leader, new GroupRequest.Checkpoint(2));
+    long[] received = {0};
+    NetworkTap counter =
+        new NetworkTap() {
+          @Override
+          public void streamFrame(int from, int to, byte[] frame) {
+            received[0] += to == slow.index() ? frame.length : 0;
+          }
+        };
+    group.simulation.network().tap(counter);
+    slow.start();
+    var _ = group.simulation.queue().runUntil(() -> received[0] > 100_000, 30_000 * MILLISECOND);
+
+    slow.disk().hang();
+    group.runFor(4);
+    assertTrue(received[0] > 4 << 20 && received[0] < 5 << 20, "received " + received[0]);
+    slow.disk().answer();
+    group.runFor(5);
+
+    assertEquals("value", group.get(slow, "last", ReadLevel.LOCAL));
   }
 
   private static SimulatedGroup started(long seed, int voters, boolean storageEngine) {
@@ -115,22 +175,10 @@ final class SlowDisksTest {
   }
 
   private static SimProcess follower(SimulatedGroup group) {
-    return group.node(group.leader() == group.node(1) ? 2 : 1);
+    return group.node(group.leader() == group.node(3) ? 2 : 3);
   }
 
   private static RaftStatus raft(SimulatedGroup group, SimProcess process) {
     return group.status(process).raft();
-  }
-
-  /// Lets a disk complete its operations only at this interval.
-  private static void slowDown(SimulatedGroup group, SimProcess process, long millis) {
-    EventQueue queue = group.simulation.queue();
-    process.disk().hang();
-    queue.at(
-        queue.nowNanos() + millis * MILLISECOND,
-        () -> {
-          process.disk().answer();
-          queue.at(queue.nowNanos() + 1, () -> slowDown(group, process, millis));
-        });
   }
 }

@@ -41,7 +41,7 @@ final class ConsensusMutants {
               ELECTION,
               "} else if (message.granted() && message.term() == replica.term()) {",
               "} else if (message.granted() && message.term() <= replica.term()) {",
-              122),
+              112),
           new Mutant(
               "vote-for-a-longer-log-of-an-older-term",
               REPLICA,
