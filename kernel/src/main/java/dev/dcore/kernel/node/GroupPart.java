@@ -401,7 +401,7 @@ final class GroupPart
           new ReopeningReplica(
               disk,
               "",
-              group.log().segmentBytes(),
+              group,
               choices,
               (files, random) -> openReplica(group, files, random),
               loop::halt);

@@ -130,13 +130,7 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
   public void open(Consumer<String> opened) {
     if (reopening == null) {
       reopening =
-          new ReopeningReplica(
-              disk,
-              name + "-",
-              CONFIG.log().segmentBytes(),
-              choices,
-              this::openReplica,
-              loop::halt);
+          new ReopeningReplica(disk, name + "-", CONFIG, choices, this::openReplica, loop::halt);
       reopening.open();
     }
     // An empty write is a barrier: it completes only after the whole log is applied.

@@ -11,6 +11,7 @@ import dev.dcore.kernel.persistence.state.OrderedBytes;
 import dev.dcore.kernel.resilience.BackoffPolicy;
 import dev.dcore.kernel.restore.StoreEra;
 import dev.dcore.kernel.runtime.GroupAnswer;
+import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.ClientCall;
 import dev.dcore.kernel.store.ClientReply;
@@ -90,18 +91,17 @@ public final class ReopeningReplica {
   private DiskEvent.@Nullable Failed probeFailure;
 
   /// @param prefix the prefix of the replica's file names
-  /// @param probeBytes the free space that a replica needs to make progress
   /// @param halt stops the node for the given reason
   public ReopeningReplica(
       SharedDisk shared,
       String prefix,
-      long probeBytes,
+      GroupConfig config,
       Choices choices,
       Opener opener,
       Consumer<String> halt) {
     this.disk = new SharedDisk(shared.of(this::onDisk, prefix));
     this.probeDisk = disk.of(this::onProbeDisk);
-    this.probeBytes = probeBytes;
+    this.probeBytes = config.log().segmentBytes(); // With less room, no write could succeed.
     this.choices = choices;
     this.opener = opener;
     this.halt = halt;
