@@ -20,6 +20,7 @@ import dev.dcore.node.doctor.ViewChecks;
 import dev.dcore.node.members.MembersApi.MemberInfo;
 import dev.dcore.node.members.MembersApi.ViewInfo;
 import dev.dcore.node.members.MembersApi.ViewMember;
+import dev.dcore.node.store.Votes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -148,6 +149,27 @@ class DoctorTest {
     assertTrue(found.getLast().sentence().endsWith("0c false"), found::toString);
     checks.voters(Set.of("0a", "0b", "0c"), Set.of("0a", "0b", "0c"), remedy);
     assertEquals("2 of 3 voters answer, so the store survives no loss", found.getLast().sentence());
+  }
+
+  @Test
+  void aVoterThatIsNotAliveAddsNoToleranceThoughANewLeaderCountsItAsHeard() throws Exception {
+    String follower =
+        """
+        {"name": "%s", "id": "%s", "votes": true, "mode": "probe", "match": 0, "heardMillis": 5}
+        """;
+    String leader =
+        """
+        {"name": "n1", "role": "leader", "leader": "n1", "followers": [%s, %s],
+         "voters": ["n1", "n2", "n3"], "voterIds": ["0a", "0b", "0c"]}
+        """
+            .formatted(follower.formatted("n2", "0b"), follower.formatted("n3", "0c"));
+    StoreChecks checks = new StoreChecks(new ArrayList<>());
+    checks.replica("n1", GroupStatuses.of(leader), false);
+    assertEquals(new Votes(3, 3), checks.votes(Set.of()));
+
+    checks.voters(Set.of(), Set.of("0a", "0c"), (_, _) -> "start it");
+
+    assertEquals(new Votes(3, 2), checks.votes(Set.of()));
   }
 
   @Test

@@ -32,6 +32,9 @@ public final class StoreChecks {
   /// The names of the voters that have reported on their running replica.
   private final Set<String> heard = new HashSet<>();
 
+  /// The names of the voters that are not alive.
+  private final Set<String> absent = new HashSet<>();
+
   /// The names of the running agents whose replica has stopped or has not opened.
   private final Set<String> agentsWithoutReplica = new HashSet<>();
 
@@ -143,10 +146,12 @@ public final class StoreChecks {
   /// Returns the store's fault tolerance, or null if its leader has not answered.
   ///
   /// @param silent the names of the members that did not answer
-  @Nullable Votes votes(Set<String> silent) {
+  public @Nullable Votes votes(Set<String> silent) {
     GroupStatus group = leader;
     Set<String> stopped = new HashSet<>(silent);
     stopped.addAll(agentsWithoutReplica);
+    // A new leader counts every follower as heard at first.
+    stopped.addAll(absent);
     return group == null ? null : Votes.of(group, stopped);
   }
 
@@ -186,6 +191,7 @@ public final class StoreChecks {
     for (int i = 0; i < ids.size(); i++) {
       String id = ids.get(i);
       if (!alive.contains(id)) {
+        absent.add(names.get(i));
         explained.addAll(List.of(Alert.REPLICA_SILENT, Alert.VOTER_MISSING));
         String label = names.get(i).equals(id) ? id : names.get(i) + " (" + id + ")";
         findings.add(
