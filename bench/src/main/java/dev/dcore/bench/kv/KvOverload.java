@@ -7,6 +7,7 @@ import dev.dcore.bench.figures.Samples;
 import dev.dcore.bench.figures.Usage;
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,12 +21,9 @@ final class KvOverload {
   /// latency would be measured instead of the capacity.
   private static final int CAPACITY_IN_FLIGHT = 2_048;
 
-  /// So many writes with so short a deadline overload even servers that run at full speed.
-  private static final int EXCESS_IN_FLIGHT = 8_192;
-
-  private static final Duration EXCESS_TIMEOUT = Duration.ofMillis(300);
-
-  private static final Duration WARM_UP_STEP = Duration.ofSeconds(11);
+  private static final Duration WARM_UP = Duration.ofSeconds(12);
+  private static final Duration REHEARSAL = Duration.ofSeconds(8);
+  private static final Duration RESUME_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration CAPACITY = Duration.ofSeconds(12);
   private static final Duration PHASE = Duration.ofSeconds(16);
 
@@ -57,27 +55,35 @@ final class KvOverload {
     return overload.rows;
   }
 
-  /// Includes refusals and timeouts. Their first occurrence makes a JVM discard compiled code, and
-  /// a throttled one would still be recompiling it when the flood ends.
+  /// Includes an overload. The first refusals and timeouts make a JVM discard compiled code, and a
+  /// throttled one would still be recompiling it when the flood ends.
   private void warmUp(KvLoader loader) throws TestbedFailed, InterruptedException {
-    Duration step = extent.time(WARM_UP_STEP);
     loader.setTimeout(Flood.TIMEOUT);
-    var _ = loader.write(WARM_IN_FLIGHT, step);
-    loader.setTimeout(EXCESS_TIMEOUT);
-    var _ = loader.write(extent.size(EXCESS_IN_FLIGHT), step);
-    loader.setTimeout(Flood.TIMEOUT);
-    var _ = loader.write(WARM_IN_FLIGHT, step);
+    double unthrottled = loader.write(WARM_IN_FLIGHT, extent.time(WARM_UP)).perSecond();
+    try (Child _ = throttle(loader)) {
+      var _ = loader.writePaced((int) Math.max(1, unthrottled * 2 / 3), extent.time(REHEARSAL));
+    }
+    var _ = Child.run(RESUME_TIMEOUT, shell("kill -CONT $0 $@", loader));
+    var _ = loader.write(WARM_IN_FLIGHT, extent.time(WARM_UP));
+  }
+
+  /// Closing the throttle leaves either the servers or the load generator stopped.
+  private Child throttle(KvLoader loader) throws TestbedFailed {
+    Path log = store.system().place().home().resolve("throttle.log");
+    return Child.start("the throttle", shell(THROTTLE, loader), log);
+  }
+
+  private List<String> shell(String script, KvLoader loader) throws TestbedFailed {
+    List<String> command =
+        new ArrayList<>(List.of("sh", "-c", script, Long.toString(loader.pid())));
+    store.system().pids().forEach(pid -> command.add(pid.toString()));
+    return command;
   }
 
   private KvMeasured measure(KvLoader loader) throws TestbedFailed, InterruptedException {
     warmUp(loader);
-    List<Long> servers = store.system().pids();
-    List<String> command = new ArrayList<>(List.of("sh", "-c", THROTTLE, "" + loader.pid()));
-    servers.forEach(pid -> command.add(pid.toString()));
-    try (Child _ =
-        Child.start(
-            "the throttle", command, store.system().place().home().resolve("throttle.log"))) {
-      Usage.Reading usage = Usage.start(servers);
+    try (Child _ = throttle(loader)) {
+      Usage.Reading usage = Usage.start(store.system().pids());
       KvMeasured capacity = loader.write(extent.size(CAPACITY_IN_FLIGHT), extent.time(CAPACITY));
       add("capacity", "operations/s", Samples.of(capacity.perSecond()));
       add("compiling", "%", Samples.of(100 * usage.sinceStart().compilerShare()));
