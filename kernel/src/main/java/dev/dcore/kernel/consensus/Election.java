@@ -84,7 +84,7 @@ final class Election {
     // entries has asked where its log ends, because it may hold the only remaining copy of those
     // entries.
     if (lossRecovery.isRecovered()
-        && replica.isBallotDurable()
+        && (replica.isBallotDurable() || replica.votesAlone())
         && (replica.mayLead() || lossRecovery.takeNeededAsLeader())) {
       preCampaign();
     } else {
