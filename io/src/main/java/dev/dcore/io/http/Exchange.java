@@ -484,6 +484,10 @@ final class Exchange implements Runnable {
     private int count;
     private boolean headSent;
 
+    /// A large event that the next write or flush sends. By then, the writer can have dropped its
+    /// own copy, which no budget would cover while the client stalls.
+    private byte @Nullable [] event;
+
     Output(HttpResponse response, boolean endless) {
       this.endless = endless;
       this.response = response;
@@ -491,27 +495,38 @@ final class Exchange implements Runnable {
 
     @Override
     public void write(int oneByte) throws IOException {
+      collectEvent();
       buffer[count++] = (byte) oneByte;
       makeRoom();
     }
 
     @Override
     public void write(byte[] from, int offset, int length) throws IOException {
+      collectEvent();
       if (!requestMemory.isHeld()) {
         collect(from, offset, length);
         return;
       }
       // Charge these bytes to the response budget instead of the request's reservation. That budget
       // disconnects a stalled client when other clients need the memory.
-      try (responseMemory) {
-        boolean fits = responseMemory.take(length);
-        requestMemory.close();
-        if (!fits) {
-          throw new IOException("there is no memory for the next event");
-        }
-        collect(from, offset, length);
+      try {
+        event = responseMemory.takeEvent(from, offset, offset + length);
       } catch (InterruptedException e) {
         throw clientGoneError(e);
+      }
+      requestMemory.close();
+      if (event == null) {
+        throw new IOException("there is no memory for the next event");
+      }
+    }
+
+    private void collectEvent() throws IOException {
+      byte[] bytes = event;
+      if (bytes != null) {
+        event = null;
+        try (responseMemory) {
+          collect(bytes, 0, bytes.length);
+        }
       }
     }
 
@@ -550,6 +565,7 @@ final class Exchange implements Runnable {
 
     @Override
     public void flush() throws IOException {
+      collectEvent();
       try {
         if (!headSent) {
           headSent = true;

@@ -3,12 +3,20 @@ package dev.dcore.io.http;
 import dev.dcore.io.platform.ClientMemory;
 import dev.dcore.io.platform.OrderedSet;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Limits the memory of responses that clients have not read yet. When the budget is exhausted, the
 /// client that has stalled longest is disconnected, so that it cannot starve the others.
+///
+/// Streams that send the same event share one copy of it. Otherwise a large event would fill the
+/// budget once for each stalled watcher, and those that read would wait for all the evictions.
 /// Thread-safe.
 final class ResponseBudget {
   /// Maximum size of a response that may use the *reserve*. The reserve is a separate memory pool,
@@ -26,6 +34,8 @@ final class ResponseBudget {
   /// How often a waiting response checks for a stalled client.
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
+  private static final byte[] NO_EVENT = {};
+
   /// The main budget. A `Room` is a semaphore over bytes, and a `Room.Share` is one response's
   /// reservation in it.
   private final Room room;
@@ -33,6 +43,9 @@ final class ResponseBudget {
   private final Room reserve;
   private final long stallNanos;
   private final Set<Holder> holders = new OrderedSet<>();
+
+  /// The reservations that hold an event. Guarded by this.
+  private final List<Reservation> events = new ArrayList<>();
 
   ResponseBudget(HttpLimits limits, ClientMemory memory) {
     this.room = new Room(limits.answerBytesMax(), memory.claim(ClientMemory.Use.RESPONSES), 1);
@@ -46,11 +59,23 @@ final class ResponseBudget {
     return room;
   }
 
-  /// The memory reservation of one response. Confined to the thread that sends the response.
-  final class Holder implements AutoCloseable {
+  /// The memory of one response, or of one event. Once it is shared, it is guarded by the budget.
+  private final class Reservation {
     private final Room.Share mainShare = room.new Share();
     private final Room.Share reserveShare = reserve.new Share();
+    private byte[] event = NO_EVENT;
+    private int users = 1;
+
+    boolean tryResize(int bytes) throws InterruptedException {
+      return (bytes <= MEDIUM_BYTES && reserveShare.resize(bytes, Duration.ZERO))
+          || mainShare.resize(bytes, POLL_INTERVAL);
+    }
+  }
+
+  /// What one response has reserved. Confined to the thread that sends the response.
+  final class Holder implements AutoCloseable {
     private final Runnable disconnect;
+    private volatile @Nullable Reservation held;
     private volatile long lastReadNanos;
     private volatile boolean evicted;
 
@@ -59,17 +84,43 @@ final class ResponseBudget {
     }
 
     /// Reserves memory for the response. If the budget is exhausted, waits while stalled clients
-    /// are disconnected one by one.
+    /// are disconnected.
     ///
     /// @return false if there is still not enough memory
     boolean take(int bytes) throws InterruptedException {
-      if (bytes <= Room.SMALL_BYTES) {
-        return true;
+      return bytes <= Room.SMALL_BYTES || take(new Reservation(), bytes, () -> false);
+    }
+
+    /// Like [#take(int)], for an event of a stream.
+    ///
+    /// @return a copy of the event, which other streams may share, or null if there is no memory
+    byte @Nullable [] takeEvent(byte[] from, int start, int end) throws InterruptedException {
+      if (end - start <= Room.SMALL_BYTES) {
+        return Arrays.copyOfRange(from, start, end);
       }
+      Reservation own = new Reservation();
+      if (!take(own, end - start, () -> join(from, start, end))) {
+        return null;
+      }
+      Reservation taken = Objects.requireNonNull(held);
+      if (taken == own) {
+        own.event = Arrays.copyOfRange(from, start, end);
+        synchronized (ResponseBudget.this) {
+          events.add(own);
+        }
+      }
+      return taken.event;
+    }
+
+    private boolean take(Reservation own, int bytes, BooleanSupplier joined)
+        throws InterruptedException {
       long deadline = System.nanoTime() + 2 * stallNanos;
       boolean lastAttempt = false;
-      while (!(bytes <= MEDIUM_BYTES && reserveShare.resize(bytes, Duration.ZERO))
-          && !mainShare.resize(bytes, POLL_INTERVAL)) {
+      while (!joined.getAsBoolean()) {
+        if (own.tryResize(bytes)) {
+          held = own;
+          break;
+        }
         if (lastAttempt) {
           return false;
         }
@@ -84,6 +135,19 @@ final class ResponseBudget {
       return true;
     }
 
+    private boolean join(byte[] from, int start, int end) {
+      synchronized (ResponseBudget.this) {
+        for (Reservation each : events) {
+          if (Arrays.equals(each.event, 0, each.event.length, from, start, end)) {
+            each.users++;
+            held = each;
+            return true;
+          }
+        }
+        return false;
+      }
+    }
+
     /// Records that the client has read more of the response, and so is not stalled.
     void progressed() {
       lastReadNanos = System.nanoTime();
@@ -91,26 +155,42 @@ final class ResponseBudget {
 
     @Override
     public void close() {
-      mainShare.close();
-      reserveShare.close();
-      holders.remove(this);
+      Reservation reservation = held;
+      if (reservation != null) {
+        holders.remove(this);
+        held = null;
+        release(reservation);
+      }
     }
   }
 
-  /// Disconnects the client that has stalled longest, among those that are still connected. A
-  /// client counts as stalled if it has read nothing since the time `nanos`.
+  private synchronized void release(Reservation reservation) {
+    if (--reservation.users == 0) {
+      events.remove(reservation);
+      reservation.mainShare.close();
+      reservation.reserveShare.close();
+    }
+  }
+
+  /// Disconnects the client that has stalled longest, among those that are still connected, and the
+  /// stalled clients that share its event. A client counts as stalled if it has read nothing since
+  /// the time `nanos`.
   ///
   /// @return whether any client has stalled, which means that memory will soon be freed
   private synchronized boolean evictStalledBefore(long nanos) {
     List<Holder> stalled = holders.stream().filter(each -> each.lastReadNanos - nanos < 0).toList();
-    stalled.stream()
-        .filter(each -> !each.evicted)
-        .min(Comparator.comparingLong(each -> each.lastReadNanos))
-        .ifPresent(
-            oldest -> {
-              oldest.evicted = true;
-              oldest.disconnect.run();
-            });
+    List<Holder> connected = stalled.stream().filter(each -> !each.evicted).toList();
+    Reservation oldest =
+        connected.stream()
+            .min(Comparator.comparingLong(each -> each.lastReadNanos))
+            .map(each -> each.held)
+            .orElse(null);
+    for (Holder each : connected) {
+      if (oldest != null && each.held == oldest) {
+        each.evicted = true;
+        each.disconnect.run();
+      }
+    }
     return !stalled.isEmpty();
   }
 }

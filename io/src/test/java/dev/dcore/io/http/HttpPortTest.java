@@ -111,6 +111,18 @@ class HttpPortTest {
               }
             });
       }
+      case "/event" ->
+          Answer.events(
+              "text/plain",
+              out -> {
+                try {
+                  request.expectAnswer(HUGE_BYTES);
+                } catch (RequestRefused e) {
+                  throw new IOException(e);
+                }
+                out.write(new byte[HUGE_BYTES]);
+                out.write('!');
+              });
       case "/broken" ->
           Answer.written(
               "text/plain",
@@ -390,6 +402,22 @@ class HttpPortTest {
       assertStatus(200, "GET /metrics" + HEAD + LAST);
       answers();
     }
+  }
+
+  /// The budget fits one copy of the event, and nobody is ever evicted.
+  @Test
+  void stalledWatchersDoNotDelayOneThatReadsTheSameEvent() throws Exception {
+    start(limits(8, NEVER, HUGE_BYTES));
+    try (RawClient first = RawClient.connect(port.address(), 4 << 10);
+        RawClient second = RawClient.connect(port.address(), 4 << 10)) {
+      first.send("GET /event" + HEAD + "\r\n").until("\r\n\r\n");
+      second.send("GET /event" + HEAD + "\r\n").until("\r\n\r\n");
+
+      String received = RawClient.ask(port.address(), "GET /event HTTP/1.0\r\n\r\n");
+      assertEquals(HUGE_BYTES, received.indexOf('!') - received.indexOf('\0'));
+      assertEquals(HUGE_BYTES, memory.heldBytes(ClientMemory.Use.RESPONSES));
+    }
+    assertStatus(200, "GET /huge" + HEAD + LAST); // The last of them has released the memory.
   }
 
   @Test

@@ -442,30 +442,29 @@ public final class RouteTable extends Routes {
               Subscription _ = pass.onWithdrawn(watched::close)) {
             out.flush();
             for (JsonObject first : preamble.apply(watch)) {
-              send(out, JsonLine.of(first));
+              out.write(JsonLine.of(first));
+              out.flush();
             }
-            while (sendNext(out, watch, pass, json)) {}
+            while (writeNext(out, watch, pass, json)) {
+              out.flush();
+            }
           } finally {
             freeStreams.release();
           }
         });
   }
 
-  /// Sends an event or a heartbeat, and returns false once the stream has ended. This is not inline
-  /// in the loop, whose variable would retain each event while the next poll waits.
-  private <T> boolean sendNext(
+  /// Writes an event or a heartbeat, and returns false once the stream has ended. This is not
+  /// inline in the loop, whose variables would retain each event while a flush or the next poll
+  /// waits.
+  private <T> boolean writeNext(
       OutputStream out, Watch<T> watch, Pass pass, Function<T, JsonObject> json)
       throws IOException, InterruptedException {
     T next = watch.poll(HEARTBEAT);
     if ((next == null && watch.isClosed()) || !access.isValid(pass)) {
       return false;
     }
-    send(out, next == null ? new byte[] {'\n'} : JsonLine.of(json.apply(next)));
+    out.write(next == null ? new byte[] {'\n'} : JsonLine.of(json.apply(next)));
     return true;
-  }
-
-  private static void send(OutputStream out, byte[] line) throws IOException {
-    out.write(line);
-    out.flush();
   }
 }

@@ -29,9 +29,11 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Implements [KvStore] on top of the built-in replicated store. It encodes each command and query,
 /// and sends it through this node's [ReplicaClient]. Once it is closed, its watches end and further
@@ -214,7 +216,10 @@ public final class GroupStore implements KvStore, Holders.Shared {
   /// A watch that is tracked so that closing this `GroupStore` ends it.
   private final class OpenWatch implements ReplicaUpdates {
     private final ReplicaUpdates updates;
-    private volatile CompletableFuture<?> pendingNext = new CompletableFuture<>();
+
+    /// Cleared on completion, because no memory budget covers the batch that it would retain.
+    private final AtomicReference<@Nullable CompletableFuture<?>> pendingNext =
+        new AtomicReference<>();
 
     OpenWatch(ReplicaUpdates updates) {
       this.updates = updates;
@@ -235,15 +240,17 @@ public final class GroupStore implements KvStore, Holders.Shared {
                   updates.next(bytesMax),
                   cause -> openWatches.contains(this) ? toStoreFailure(cause) : watchEnded())
               : CompletableFuture.failedFuture(watchEnded());
-      pendingNext = next;
+      pendingNext.set(next);
+      var _ = next.whenComplete((_, _) -> pendingNext.compareAndSet(next, null));
       return next;
     }
 
     @Override
     public void end() {
       if (openWatches.remove(this)) {
-        if (!pendingNext.isDone()) {
-          pendingNext.completeExceptionally(watchEnded());
+        CompletableFuture<?> pending = pendingNext.get();
+        if (pending != null) {
+          pending.completeExceptionally(watchEnded());
         }
         updates.end();
       }

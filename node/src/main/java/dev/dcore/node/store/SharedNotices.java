@@ -3,6 +3,7 @@ package dev.dcore.node.store;
 import dev.dcore.kernel.transport.MalformedFrame;
 import dev.dcore.kernel.transport.MessageTable;
 import dev.dcore.node.base.LastResult;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,9 +21,11 @@ final class SharedNotices<T> {
   private final MessageTable.Typed<T> table;
 
   /// Maps each encoded notice, by array identity, to its decoded form. The keys are weak, so an
-  /// entry disappears once no watcher can receive its array any more.
+  /// entry disappears once no watcher can receive its array any more. The values are weak too: the
+  /// map drops stale entries only when it is used, which is too late for a heap that they have
+  /// filled.
   @SuppressWarnings("UndefinedEquals") // The arrays are meant to be compared by identity.
-  private final Map<byte[], T> decoded = new WeakHashMap<>();
+  private final Map<byte[], WeakReference<T>> decoded = new WeakHashMap<>();
 
   private final LastResult<Batch<T>> lastBatch =
       new LastResult<>(new Batch<>(List.of(), List.of()));
@@ -59,10 +62,11 @@ final class SharedNotices<T> {
       return table.decode(encoded);
     }
     synchronized (decoded) {
-      T notice = decoded.get(encoded);
+      WeakReference<T> known = decoded.get(encoded);
+      T notice = known == null ? null : known.get();
       if (notice == null) {
         notice = table.decode(encoded);
-        decoded.put(encoded, notice);
+        decoded.put(encoded, new WeakReference<>(notice));
       }
       return notice;
     }
