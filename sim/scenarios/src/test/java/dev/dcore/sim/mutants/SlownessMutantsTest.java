@@ -19,7 +19,7 @@ class SlownessMutantsTest extends ScenarioMutantsTest {
               KERNEL + "consensus/Election.java",
               """
               overdueTerm = replica.term();
-              && replica.isBallotDurable()
+              && (replica.isBallotDurable() || replica.votesAlone())
               return !replica.isBallotDurable()\
               """,
               "\n\nreturn false",

@@ -23,10 +23,10 @@ final class SuccessionMutantsTest extends ScenarioMutantsTest {
           new Mutant(
               "rolls-a-watcher-back-without-a-restore",
               "node/src/main/java/dev/dcore/node/store/TextWatch.java",
-              "ready.add(new KeyChange.Snapshot(listing.keys()));",
-              "ready.add(new KeyChange.Snapshot(listing.keys()));"
+              "ready.add(snapshot);",
+              "ready.add(snapshot);"
                   + " ready.add(new KeyChange.Snapshot(new java.util.TreeMap<>()));"
-                  + " ready.add(new KeyChange.Snapshot(listing.keys()));",
+                  + " ready.add(snapshot);",
               3));
 
   SuccessionMutantsTest() {
