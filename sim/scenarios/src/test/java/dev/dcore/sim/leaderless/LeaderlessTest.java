@@ -170,7 +170,7 @@ class LeaderlessTest {
     Trio trio = Trio.enrolled(DEFAULT.withRepairPeriod(Duration.ofHours(1)));
     missedByN1(trio);
     assertEquals(Refusal.NONE, trio.update(trio.n1, MAP, MAJORITY, put("k", "new")));
-    assertEquals(List.of("new"), trio.values(trio.n2, "k"));
+    assertEquals(List.of("new"), Trio.values(trio.read(trio.n2, MAP, "k", MAJORITY).get()));
   }
 
   @Test
