@@ -144,7 +144,7 @@ class CrdtMutantsTest {
               PACKAGE + "Expiry.java",
               "replica.setAges(this);",
               "",
-              418),
+              121),
           new Mutant(
               "keeps-the-rows-of-deleted-keys",
               PACKAGE + "Residuals.java",

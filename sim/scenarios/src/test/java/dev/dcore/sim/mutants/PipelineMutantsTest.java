@@ -11,7 +11,7 @@ class PipelineMutantsTest extends ScenarioMutantsTest {
               "kernel/src/main/java/dev/dcore/kernel/store/Client.java",
               "sent.add(operation);",
               "",
-              1));
+              4));
 
   PipelineMutantsTest() {
     super(MUTANTS, PipelinesRun.class);
