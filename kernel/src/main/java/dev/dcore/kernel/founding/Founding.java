@@ -388,8 +388,8 @@ public final class Founding implements Service {
                 .toList();
     String voters = saved.decided() ? "" : firstVoters.text();
     List<Holder> current =
-        (request.restoring() ? node().knownVoters() : VoterList.NONE)
-            .voters().stream().map(it -> new Holder(it.id(), it.name())).toList();
+        (request.restoring() ? node().knownVoters() : List.<VoterList.Voter>of())
+            .stream().map(it -> new Holder(it.id(), it.name())).toList();
     return new Census.View(
         digest, holders, offer, request.restoring(), leads, voters, seeds, current);
   }

@@ -64,9 +64,9 @@ public interface Surroundings {
     return VoterList.NONE;
   }
 
-  /// Returns the last list of this node's store that a leader has announced.
-  default VoterList knownVoters() {
-    return VoterList.NONE;
+  /// Returns the last committed voters of this node's store that it knows.
+  default List<VoterList.Voter> knownVoters() {
+    return List.of();
   }
 
   /// Returns whether this node was the only voter of the store that it last knew.

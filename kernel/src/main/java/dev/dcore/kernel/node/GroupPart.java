@@ -342,9 +342,8 @@ final class GroupPart
       }
 
       @Override
-      public VoterList knownVoters() {
-        VoterList known = namedVoters == null ? VoterList.NONE : namedVoters.list();
-        return known.store() == store() ? known : VoterList.NONE;
+      public List<VoterList.Voter> knownVoters() {
+        return namedVoters == null ? List.of() : namedVoters.votersOf(store());
       }
 
       @Override

@@ -151,6 +151,11 @@ public final class NamedVoters implements Service {
     return list;
   }
 
+  /// Returns the voters of this store. Until a leader has announced them, they come from the log.
+  public List<Voter> votersOf(long store) {
+    return list.store() == store ? list.voters() : settled.stream().map(this::voter).toList();
+  }
+
   /// Returns the list for this node to announce, or [VoterList#NONE] if it does not lead.
   public VoterList announcement() {
     return leads ? list : VoterList.NONE;
