@@ -51,8 +51,6 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
   /// replays a long log, which takes much longer than this.
   private static final long RETRY_NANOS = 10_000_000;
 
-  private static final GroupConfig CONFIG = GroupConfig.ofOwnStore().withMachine(new KeyEdits());
-
   private record Write(List<Edit> edits, int bytes, Consumer<String> saved) {}
 
   private final Loop loop;
@@ -129,23 +127,24 @@ final class ServiceKeys implements DurableKeys, GroupReplica.Outputs {
   @Override
   public void open(Consumer<String> opened) {
     if (reopening == null) {
-      reopening =
-          new ReopeningReplica(disk, name + "-", CONFIG, choices, this::openReplica, loop::halt);
+      GroupConfig config = GroupConfig.ofOwnStore().withMachine(new KeyEdits());
+      ReopeningReplica.Opener opener = (files, random) -> openReplica(config, files, random);
+      reopening = new ReopeningReplica(disk, name + "-", config, choices, opener, loop::halt);
       reopening.open();
     }
     // An empty write is a barrier: it completes only after the whole log is applied.
     write(List.of(), opened);
   }
 
-  private GroupReplica openReplica(Disk files, Choices random) {
+  private GroupReplica openReplica(GroupConfig config, Disk files, Choices random) {
     GroupReplica current =
         new GroupReplica(
             files,
             new MemoryBytes(),
-            CONFIG.machine(),
+            config.machine(),
             self,
             cluster,
-            CONFIG,
+            config,
             random,
             this,
             new Steps(false, _ -> {}));
