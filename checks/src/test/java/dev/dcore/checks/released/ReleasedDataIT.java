@@ -64,10 +64,6 @@ class ReleasedDataIT {
         .toList();
   }
 
-  static List<String> own() {
-    return versions().stream().map(version -> version + "/own").toList();
-  }
-
   /// Resources get new owners only after the recorded leases expire, ten seconds after startup. All
   /// of a release's clusters are opened first, so that these waits overlap.
   @ParameterizedTest
@@ -218,23 +214,31 @@ class ReleasedDataIT {
     contents.rights().tokensWork(last);
   }
 
-  /// Restoring the backup undoes the changes made by the first round of checks.
-  @ParameterizedTest
-  @MethodSource("own")
-  void anAgentsOwnStoreAndItsBackupKeepEverything(String name) throws Exception {
-    try (Recording recording = new Recording(directory)) {
-      RecordedContents contents = RecordedContents.of(recording, name);
-      recording.unpack(name).start();
-      contents.sameAnswers(/* fromBackup= */ false);
-      contents.sameHistory();
-      contents.storeWorks(/* fromBackup= */ false);
-      contents.jobsWork(/* fromBackup= */ false);
-
-      restore(recording, name + ".dcb");
-      contents.sameAnswers(/* fromBackup= */ true);
-      contents.storeWorks(/* fromBackup= */ true);
-      contents.jobsWork(/* fromBackup= */ true);
+  /// All stores are restored first, so that their waits for the old leases overlap.
+  @Test
+  void anAgentsOwnStoreAndItsBackupKeepEverything() {
+    Map<String, RecordedContents> restored = new LinkedHashMap<>();
+    for (String version : versions()) {
+      String name = version + "/own";
+      assertAll(name, () -> restored.put(name, assertOwnStoreAndRestore(name)));
     }
+    restored.forEach((name, each) -> assertAll(name, () -> each.jobsWork(/* fromBackup= */ true)));
+  }
+
+  /// Restoring the backup undoes the changes made by the first round of checks.
+  private RecordedContents assertOwnStoreAndRestore(String name) throws Exception {
+    Recording recording = recording();
+    RecordedContents contents = RecordedContents.of(recording, name);
+    recording.unpack(name).start();
+    contents.sameAnswers(/* fromBackup= */ false);
+    contents.sameHistory();
+    contents.storeWorks(/* fromBackup= */ false);
+    contents.jobsWork(/* fromBackup= */ false);
+
+    restore(recording, name + ".dcb");
+    contents.sameAnswers(/* fromBackup= */ true);
+    contents.storeWorks(/* fromBackup= */ true);
+    return contents;
   }
 
   @ParameterizedTest
@@ -320,9 +324,9 @@ class ReleasedDataIT {
     }
   }
 
-  private void restore(Recording recording, String backup) throws Exception {
+  private static void restore(Recording recording, String backup) throws Exception {
     recording.close();
-    new Dcore(directory).run("restore", Recording.file(backup).toString()).succeeded();
+    new Dcore(recording.directory()).run("restore", Recording.file(backup).toString()).succeeded();
     recording.start();
   }
 
