@@ -10,7 +10,7 @@ phases='quick static computing real-time'
 
 # Every file of this commit has passed the formatter and the linter. Any later commit that has passed
 # `check static` may replace it, which shortens that phase.
-lint_baseline=f06946d70
+lint_baseline=ffa30e737
 
 parts_table=$root/scripts/soak-parts.txt
 
