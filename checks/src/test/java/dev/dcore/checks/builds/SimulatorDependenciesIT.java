@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// `dcore-sim-core` and `dcore-postgres-core` add the simulator to a build, and nothing else.
 @Tag("slow")
 @Tag("soak")
-class TestDependenciesIT {
+class SimulatorDependenciesIT {
   private static Projects projects;
 
   @BeforeAll
