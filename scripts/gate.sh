@@ -8,9 +8,16 @@ source "$root/scripts/summary.sh"
 # The phases of `check`, in the order in which they run.
 phases='quick static computing real-time'
 
+computing_tags='slow & !(static | real-time | soak-only)'
+
 # Every file of this commit has passed the formatter and the linter. Any later commit that has passed
 # `check static` may replace it, which shortens that phase.
 lint_baseline=ffa30e737
+
+# The product's scenarios start no process and have no limit on the real clock but JUnit's, so they
+# pass however little of a core they get. `[^E]` leaves out EngineMutantsTest, which starts JVMs.
+scenarios='aggregation|cluster|consensus|coordinators|crdt|delivery|founding|leaderless|pairs|product|program|queue|scale|searched|secrets|topic'
+scenarios="%regex[dev/dcore/sim/(($scenarios)/|mutants/[^E]).*Test[.]class]"
 
 parts_table=$root/scripts/soak-parts.txt
 
@@ -28,6 +35,10 @@ gate_check() {
   for phase in $phases; do
     [[ ${#named[@]} != 0 && " ${named[*]} " != *" $phase "* ]] || ordered+=("$phase")
   done
+  # What the phases leave to the idle time of `real-time`.
+  deferred=()
+  [[ -n $chosen || " ${ordered[*]} " != *' real-time '* ]] || ! at_idle_priority true 2>/dev/null \
+    || deferred=(build_releases)
   gate check check_phases "${ordered[@]}"
 }
 
@@ -114,7 +125,7 @@ fresh_seed() {
 }
 
 # ------------------------------------------------------------------------------------------- phases
-# JUnit's tags assign each test to one phase. No two phases overlap.
+# JUnit's tags assign each test to one phase.
 
 # The first two phases stop the gate if they fail, since the others take much longer.
 check_phases() {
@@ -142,25 +153,37 @@ phase_quick() {
 }
 
 phase_static() {
-  local changed='.*' unchanged=none names
-  if [[ -z $all_files ]] && names=$(changed_files 2>/dev/null | java_names); then
-    changed=$(path_pattern <<<"$names")
-    unchanged=$(git -C "$root" ls-files | java_names | comm -23 - <(echo "$names") | path_pattern)
+  local changed='.*' names
+  if names=$(changed_names); then changed=$(path_pattern <<<"$names"); fi
+  if ((${#deferred[@]} > 0)); then
+    deferred+=(lint)
+    together check_format test_static
   else
-    # Maven would skip the modules that an earlier run has checked in part.
-    rm -rf "$root"/{,sim/,integrations/}*/target/lint
+    together lint together check_format test_static
   fi
-  # Ctrl-C would not reach a job in the background, so both run in a pipeline that carries nothing.
-  { { check_format && run_tests static 'static & !soak-only'; } >&3 | lint; } 3>&1
+}
+
+test_static() {
+  run_tests static 'static & !soak-only'
 }
 
 phase_computing() {
-  run_tests computing 'slow & !(static | real-time | soak-only)' --threads 2 -Ddcore.test.forks=2
+  local others=()
+  if ((${#deferred[@]} > 0)); then
+    deferred+=(test_scenarios)
+    # The first pattern is Surefire's default.
+    others=("-Dsurefire.excludes=**/*\$*,$scenarios")
+  fi
+  run_tests computing "$computing_tags" --threads 2 -Ddcore.test.forks=2 ${others[@]+"${others[@]}"}
+}
+
+phase_real_time() {
+  make_caches && together run_deferred test_real_time
 }
 
 # One class at a time, since the product's own timeouts run on the same clock.
-phase_real_time() {
-  make_caches && run_tests real-time 'real-time & !(static | soak-only)' -Ddcore.test.classes=same_thread
+test_real_time() {
+  run_tests real-time 'real-time & !(static | soak-only)' -Ddcore.test.classes=same_thread
 }
 
 # soak_parts PART…: as in `check`, what computes comes first, and then what runs on a real clock.
@@ -197,7 +220,49 @@ classes_of() {
     $1 == part { print (own == "" ? "none" : substr(own, 2) earlier); exit }' "$parts_table"
 }
 
+# ---------------------------------------------------------------------------------------- idle time
+# Tests on a real clock leave about one core idle. Work that no delay can fail uses it.
+
+run_deferred() {
+  local work status=0
+  # shellcheck disable=SC2317 # run_maven calls it
+  mvn() { at_idle_priority mvn "$@"; }
+  for work in ${deferred[@]+"${deferred[@]}"}; do
+    "$work" || status=1
+  done
+  return "$status"
+}
+
+# at_idle_priority PROGRAM ARGUMENT…: runs the program only on cores that nothing else wants.
+#
+# Linux may first divide the time among sessions, and each agent has its own. So the program gets a
+# session with the smallest share. Ctrl-C does not reach it there, but ends its parent.
+at_idle_priority() {
+  # shellcheck disable=SC2016 # for the other shell
+  setsid --fork --wait setpriv --pdeathsig TERM sh -c \
+    '{ echo 19 >/proc/self/autogroup; } 2>/dev/null; exec chrt --idle 0 "$@"' idle "$@"
+}
+
+# Only saves time: a test builds a release that it does not find, and reports what fails.
+build_releases() {
+  at_idle_priority "$JAVA_HOME/bin/java" -cp "$root/checks/target/test-classes:$root/testbed/target/classes" \
+    dev.dcore.checks.released.Release "$root" >"$steps/releases.log" 2>&1 </dev/null || true
+}
+
+# The other run of Maven visits the same modules, and deletes its temporary directory in each.
+test_scenarios() {
+  step idle run_maven --fail-never -Pbuilt -pl sim/scenarios --also-make test-compile surefire:test \
+    "-Dgroups=$computing_tags" "-Dsurefire.includes=$scenarios" -Dsurefire.reportNameSuffix=idle \
+    -DtempDir=surefire-idle -Ddcore.test.limit=30m && has_reports idle
+}
+
 # -------------------------------------------------------------------------------------------- steps
+
+# together FUNCTION COMMAND…: runs both at once, each in a subshell, and fails if either does. Ctrl-C
+# would not reach a job in the background, so they form a pipeline that carries nothing.
+together() {
+  { "$1" >&3 | "${@:2}"; } 3>&1
+}
 
 stage() {
   printf '%d:%02d %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$1"
@@ -225,9 +290,11 @@ show_progress() {
   done
 }
 
-# The files that differ from the baseline. Fails in a clone without its history.
-changed_files() {
-  git -C "$root" diff --name-only "$lint_baseline" -- && git -C "$root" ls-files --others --exclude-standard
+# The Java files that differ from the baseline. Fails with --all, and in a clone without its history.
+changed_names() {
+  [[ -z $all_files ]] || return
+  { git -C "$root" diff --name-only "$lint_baseline" -- && git -C "$root" ls-files --others --exclude-standard; } 2>/dev/null \
+    | java_names
 }
 
 # Whole paths would exceed the size limit of an argument.
@@ -246,6 +313,13 @@ check_format() {
 }
 
 lint() {
+  local unchanged=none names
+  if names=$(changed_names); then
+    unchanged=$(git -C "$root" ls-files | java_names | comm -23 - <(echo "$names") | path_pattern)
+  else
+    # Maven would skip the modules that an earlier run has checked in part.
+    rm -rf "$root"/{,sim/,integrations/}*/target/lint
+  fi
   # With the default initial heap, the compiler's growing trees cause one full collection after another.
   # Error Prone runs long enough for C2 to pay off.
   MAVEN_OPTS="-Xms2g -XX:TieredStopAtLevel=4 -XX:ReservedCodeCacheSize=400m ${MAVEN_OPTS:-}" step lint run_maven -Plint,bench --threads 2 --fail-at-end test-compile "-Ddcore.lint.skipped=$unchanged"

@@ -44,6 +44,18 @@ class GateTest {
       case "$*" in *"${FAILS:-no step}"*) echo '[ERROR] Failed to execute goal: it broke -> [Help 1]' ;; esac
       """;
 
+  /// Notes the priority instead of lowering it, which would starve the test on a busy machine.
+  private static final String SETSID =
+      """
+      #!/bin/sh
+      while [ "$1" != idle ]; do shift; done
+      shift
+      echo "$*" >>idle
+      case $1 in */java) ;; *) exec "$@" ;; esac
+      """;
+
+  private static final Pattern REAL_LIMIT = Pattern.compile("\\b(NewJvm|RunLimit|TestCampaign)\\b");
+
   private static final String PASSES = "<testcase name=\"holds\" classname=\"dev.dcore.%s\"/>";
 
   @TempDir private Path project;
@@ -71,6 +83,7 @@ class GateTest {
     write("pom.xml", "<module>kernel</module>\n<module>io</module>\n<module>bom</module>\n");
     write(PROGRAMS, "# name\nsh sh dash\n");
     write("bin/mvn", MAVEN);
+    write("bin/setsid", SETSID);
     Files.createDirectories(project.resolve("io/src/test"));
     report("kernel.ATest", 1, PASSES);
   }
@@ -193,27 +206,76 @@ class GateTest {
   }
 
   @Test
-  void thePhasesRunInTheirOrderAndNeverOverlap() throws Exception {
+  void thePhasesRunInTheirOrderAndOnlyWorkAtIdlePriorityOverlapsThem() throws Exception {
     report("io.BTest", 1, PASSES);
     write("bin/mvn", MAVEN + "echo \"end $step\" >>calls\n");
 
     dcore(Map.of(), "check", "--all").is(0);
 
-    List<String> events =
-        read("calls")
-            .lines()
-            .map(call -> call.replaceFirst(".*reportNameSuffix=([a-z-]+).*", "$1"))
-            .map(call -> call.replaceFirst(".*fail-at-end verify.*", "quick"))
-            .map(call -> call.replaceFirst(".*(-Plint|spotless:check).*", "lint"))
-            .filter(event -> event.matches("(end )?[a-z-]+"))
-            .toList();
-    // The linter runs concurrently with the rest of its phase.
-    assertEquals(
-        List.of("end static", "lint", "lint", "static"),
-        events.subList(2, 6).stream().sorted().toList());
+    String events = String.join(", ", events("calls"));
     assertEquals(
         "quick, end quick, static, end static, computing, end computing, real-time, end real-time",
-        String.join(", ", events).replace("lint, ", ""));
+        events.replaceAll(", (lint|idle|end idle)", ""));
+    assertTrue(events.matches(".*end computing.*lint.*end idle.*"), events);
+    assertEquals(List.of("true", "releases", "lint", "idle"), events("idle"));
+  }
+
+  private List<String> events(String file) throws IOException {
+    return read(file)
+        .lines()
+        .map(call -> call.replaceFirst(".*reportNameSuffix=([a-z-]+).*", "$1"))
+        .map(call -> call.replaceFirst(".*fail-at-end verify.*", "quick"))
+        .map(call -> call.replaceFirst(".*-Plint.*", "lint"))
+        .map(call -> call.replaceFirst(".*released.Release .*", "releases"))
+        .filter(event -> event.matches("(end )?[a-z-]+"))
+        .toList();
+  }
+
+  @Test
+  void whatComputingLeavesOutRunsInIdleTimeAndCanWait() throws Exception {
+    dcore(Map.of(), "check", "computing", "real-time").is(0);
+
+    String classes = read("idle").replaceFirst("(?s).*surefire.includes=(\\S+).*", "$1");
+    assertTrue(read("calls").contains("surefire.excludes=**/*$*," + classes + " "), classes);
+    String regex = classes.substring("%regex[".length(), classes.length() - 1);
+    for (String module : List.of("sim/engine", "sim/scenarios")) {
+      Path sources = ROOT.resolve(module + "/src/test/java");
+      try (Stream<Path> files = Files.walk(sources)) {
+        for (Path file : files.toList()) {
+          if (sources.relativize(file).toString().replace(".java", ".class").matches(regex)) {
+            String source = Files.readString(file);
+            assertFalse(
+                source.contains("Tag(\"slow\")") && REAL_LIMIT.matcher(source).find(),
+                file + " could time out at idle priority: move it out of this package");
+          }
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"static computing", "static computing real-time"})
+  void withoutIdleTimeOrThatPriorityEachPhaseDoesItsOwnWork(String phases) throws Exception {
+    if (phases.endsWith("real-time")) {
+      write("bin/setsid", "#!/bin/sh\nexit 1\n");
+    }
+
+    dcore(Map.of(), ("check " + phases).split(" ", -1)).is(0);
+
+    assertTrue(read("calls").matches("(?s).*-Plint.*Suffix=computing.*"), read("calls"));
+    assertFalse(read("calls").contains("surefire.excludes"), read("calls"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-Plint, static",
+    "-Plint, static real-time",
+    "Suffix=idle, computing real-time",
+    "Suffix=real-time, computing real-time"
+  })
+  void eitherOfTwoConcurrentStepsFailsTheGate(String step, String phases) throws Exception {
+    dcore(Map.of("FAILS", step), ("check " + phases).split(" ", -1))
+        .is(1, "it broke", "check FAILED");
   }
 
   @Test
@@ -324,10 +386,11 @@ class GateTest {
     report("io.BTest", 1, PASSES);
 
     dcore(Map.of("EMPTY", "computing"), "check").is(1, "computing has no test", "check FAILED");
+    dcore(Map.of("EMPTY", "idle"), "check").is(1, "idle has no test", "check FAILED");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"at-end verify", "package", "spotless:check", "-Plint", "Suffix=static"})
+  @ValueSource(strings = {"at-end verify", "package", "spotless:check", "Suffix=static"})
   void theLongPhasesDoNotRunAfterABuildOrAQuickCheckHasFailed(String step) throws Exception {
     report("io.BTest", 1, PASSES);
 

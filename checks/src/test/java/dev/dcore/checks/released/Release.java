@@ -21,9 +21,20 @@ public record Release(Path root) {
   /// The release whose manual must still work, and whose agents can be replaced one at a time.
   private static final String LATEST = "0.7";
 
+  private static final String OLDEST = "0.4";
+
   /// The commit of each release that a test runs.
   private static final Map<String, String> COMMITS =
       Map.of("0.4", "c7e1ce69", "0.5", "85863692", "0.6", "6228418b", "0.7", "6a329db35");
+
+  /// Builds the releases that the tests of `check` run, so that they need not wait for that.
+  ///
+  /// @param arguments the root of the clone
+  public static void main(String[] arguments) throws IOException, TestbedFailed {
+    for (String version : List.of(LATEST, OLDEST)) {
+      var _ = ReleasedCheckout.of(Path.of(arguments[0]), COMMITS.get(version));
+    }
+  }
 
   public static Release latest() throws IOException, TestbedFailed {
     return of(LATEST);

@@ -1,8 +1,13 @@
 package dev.dcore.testbed.maven;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import dev.dcore.testbed.process.Child;
 import dev.dcore.testbed.process.TestbedFailed;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,22 +20,27 @@ public record ReleasedCheckout(Path root) {
   private static final Duration STEP_TIMEOUT = Duration.ofMinutes(10);
 
   /// Returns a checkout of the commit, extracting it and building its `cli` module on first use.
+  /// Waits if another process is doing that.
   ///
   /// @param clone the root of this project's git clone
   public static synchronized ReleasedCheckout of(Path clone, String commit)
       throws IOException, TestbedFailed {
     var release = new ReleasedCheckout(clone.resolve("checks/target/releases").resolve(commit));
     Path done = release.root.resolve("built");
-    if (Files.notExists(done)) {
-      release.extract(clone, commit);
-      release.build("cli");
-      Files.createFile(done);
+    Path lock = Path.of(Files.createDirectories(release.root) + ".lock");
+    try (FileChannel channel = FileChannel.open(lock, CREATE, WRITE);
+        FileLock _ = channel.lock()) {
+      if (Files.notExists(done)) {
+        release.extract(clone, commit);
+        release.build("cli");
+        Files.createFile(done);
+      }
     }
     return release;
   }
 
   private void extract(Path clone, String commit) throws IOException, TestbedFailed {
-    String archive = Files.createDirectories(root) + ".tar";
+    String archive = root + ".tar";
     try {
       Child.run(
           STEP_TIMEOUT,
