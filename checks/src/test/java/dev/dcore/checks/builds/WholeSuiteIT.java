@@ -68,7 +68,7 @@ class WholeSuiteIT {
     String said = project.shell(command + " -B", 1);
 
     var _ = find("2 tests: 1 has one thread and ran once; 1 ran 20 seeds", said);
-    var _ = find("1 data race: see \\S+index.html", said);
+    var _ = find("1 data race in production code: see \\S+index.html", said);
     var _ = find("Tests run: 3, Failures: 1, Errors: 0", said);
     var _ = find("race on shop.Till", project.shell(find("(?<=again: )mvn .*#sells.*", said), 1));
     project.write("dcore-accepted-races.txt", "Cash.sales");
@@ -87,6 +87,7 @@ class WholeSuiteIT {
     String said = project.shell("gradle test -Ddcore.simulate", 1);
 
     var _ = find("3 tests completed, 1 failed", said);
+    var _ = find("dcore: 1 data race in production code: see", said);
     var _ = find("race on shop.Till", project.shell(find("(?<=again: )gradle .*", said), 1));
     assertTrue(Files.exists(project.directory().resolve("build/dcore-reports/index.html")));
   }

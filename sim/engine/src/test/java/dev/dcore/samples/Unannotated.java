@@ -1,5 +1,6 @@
 package dev.dcore.samples;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
@@ -9,9 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Disabled;
@@ -180,6 +184,104 @@ public final class Unannotated {
     @Test
     void fails() {
       fail("as it does without the property");
+    }
+  }
+
+  /// Few of their seeds pass, or none.
+  @TestMethodOrder(MethodOrderer.MethodName.class)
+  public static class OftenWrong {
+    static int addInTenThreads(int times) throws InterruptedException {
+      AtomicInteger count = new AtomicInteger();
+      List<Thread> threads = new ArrayList<>();
+      for (int i = 0; i < 10; i++) {
+        threads.add(
+            new Thread(() -> IntStream.range(0, times).forEach(_ -> count.set(count.get() + 1))));
+        threads.getLast().start();
+        if (isPlain) {
+          threads.getLast().join();
+        }
+      }
+      for (Thread each : threads) {
+        each.join();
+      }
+      return count.get();
+    }
+
+    @Test
+    void failsInEverySeed() throws InterruptedException {
+      assertEquals(3_000, addInTenThreads(300));
+    }
+
+    @Test
+    void failsOrIsRefused() throws Exception {
+      assertEquals(3_000, addInTenThreads(300));
+      if (!isPlain) {
+        new ProcessBuilder("true").start();
+      }
+    }
+
+    @Test
+    void failsWithoutPreemption() throws InterruptedException {
+      AtomicInteger last = new AtomicInteger();
+      together(() -> last.set(1), () -> last.set(2));
+      assertEquals(2, last.get());
+    }
+
+    @Test
+    void isAlwaysDeadlocked() throws InterruptedException {
+      Object left = new Object();
+      Object right = new Object();
+      CountDownLatch locked = new CountDownLatch(isPlain ? 0 : 2);
+      together(() -> lock(left, locked, right), () -> lock(right, locked, left));
+    }
+
+    private static void lock(Object outer, CountDownLatch locked, Object inner) {
+      synchronized (outer) {
+        locked.countDown();
+        assertDoesNotThrow(() -> locked.await());
+        Buggy.lock(inner, inner);
+      }
+    }
+  }
+
+  @TestMethodOrder(MethodOrderer.MethodName.class)
+  public static class SharedTimer {
+    static final ScheduledExecutorService TIMER =
+        Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
+
+    @Test
+    void aStartsIt() {
+      var _ = TIMER.schedule(() -> {}, 1, TimeUnit.HOURS);
+    }
+
+    /// The timer's thread does not wake up for a later task.
+    @RepeatedTest(3)
+    void bGivesItWork() {
+      var _ = TIMER.schedule(() -> {}, 2, TimeUnit.HOURS);
+    }
+
+    @AfterAll
+    static void stop() throws InterruptedException {
+      if (isPlain) {
+        TIMER.shutdownNow();
+        assertTrue(TIMER.awaitTermination(1, TimeUnit.MINUTES));
+      }
+    }
+  }
+
+  public static class Anonymous {
+    @Test
+    void races() throws InterruptedException {
+      Runnable counter =
+          new Runnable() {
+            int hits;
+
+            @Override
+            public void run() {
+              assertTrue(hits++ >= 0);
+            }
+          };
+      together(counter, counter);
     }
   }
 

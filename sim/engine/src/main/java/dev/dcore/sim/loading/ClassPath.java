@@ -316,14 +316,17 @@ public final class ClassPath {
                 && ownJars.contains(String.valueOf(file.source.getLocation()))));
   }
 
-  /// Whether the race detector checks the class's accesses. Unlike [#isOwn], this changes no
-  /// schedule, so it may depend on the build around the run.
+  /// Whether the class is the user's own, in whatever jar it arrives. Unlike [#isOwn], this changes
+  /// no schedule, so it may depend on the build around the run.
+  public boolean isOfProject(String type) {
+    return isOwn(type)
+        || RaceOptions.ofJvm().checks(type)
+        || (!type.startsWith("dev.dcore.") && BuildModules.include(type));
+  }
+
+  /// Whether the race detector checks the class's accesses.
   private boolean isChecked(String type) {
-    RaceOptions options = RaceOptions.ofJvm();
-    return options.isOn()
-        && (isOwn(type)
-            || options.checks(type)
-            || (!type.startsWith("dev.dcore.") && BuildModules.include(type)));
+    return RaceOptions.ofJvm().isOn() && isOfProject(type);
   }
 
   @Nullable URL resource(String name) {

@@ -91,6 +91,20 @@ public final class OwnFrames {
                 .toList());
   }
 
+  /// Returns the project's innermost line in a stack trace. A library's line would not tell two
+  /// failures apart, so it is only the fallback.
+  ///
+  /// @param program any class of the program
+  public static String line(StackTraceElement[] stack, Class<?> program) {
+    return Carrier.outside(
+        () ->
+            Stream.of(stack)
+                .filter(frame -> ClassPath.of(program).isOfProject(frame.getClassName()))
+                .findFirst()
+                .map(Stacks::lineOf)
+                .orElseGet(() -> Stacks.line(stack)));
+  }
+
   private static String locationOf(Class<?> type) {
     CodeSource source = type.getProtectionDomain().getCodeSource();
     return String.valueOf(source == null ? null : source.getLocation());

@@ -37,6 +37,7 @@ public final class LeftoverThreads {
 
   private boolean continuing;
   private long lastTurn;
+  private boolean allowsPendingTasks;
 
   /// Whether only daemons outlive a plain `main`, so that a real JVM would have exited.
   private boolean wouldHaveExited;
@@ -45,6 +46,11 @@ public final class LeftoverThreads {
     this.world = world;
     this.carrier = world.carrier();
     this.main = main;
+  }
+
+  /// Turns off the warning of scheduled tasks, which an ordinary test often leaves on purpose.
+  public void allowPendingTasks() {
+    allowsPendingTasks = true;
   }
 
   /// Called by `main` as it returns. The run ends at once if it has machines, which `main` may just
@@ -111,6 +117,7 @@ public final class LeftoverThreads {
           "%s when the run ended, so the rest of its work was not tested: join or interrupt it");
       warnOf(
           carrier.scheduledTasks.stream()
+              .filter(_ -> !allowsPendingTasks)
               .filter(
                   task ->
                       isOwn.test(task.caller().getClassName()) && task.isPending().getAsBoolean())

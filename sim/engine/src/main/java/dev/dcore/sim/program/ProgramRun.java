@@ -11,6 +11,7 @@ import dev.dcore.sim.explain.tracing.Tracer;
 import dev.dcore.sim.explain.tracing.Waits;
 import dev.dcore.sim.loading.Delegating;
 import dev.dcore.sim.loading.LoaderPool;
+import dev.dcore.sim.loading.OwnFrames;
 import dev.dcore.sim.loading.Reuse;
 import dev.dcore.sim.loading.SharedProbes;
 import dev.dcore.sim.machines.RunListener;
@@ -155,9 +156,13 @@ final class ProgramRun {
       case null -> "";
       case AssertionError assertion
           when assertion.getMessage() != null && !assertion.getMessage().isBlank() ->
-          assertion.getMessage().strip() + " (" + Stacks.line(assertion.getStackTrace()) + ")";
-      case Throwable other -> Stacks.line(other.getStackTrace()) + " throws " + other;
+          assertion.getMessage().strip() + " (" + lineOf(assertion) + ")";
+      case Throwable other -> lineOf(other) + " throws " + other;
     };
+  }
+
+  private String lineOf(Throwable thrown) {
+    return OwnFrames.line(thrown.getStackTrace(), Delegating.originOf(main));
   }
 
   /// Returns details that explain the failure, such as a thread dump, without the exception's

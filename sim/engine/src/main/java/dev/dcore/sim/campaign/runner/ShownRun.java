@@ -11,6 +11,7 @@ import dev.dcore.sim.picture.RunPage;
 import dev.dcore.sim.picture.RunText;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.threads.races.Race;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -160,12 +161,13 @@ record ShownRun(RunResult run, @Nullable Observers observers) {
     }
     String heading =
         "  seed " + run.seed() + ", at " + Phrases.seconds(run.nanos()) + " s, and before that:\n";
+    String story = heading + indented(cause());
+    String details = run.details().indent(2);
+    // A race's two accesses say more than the events before them.
     return "\n"
         + run.failure()
         + "\n"
-        + heading
-        + indented(cause())
-        + run.details().indent(2)
+        + (run.failure().startsWith(Race.TITLE_PREFIX) ? details + story : story + details)
         + (messages == 0 ? "" : "  the last events:\n" + indented(lines(messages)));
   }
 

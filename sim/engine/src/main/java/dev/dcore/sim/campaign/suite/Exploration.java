@@ -4,37 +4,78 @@ import dev.dcore.sim.base.Reasons;
 import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.campaign.runner.RunResult;
 import dev.dcore.sim.campaign.runner.TestCampaign;
+import dev.dcore.sim.campaign.seeds.SeedProperties;
 import dev.dcore.sim.machines.TestProcess;
 import dev.dcore.sim.machines.World;
+import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.races.Race;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the seeds of one test that has passed a plain run. Races are only noted, so that one of
 /// them hides neither another race nor a failure.
+///
+/// If the first seed does not pass, a *control run* repeats it without any preemption or delay.
+/// That is only one more schedule, and may hit the bug too. So failures count as soon as any two
+/// runs end differently.
 final class Exploration {
-  /// A test that passes none of this many seeds needs something that the simulator lacks, such as
-  /// the state that an earlier test has left.
-  private static final int FAILURES_MAX = 5;
+  /// If the control run fails too, a test gets this many seeds whatever the budget is.
+  private static final int TRIES_MIN = 5;
 
   private static final int WARNINGS_MAX = 3;
 
-  /// The first seed that shows something, with its title.
-  record Suspicion(String title, long seed) {
-    boolean isRace() {
-      return Finding.kindOf(title) == Finding.Kind.RACE;
+  /// Begins the name of each machine that stands in for a container of Testcontainers.
+  private static final String CONTAINER_PREFIX = "postgres-container-";
+
+  /// The first run that shows something.
+  ///
+  /// @param stacks see [Code#of]
+  record Suspicion(String title, String stacks, long seed, boolean isControl) {
+    Finding.Kind kind() {
+      return Finding.kindOf(title);
+    }
+  }
+
+  /// @param obstacle why the run says nothing about the test, or null
+  /// @param hasLockCycle whether threads wait for each other, which no earlier test could prevent
+  private record Run(
+      RunResult result, boolean isControl, @Nullable String obstacle, boolean hasLockCycle) {
+    boolean hasPassed() {
+      return obstacle == null && result.passed();
+    }
+
+    boolean hasFailed() {
+      return obstacle == null && !result.passed();
+    }
+
+    /// Ignores the message if there is a line, since it may contain random data.
+    String ending() {
+      return Finding.locationIn(result.violation()).orElse(Reasons.of(result.violation()));
+    }
+
+    Suspicion suspicion(String title, String stacks) {
+      return new Suspicion(title, stacks, result.seed(), isControl);
+    }
+  }
+
+  private record Watched(Carrier carrier, Simulation simulation) {
+    boolean hasContainer() {
+      return simulation.processes().stream().anyMatch(it -> it.name().startsWith(CONTAINER_PREFIX));
     }
   }
 
@@ -42,16 +83,15 @@ final class Exploration {
   private final List<String> accepted;
   private final Properties properties;
 
-  /// The carrier of each run in progress, by seed.
-  private final Map<Long, Carrier> carriers = Collections.synchronizedMap(new TreeMap<>());
+  /// The runs in progress, by seed.
+  private final Map<Long, Watched> watched = Collections.synchronizedMap(new TreeMap<>());
 
-  // Guarded by `this`, and keyed by seed.
-  private final NavigableMap<Long, RunResult> runs = new TreeMap<>();
-
-  /// Why a run says nothing about the test.
-  private final NavigableMap<Long, String> obstacles = new TreeMap<>();
+  /// Guarded by `this`. The control run is last, because a seed is simpler to replay.
+  private final SortedSet<Run> runs =
+      new TreeSet<>(Comparator.comparing(Run::isControl).thenComparingLong(it -> it.result.seed()));
 
   private volatile boolean hasThreads;
+  private volatile boolean hasContainer;
 
   Exploration(SuiteTest test, List<String> accepted, Properties properties) {
     this.test = test;
@@ -62,28 +102,42 @@ final class Exploration {
   /// Runs the first seed alone, since it often shows that more would be wasted.
   ///
   /// @param isReplay whether the user has chosen the only seed
-  /// @param time the time after which no further seed starts, once one has passed
+  /// @param time the time after which no further seed starts
   void run(List<Long> seeds, boolean isReplay, Duration time) {
     long startNanos = System.nanoTime();
-    TestCampaign campaign = campaign(test.name(), this::watch);
-    campaign.sample(seeds.subList(0, 1), time, this::record);
+    TestCampaign campaign = campaign(test.name(), this::watch, properties);
+    campaign.sample(seeds.subList(0, 1), time, run -> record(run, false));
+    if (isReplay) {
+      return;
+    } else if (!hasPassed() && !hasTimedOut()) {
+      campaign(test.name(), this::watch, control(seeds.getFirst()))
+          .sample(seeds.subList(0, 1), time, run -> record(run, true));
+    }
     // These run in turn, so that the verdict does not depend on the number of processors.
-    for (int i = 1; i < FAILURES_MAX && !isReplay && !hasPassed() && isWorthwhile(); i++) {
+    for (int i = 1; i < TRIES_MIN && !failuresCount() && isWorthwhile(); i++) {
       long seed = i < seeds.size() ? seeds.get(i) : seeds.getLast() + i;
-      campaign.sample(List.of(seed), time, this::record);
+      campaign.sample(List.of(seed), time, run -> record(run, false));
     }
     Duration left = time.minusNanos(System.nanoTime() - startNanos);
-    if (hasPassed() && isWorthwhile() && left.isPositive() && seeds() < seeds.size()) {
-      campaign.sample(seeds.subList(seeds(), seeds.size()), left, this::record);
+    if (isWorthwhile() && left.isPositive() && seeds() < seeds.size()) {
+      campaign.sample(seeds.subList(seeds(), seeds.size()), left, run -> record(run, false));
     }
+  }
+
+  /// Returns the properties that replay a seed with none of its surprises.
+  private Properties control(long seed) {
+    Properties control = (Properties) properties.clone();
+    control.setProperty(SeedProperties.SEED, "" + seed);
+    control.setProperty("dcore.seeds.only", "none");
+    return control;
   }
 
   /// Runs inside the simulation.
   private void watch() {
     prepare(_ -> false);
     Carrier carrier = Objects.requireNonNull(Carrier.current());
-    long seed = World.current().simulation().seed();
-    var _ = carrier.really(() -> carriers.put(seed, carrier));
+    Simulation simulation = World.current().simulation();
+    var _ = carrier.really(() -> watched.put(simulation.seed(), new Watched(carrier, simulation)));
     // JUnit has a thread of its own for timeouts.
     carrier.onNewThread =
         creator -> {
@@ -98,69 +152,86 @@ final class Exploration {
     World world = World.current();
     world.programFaults().shortenDelays();
     world.allowCaughtAssertions();
+    world.leftovers().allowPendingTasks();
     TestProcess.allowThreadsToThrow(world);
     world.races().failOn(fails);
     accepted.forEach(world.races()::accept);
   }
 
-  private TestCampaign campaign(String name, Runnable prepare) {
+  private TestCampaign campaign(String name, Runnable prepare, Properties settings) {
     return new TestCampaign(
-        test.type(), test.method(), test.targets().apply(name, prepare), properties);
+        test.type(), test.method(), test.targets().apply(name, prepare), settings);
   }
 
-  private synchronized boolean record(RunResult run) {
-    Carrier carrier = carriers.remove(run.seed());
-    runs.put(run.seed(), run);
+  private synchronized boolean record(RunResult run, boolean isControl) {
+    Watched ended = watched.remove(run.seed());
+    Carrier carrier = ended == null ? null : ended.carrier;
+    Carrier.Failure failure = carrier == null ? null : carrier.failure();
+    String obstacle = null;
     if (run.skipped()) {
-      obstacles.put(run.seed(), "it is skipped: " + Reasons.headline(run.details()));
+      obstacle = "it is skipped: " + Reasons.headline(run.details());
     } else if (!run.passed() && (run.timedOut() || carrier == null || carrier.hasGivenUp())) {
-      obstacles.put(run.seed(), Reasons.headline(run.failure()));
+      obstacle = Reasons.headline(run.failure());
     }
+    runs.add(new Run(run, isControl, obstacle, failure != null && failure.isDeadlock()));
+    hasContainer |= ended != null && ended.hasContainer();
     return isWorthwhile();
   }
 
-  private synchronized boolean isWorthwhile() {
-    return hasThreads
-        && runs.values().stream().noneMatch(RunResult::timedOut)
-        && (hasPassed() || obstacles.isEmpty());
+  private boolean isWorthwhile() {
+    return hasThreads && !hasTimedOut() && (hasPassed() || failure().isPresent());
+  }
+
+  private synchronized boolean hasTimedOut() {
+    return runs.stream().anyMatch(run -> run.result.timedOut());
   }
 
   synchronized boolean hasPassed() {
-    return runs.values().stream().anyMatch(run -> run.passed() && !run.skipped());
+    return runs.stream().anyMatch(Run::hasPassed);
+  }
+
+  /// Whether the runs show that the schedule decides, and not something that the simulator lacks.
+  synchronized boolean failuresCount() {
+    Stream<Run> ended = runs.stream().filter(it -> !it.result.passed() && !it.result.timedOut());
+    return hasPassed()
+        || runs.stream().anyMatch(Run::hasLockCycle)
+        || ended.map(Run::ending).distinct().count() > 1;
   }
 
   boolean hasThreads() {
     return hasThreads;
   }
 
-  synchronized boolean hasMachines() {
-    return runs.values().stream().anyMatch(RunResult::hasMachines);
+  boolean hasContainer() {
+    return hasContainer;
   }
 
   synchronized int seeds() {
-    return runs.size();
+    return (int) runs.stream().filter(run -> !run.isControl).count();
   }
 
-  /// Returns why the test cannot be simulated, if no seed has passed.
-  ///
-  /// @param mayAlwaysFail whether failures count even then
-  synchronized Optional<String> whyOutside(boolean mayAlwaysFail) {
-    if (hasPassed() || (mayAlwaysFail && obstacles.isEmpty())) {
-      return Optional.empty();
-    } else if (!obstacles.isEmpty()) {
-      return Optional.of(obstacles.firstEntry().getValue());
-    }
-    return Optional.of(
-        "no seed passes: " + Reasons.headline(runs.firstEntry().getValue().failure()));
+  /// Returns the title of the first failure that is the test's own.
+  synchronized Optional<String> failure() {
+    return runs.stream()
+        .filter(Run::hasFailed)
+        .findFirst()
+        .map(run -> Finding.titleOf(run.result.failure()));
+  }
+
+  /// Returns why the test cannot be simulated, if no run has reached a verdict.
+  synchronized Optional<String> whyOutside() {
+    return Optional.ofNullable(runs.getFirst().obstacle)
+        .filter(_ -> runs.stream().allMatch(run -> run.obstacle != null));
   }
 
   /// Returns the first few things that could have hidden a bug, such as a seed that never ended.
   synchronized String warnings() {
     return Stream.concat(
-            obstacles.entrySet().stream()
+            runs.stream()
+                .filter(run -> run.obstacle != null)
                 .limit(1)
-                .map(each -> "seed " + each.getKey() + " is unfinished: " + each.getValue()),
-            runs.values().stream().flatMap(run -> run.warnings().stream()).map(Warnings::subject))
+                .map(run -> "seed " + run.result.seed() + " is unfinished: " + run.obstacle),
+            runs.stream().flatMap(run -> run.result.warnings().stream()).map(Warnings::subject))
         .filter(each -> !each.startsWith(Race.TITLE_PREFIX))
         .distinct()
         .limit(WARNINGS_MAX)
@@ -170,15 +241,15 @@ final class Exploration {
   /// Returns each distinct race and failure.
   synchronized List<Suspicion> suspicions() {
     Map<String, Suspicion> found = new LinkedHashMap<>();
-    for (RunResult run : runs.values()) {
-      if (!run.passed() && !obstacles.containsKey(run.seed())) {
-        String title = Reasons.headline(run.failure());
-        found.putIfAbsent(Finding.keyOf(title), new Suspicion(title, run.seed()));
+    for (Run run : runs) {
+      if (run.hasFailed()) {
+        String title = Finding.titleOf(run.result.failure());
+        found.putIfAbsent(Finding.keyOf(title), run.suspicion(title, run.result.details()));
       }
-      for (String warning : run.warnings()) {
+      for (String warning : run.result.warnings()) {
         String title = Warnings.subject(warning);
         if (title.startsWith(Race.TITLE_PREFIX)) {
-          found.putIfAbsent(title, new Suspicion(title, run.seed()));
+          found.putIfAbsent(title, run.suspicion(title, warning));
         }
       }
     }
@@ -187,6 +258,9 @@ final class Exploration {
 
   /// Returns the campaign that fails as suspected, and writes a report with this name.
   TestCampaign reproduction(Suspicion suspicion, String name) {
-    return campaign(name, () -> prepare(race -> race.title().equals(suspicion.title)));
+    return campaign(
+        name,
+        () -> prepare(race -> race.title().equals(suspicion.title)),
+        suspicion.isControl ? control(suspicion.seed) : properties);
   }
 }

@@ -2,13 +2,20 @@ package dev.dcore.sim.campaign.suite;
 
 import dev.dcore.sim.base.Reasons;
 import dev.dcore.sim.threads.races.Race;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /// A suspected bug, as one test has shown it.
 ///
 /// @param title one line that describes it
 /// @param replay the command that shows it again
 /// @param report the name of its report's file, or an empty string if this test has written none
-record Finding(String title, String replay, String report) {
+/// @param acceptance the line that [accepts][Accepted] it, or an empty string for a deadlock
+record Finding(String title, Code code, String replay, String report, String acceptance) {
+  /// Matches the line that ends an assertion's message, or that begins an exception's.
+  private static final Pattern LOCATION = Pattern.compile("^\\S+:\\d+(?= )|\\(\\S+:\\d+\\)$");
+
   enum Kind {
     DEADLOCK("deadlock", "deadlocks"),
     FAILURE("failure in some schedules", "failures in some schedules"),
@@ -36,6 +43,17 @@ record Finding(String title, String replay, String report) {
 
   /// Is equal for the titles of one bug in different seeds and tests.
   static String keyOf(String title) {
-    return kindOf(title) == Kind.RACE ? title : Reasons.of(title);
+    return kindOf(title) == Kind.RACE ? title : Reasons.of(title) + locationIn(title).orElse("");
+  }
+
+  /// Returns the first line of a failure, with its location even if the message has several lines.
+  static String titleOf(String failure) {
+    String headline = Reasons.headline(failure);
+    return headline
+        + locationIn(failure).filter(it -> !headline.contains(it)).map(it -> " " + it).orElse("");
+  }
+
+  static Optional<String> locationIn(String failure) {
+    return LOCATION.matcher(failure).results().findFirst().map(MatchResult::group);
   }
 }

@@ -6,7 +6,6 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.dcore.sim.base.Html;
 import dev.dcore.sim.campaign.suite.Outcome.Treatment;
-import dev.dcore.sim.threads.races.Race;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -16,9 +15,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -72,32 +73,35 @@ final class Index {
   private static String page(Overview overview) {
     StringBuilder page = new StringBuilder(HEAD);
     page.append(element("h1", overview.findings())).append(element("p", overview.tests()));
-    for (Finding.Kind kind : Finding.Kind.values()) {
-      List<Map<String, Finding>> findings = overview.findings(kind);
-      if (!findings.isEmpty()) {
-        page.append(element("h2", kind.count(findings.size())));
-        findings.forEach(each -> page.append(describe(each)));
+    Set<String> acceptances = new LinkedHashSet<>();
+    for (var section : overview.sections().entrySet()) {
+      page.append(element("h2", section.getKey()));
+      for (Map<String, Finding> byTest : section.getValue()) {
+        page.append(describe(byTest));
+        byTest.values().forEach(each -> acceptances.add(each.acceptance()));
       }
     }
-    String races =
-        overview.findings(Finding.Kind.RACE).stream()
-            .map(each -> Race.nameIn(reported(each).title()) + "\n")
-            .distinct()
-            .collect(Collectors.joining());
-    if (!races.isEmpty()) {
-      page.append(element("p", "To accept races, copy their lines to " + AcceptedRaces.FILE + ":"));
-      page.append(element("pre", races));
+    acceptances.remove("");
+    if (!acceptances.isEmpty()) {
+      page.append(element("p", "To accept findings, copy their lines to " + Accepted.FILE + ":"));
+      page.append(element("pre", String.join("\n", acceptances) + "\n"));
     }
+    page.append(
+        section(
+            "Failed in every simulated run",
+            "These fail at the same line even without preemption, so they keep their plain verdict."
+                + " Each run has one test alone: if it needs an earlier one, that is the cause.",
+            overview.with(Treatment.ALWAYS_FAILS)));
     page.append(
         section(
             "Ran only outside the simulator",
-            "Each seed runs one test alone, so a test that needs an earlier one passes none.",
+            "The simulator has refused these, or has not finished them.",
             overview.with(Treatment.OUTSIDE)));
+    String named = Accepted.FILE + " names these.";
+    page.append(section("Accepted as flaky", named, overview.with(Treatment.FLAKY)));
+    page.append(section("Left out", named, overview.with(Treatment.SKIPPED)));
     page.append(
-        section(
-            "Got no seed",
-            "The time budget was used up, or other shards have their seeds.",
-            overview.with(Treatment.NO_SEED)));
+        section("Got no seed", "Other shards have their seeds.", overview.with(Treatment.NO_SEED)));
     page.append(section("Warnings", "These could hide a bug.", overview.withWarnings()));
     return page.append("</html>\n").toString();
   }

@@ -6,18 +6,25 @@ import java.util.List;
 /// What has become of one test.
 ///
 /// @param seeds how many seeds have run
-/// @param note why the test ran only outside the simulator, or else the warnings of its runs
+/// @param note the failure that does not count, if there is one, or else the warnings of its runs
 record Outcome(Treatment treatment, int seeds, String note, List<Finding> findings) {
   enum Treatment {
     ONE_THREAD,
     SIMULATED,
+    /// It has failed in some schedules, which the team has accepted.
+    FLAKY,
+    /// Its control run and all its seeds fail at the same line.
+    ALWAYS_FAILS,
+    /// The simulator has refused it, or has not finished any of its runs.
     OUTSIDE,
-    /// The time budget, or the choice of a shard, has left the test no seed.
+    SKIPPED,
+    /// Other shards have its seeds, or `dcore.seeds.times` is 0.
     NO_SEED,
     FAILED_PLAINLY
   }
 
   private static final String SEPARATOR = "\0";
+  private static final int FINDING_FIELDS = 5;
 
   static Outcome of(Treatment treatment) {
     return new Outcome(treatment, 0, "", List.of());
@@ -25,19 +32,24 @@ record Outcome(Treatment treatment, int seeds, String note, List<Finding> findin
 
   String encode() {
     List<String> fields = new ArrayList<>(List.of(treatment.name(), "" + seeds, note));
-    findings.forEach(it -> fields.addAll(List.of(it.title(), it.replay(), it.report())));
+    for (Finding it : findings) {
+      fields.addAll(
+          List.of(it.title(), it.code().name(), it.replay(), it.report(), it.acceptance()));
+    }
     return String.join(SEPARATOR, fields.stream().map(it -> it.replace(SEPARATOR, "")).toList());
   }
 
   /// @throws IllegalArgumentException if [#encode] has not made the text
   static Outcome decode(String text) {
     String[] fields = text.split(SEPARATOR, -1);
-    if (fields.length % 3 != 0) {
+    if (fields.length % FINDING_FIELDS != 3) {
       throw new IllegalArgumentException("a field is missing");
     }
     List<Finding> findings = new ArrayList<>();
-    for (int i = 3; i < fields.length; i += 3) {
-      findings.add(new Finding(fields[i], fields[i + 1], fields[i + 2]));
+    for (int i = 3; i < fields.length; i += FINDING_FIELDS) {
+      findings.add(
+          new Finding(
+              fields[i], Code.valueOf(fields[i + 1]), fields[i + 2], fields[i + 3], fields[i + 4]));
     }
     return new Outcome(
         Treatment.valueOf(fields[0]), Integer.parseInt(fields[1]), fields[2], findings);

@@ -3,7 +3,9 @@ package dev.dcore.sim.campaign.suite;
 import dev.dcore.sim.base.Plural;
 import dev.dcore.sim.campaign.suite.Outcome.Treatment;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.IntSummaryStatistics;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,28 +36,57 @@ record Overview(Map<String, Outcome> outcomes) {
         String from = seeds.getMin() < seeds.getMax() ? seeds.getMin() + " to " : "";
         yield "ran " + from + Plural.of(seeds.getMax(), "seed");
       }
+      case FLAKY -> (isOne ? "is" : "are") + " flaky";
+      case ALWAYS_FAILS -> (isOne ? "passes" : "pass") + " only outside the simulator";
+      case SKIPPED -> (isOne ? "is" : "are") + " left out";
       case OUTSIDE -> "ran only outside the simulator";
       case NO_SEED -> (isOne ? "has" : "have") + " threads but got no seed";
       case FAILED_PLAINLY -> "failed without the simulator";
     };
   }
 
-  /// Returns a line such as `1 deadlock, 2 data races`.
+  /// Returns a line such as `1 deadlock in production code, 2 data races in test code`.
   String findings() {
-    List<String> parts = new ArrayList<>();
-    for (Finding.Kind each : Finding.Kind.values()) {
-      int count = findings(each).size();
-      if (count > 0) {
-        parts.add(each.count(count));
-      }
+    List<String> parts = new ArrayList<>(sections().keySet());
+    int failing = with(Treatment.ALWAYS_FAILS).size();
+    if (failing > 0) {
+      parts.add(Plural.of(failing, "test") + " failed in every simulated run");
+    }
+    int flaky = with(Treatment.FLAKY).size();
+    if (flaky > 0) {
+      parts.add(Plural.of(flaky, "test") + " failed as accepted");
+    }
+    if (parts.isEmpty()) {
+      boolean havePassed = with(Treatment.FAILED_PLAINLY).isEmpty();
+      parts.add(havePassed ? "nothing found" : "no findings in the tests that passed");
     }
     int warned = withWarnings().size();
-    return (parts.isEmpty() ? "nothing found" : String.join(", ", parts))
+    return String.join(", ", parts)
         + (warned == 0 ? "" : "; warnings in " + Plural.of(warned, "test"));
   }
 
-  /// Returns each distinct finding, as each of its tests has shown it.
-  List<Map<String, Finding>> findings(Finding.Kind kind) {
+  /// Returns each distinct finding, as each of its tests has shown it, under headings such as `2
+  /// data races in test code`.
+  Map<String, List<Map<String, Finding>>> sections() {
+    Map<String, List<Map<String, Finding>>> sections = new LinkedHashMap<>();
+    for (Code code : Code.values()) {
+      for (Finding.Kind kind : Finding.Kind.values()) {
+        List<Map<String, Finding>> findings =
+            findings(kind).stream().filter(byTest -> codeOf(byTest) == code).toList();
+        if (!findings.isEmpty()) {
+          sections.put(kind.count(findings.size()) + code.suffix, findings);
+        }
+      }
+    }
+    return sections;
+  }
+
+  /// Production code may race on a field in one test, and only the test's own code in another.
+  private static Code codeOf(Map<String, Finding> byTest) {
+    return Collections.min(byTest.values().stream().map(Finding::code).toList());
+  }
+
+  private List<Map<String, Finding>> findings(Finding.Kind kind) {
     Map<String, Map<String, Finding>> byKey = new TreeMap<>();
     outcomes.forEach(
         (test, outcome) -> {
@@ -72,7 +103,13 @@ record Overview(Map<String, Outcome> outcomes) {
 
   Map<String, Outcome> withWarnings() {
     Map<String, Outcome> matching = new TreeMap<>(outcomes);
-    matching.values().removeIf(it -> it.treatment() == Treatment.OUTSIDE || it.note().isEmpty());
+    matching
+        .values()
+        .removeIf(
+            it ->
+                it.note().isEmpty()
+                    || (it.treatment() != Treatment.SIMULATED
+                        && it.treatment() != Treatment.ONE_THREAD));
     return matching;
   }
 

@@ -6,7 +6,12 @@ import dev.dcore.sim.campaign.runner.ReplayCommand;
 import dev.dcore.sim.campaign.runner.TestCampaign;
 import dev.dcore.sim.campaign.seeds.SeedProperties;
 import dev.dcore.sim.campaign.suite.Outcome.Treatment;
+import dev.dcore.sim.threads.races.Race;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,8 +59,9 @@ public final class Suite implements AutoCloseable {
   private final Properties properties = new Properties();
   private final SeedProperties seedProperties = new SeedProperties(properties);
   private final SuiteOptions options;
-  private final List<String> accepted;
+  private final Accepted accepted;
   private final Path directory;
+  private final boolean isGradleWorker;
   private final Progress progress;
   private final long methodCount;
 
@@ -64,15 +70,16 @@ public final class Suite implements AutoCloseable {
 
   /// @param properties is copied, because the tests may change it
   /// @param methodCount how many test methods will run
-  /// @throws IllegalArgumentException if a property or a file of accepted races is invalid
+  /// @throws IllegalArgumentException if a property or a file of [Accepted] findings is invalid
   public Suite(Properties properties, long methodCount) {
     properties
         .stringPropertyNames()
         .forEach(it -> this.properties.put(it, properties.getProperty(it)));
     ReplayCommand build = new ReplayCommand(properties);
     this.options = SuiteOptions.of(properties);
-    this.accepted = AcceptedRaces.around(build.module());
+    this.accepted = Accepted.around(build.module());
     this.directory = build.reportDirectory();
+    this.isGradleWorker = properties.containsKey("org.gradle.test.worker");
     this.progress =
         MODULES.computeIfAbsent(
             List.of(directory, options, accepted, seedProperties.seeds(1, 1)).toString(),
@@ -93,7 +100,7 @@ public final class Suite implements AutoCloseable {
   public void onPassed(SuiteTest test) {
     boolean hasThreads = progress.watch.haveOthersRun();
     if (!hasThreads && !seedProperties.isReplay() && !hasReported(test)) {
-      record(test, Outcome.of(Treatment.ONE_THREAD));
+      record(test, Outcome.of(accepted.skips(test) ? Treatment.SKIPPED : Treatment.ONE_THREAD));
       return;
     }
     Outcome _ = simulate(test, false);
@@ -115,7 +122,7 @@ public final class Suite implements AutoCloseable {
   /// @throws AssertionError as [#onPassed] does
   public boolean onDockerMissing(SuiteTest test) {
     Treatment treatment = simulate(test, true).treatment();
-    return treatment == Treatment.ONE_THREAD || treatment == Treatment.SIMULATED;
+    return List.of(Treatment.ONE_THREAD, Treatment.SIMULATED, Treatment.FLAKY).contains(treatment);
   }
 
   private Outcome simulate(SuiteTest test, boolean needsContainer) {
@@ -154,43 +161,59 @@ public final class Suite implements AutoCloseable {
   }
 
   private Outcome explore(SuiteTest test, boolean needsContainer, List<String> reports) {
+    if (accepted.skips(test)) {
+      return Outcome.of(Treatment.SKIPPED);
+    }
     // The nth invocation of a method gets an nth of the seeds, and other ones than the rest.
     Invocations earlier = methods.getOrDefault(methodOf(test), new Invocations(0, 0));
     int count = Math.ceilDiv(options.seeds(), earlier.count + 1);
     methods.put(methodOf(test), new Invocations(earlier.count + 1, earlier.seeds + count));
     List<Long> seeds = seedProperties.seeds(firstSeed(test) + earlier.seeds, count);
-    Duration time = Collections.min(List.of(share(), TIME_PER_SEED.multipliedBy(seeds.size())));
-    if (!time.isPositive() && !needsContainer) {
+    if (seeds.isEmpty() && !needsContainer) {
       return Outcome.of(Treatment.NO_SEED);
     }
-    Exploration exploration = new Exploration(test, accepted, properties);
-    boolean isReplay = seedProperties.isReplay();
-    exploration.run(seeds.isEmpty() ? List.of(firstSeed(test)) : seeds, isReplay, time);
-    // With a container, there is no plain verdict to keep.
-    Optional<String> whyOutside =
-        exploration.whyOutside(isReplay || (needsContainer && exploration.hasMachines()));
-    if (whyOutside.isPresent()) {
-      if (needsContainer && exploration.hasMachines()) {
+    Exploration exploration = new Exploration(test, accepted.races(), properties);
+    exploration.run(
+        seeds.isEmpty() ? List.of(firstSeed(test)) : seeds,
+        seedProperties.isReplay(),
+        Collections.min(List.of(share(), TIME_PER_SEED.multipliedBy(seeds.size()))));
+    Optional<String> whyOutside = exploration.whyOutside();
+    if (needsContainer && whyOutside.isPresent()) {
+      if (exploration.hasContainer()) {
         Warnings.print(
             test.name() + " needs Docker, because its simulation failed: " + whyOutside.get());
       }
-      // A race that came before the obstacle is still a race.
-      List<Finding> races =
-          exploration.suspicions().stream()
-              .filter(each -> !needsContainer && each.isRace())
-              .flatMap(each -> confirm(test, exploration, each, true, reports).stream())
-              .toList();
-      return new Outcome(Treatment.OUTSIDE, 0, whyOutside.get(), races);
-    }
-    if (needsContainer && !exploration.hasMachines()) {
+      return new Outcome(Treatment.OUTSIDE, 0, whyOutside.get(), List.of());
+    } else if (needsContainer && !exploration.hasContainer()) {
       return Outcome.of(Treatment.FAILED_PLAINLY);
     }
+    // Neither a replay nor a test with a container has a plain verdict to keep.
+    return judge(test, exploration, needsContainer || seedProperties.isReplay(), reports);
+  }
+
+  /// @param mustPass whether the test fails unless one of its simulated runs has passed
+  private Outcome judge(
+      SuiteTest test, Exploration exploration, boolean mustPass, List<String> reports) {
+    boolean mayPass = !mustPass || exploration.hasPassed();
+    Treatment treatment = exploration.hasThreads() ? Treatment.SIMULATED : Treatment.ONE_THREAD;
+    String note = exploration.warnings();
     List<Finding> findings = new ArrayList<>();
     for (Exploration.Suspicion each : exploration.suspicions()) {
-      confirm(test, exploration, each, exploration.hasPassed(), reports).ifPresent(findings::add);
+      // A race counts even if the test cannot be simulated to its end.
+      if (each.kind() != Finding.Kind.RACE && !mustPass && !exploration.failuresCount()) {
+        treatment = Treatment.ALWAYS_FAILS;
+        note = each.title();
+      } else if (each.kind() == Finding.Kind.FAILURE && mayPass && accepted.isFlaky(test)) {
+        treatment = Treatment.FLAKY;
+        note = each.title();
+      } else {
+        findings.add(confirm(test, exploration, each, mayPass, reports));
+      }
     }
-    Treatment treatment = exploration.hasThreads() ? Treatment.SIMULATED : Treatment.ONE_THREAD;
-    return new Outcome(treatment, exploration.seeds(), exploration.warnings(), findings);
+    Optional<String> whyOutside = exploration.whyOutside();
+    return whyOutside.isPresent()
+        ? new Outcome(Treatment.OUTSIDE, 0, whyOutside.get(), findings)
+        : new Outcome(treatment, exploration.seeds(), note, findings);
   }
 
   /// With equal seeds, two tests would generate different classes under the same random name, and
@@ -199,7 +222,8 @@ public final class Suite implements AutoCloseable {
     return 1 + 100L * Math.floorMod(methodOf(test).hashCode(), 10_000);
   }
 
-  /// Divides the rest of the budget among the tests that will probably have threads.
+  /// Divides the rest of the budget among the tests that will probably have threads. A test gets
+  /// its first seed even if nothing is left.
   private Duration share() {
     double withThreads = (progress.explored + 1.0) / (progress.outcomes.size() + 2);
     long others = Math.round(withThreads * Math.max(0, methodCount - methods.size()));
@@ -209,7 +233,7 @@ public final class Suite implements AutoCloseable {
   /// Reproduces and reports a suspicion, unless another test has done so.
   ///
   /// @param mayPass whether the test has passed in some way, so that it need not fail
-  private Optional<Finding> confirm(
+  private Finding confirm(
       SuiteTest test,
       Exploration exploration,
       Exploration.Suspicion found,
@@ -218,25 +242,28 @@ public final class Suite implements AutoCloseable {
     String name = test.name() + (reports.isEmpty() ? "" : "." + (reports.size() + 1));
     TestCampaign campaign = exploration.reproduction(found, name);
     String replay = campaign.replay(found.seed());
-    String key = Finding.keyOf(found.title());
-    if (progress.reported.contains(key) && mayPass) {
-      return Optional.of(new Finding(found.title(), replay, ""));
+    Code code = Code.of(found.kind(), found.stacks(), test);
+    String acceptance =
+        switch (found.kind()) {
+          case RACE -> Race.nameIn(found.title());
+          case FAILURE -> Accepted.flakyLine(test);
+          case DEADLOCK -> "";
+        };
+    if (!progress.reported.add(Finding.keyOf(found.title())) && mayPass) {
+      return new Finding(found.title(), code, replay, "", acceptance);
     }
-    boolean isRace = found.isRace();
-    Optional<String> report = campaign.explain(found.seed(), !isRace);
-    if (report.isEmpty() && !mayPass) {
-      throw new AssertionError(found.title() + "\n  again: " + replay);
-    } else if (report.isEmpty()) {
-      Warnings.print(
-          "seed %d of %s does not repeat its failure, so it is not reported: %s"
-              .formatted(found.seed(), test.name(), found.title()));
-      return Optional.empty();
-    }
-    progress.reported.add(key);
+    Optional<String> report = campaign.explain(found.seed(), found.kind() != Finding.Kind.RACE);
+    String unrepeated =
+        "%s\n%s  seed %d has not repeated this, so the test also depends on something else\n  again: %s"
+            .formatted(found.title(), found.stacks().indent(2), found.seed(), replay);
     reports.add(
-        report.get()
-            + (isRace ? "\n  to accept it without an edit, name it in " + AcceptedRaces.FILE : ""));
-    return Optional.of(new Finding(found.title(), replay, campaign.pageName()));
+        report.orElse(ShownText.lines(unrepeated))
+            + (acceptance.isEmpty()
+                ? ""
+                : "\n  to accept it, add \"%s\" to %s"
+                    .formatted(ShownText.of(acceptance), Accepted.FILE)));
+    String page = report.isPresent() ? campaign.pageName() : "";
+    return new Finding(found.title(), code, replay, page, acceptance);
   }
 
   /// Updates the index, and prints the summary of this JVM's tests so far.
@@ -249,7 +276,14 @@ public final class Suite implements AutoCloseable {
     } catch (IOException e) {
       where = "; the index cannot be written to " + directory + " (" + e + ")";
     }
-    System.err.println("dcore: " + overview.tests());
-    System.err.println("dcore: " + overview.findings() + ShownText.of(where));
+    // Gradle replaces System.err and hides its text, but shows what the process itself writes.
+    PrintStream console =
+        isGradleWorker
+            ? new PrintStream(
+                new FileOutputStream(FileDescriptor.err), true, Charset.defaultCharset())
+            : System.err;
+    console.print(
+        "dcore: %s%ndcore: %s%s%n"
+            .formatted(overview.tests(), overview.findings(), ShownText.of(where)));
   }
 }

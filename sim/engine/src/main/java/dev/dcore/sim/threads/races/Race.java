@@ -19,7 +19,8 @@ public record Race(Object owner, String variable, boolean isField, Access earlie
 
   /// Returns the name that accepts the race with this [#title].
   public static String nameIn(String title) {
-    return title.substring(TITLE_PREFIX.length()).replaceFirst("^[^.]*?\\S+ in (?=\\S+\\.)", "");
+    return unnumbered(
+        title.substring(TITLE_PREFIX.length()).replaceFirst("^[^.]*?\\S+ in (?=\\S+\\.)", ""));
   }
 
   public String lines() {
@@ -30,7 +31,7 @@ public record Race(Object owner, String variable, boolean isField, Access earlie
   /// Describes both accesses and the remedy, each on a line.
   public String details(long seed) {
     return "  %s\n  %s\n  Nothing orders them in seed %s. Synchronize both, or call Simulated.acceptRace(\"%s\")."
-        .formatted(earlier, later, seed, name());
+        .formatted(earlier, later, seed, unnumbered(name()));
   }
 
   /// The field, or else a method that writes.
@@ -63,7 +64,17 @@ public record Race(Object owner, String variable, boolean isField, Access earlie
     return method.replaceFirst("lambda\\$(.+)\\$\\d+$", "$1");
   }
 
+  /// Removes the numbers of anonymous and local classes, which an unrelated edit may change.
+  private static String unnumbered(String name) {
+    return name.replaceAll("\\$\\d+(?=[.$]|$)", "").replaceAll("\\$\\d+", "\\$");
+  }
+
   private static boolean contains(String qualified, String part) {
-    return ("." + qualified + ".").replace('$', '.').contains("." + part.replace('$', '.') + ".");
+    return dotted(qualified).contains(dotted(part))
+        || dotted(unnumbered(qualified)).contains(dotted(part));
+  }
+
+  private static String dotted(String name) {
+    return "." + name.replace('$', '.') + ".";
   }
 }

@@ -86,9 +86,10 @@ final class SuiteEngineTest {
     assertEquals(List.of("plain"), Unannotated.CALLS);
     assertHas(
         printed.toString(UTF_8),
-        "7 tests: 1 has one thread and ran once; 3 ran 20 seeds; 2 ran only outside the simulator;"
-            + " 1 failed without the simulator\\Rdcore: nothing found.*: see .*index.html");
-    assertHas(index(), "needs an earlier one.*bNeedsTheEarlierTest: no seed passes");
+        "7 tests: 1 has one thread and ran once; 3 ran 20 seeds; 1 passes only outside the"
+            + " simulator; 1 ran only outside the simulator; 1 failed without the simulator\\R"
+            + "dcore: 1 test failed in every simulated run.*: see .*index.html");
+    assertHas(index(), "needs an earlier one.*bNeedsTheEarlierTest: expected: ");
     assertHas(index(), "startsAProcess: .*Unannotated.java:\\d+ starts");
   }
 
@@ -96,11 +97,13 @@ final class SuiteEngineTest {
   void aRaceFailsOnlyTheFirstTestThatShowsIt() throws IOException {
     expect(
         run(selectClass(Unannotated.Racy.class)),
-        "a.. FAILED .*data race on \\S+hits.*called from .*together.*-Ddcore.simulate -Ddcore.seed=",
+        "a.. FAILED .*data race on \\S+hits[^\\n]*\\s+main: .*called from .*together.*-Ddcore.simulate -Ddcore.seed=",
         "b.. SUCCESSFUL",
         "c.. FAILED (?!.*data race on \\S+hits).*data race on \\S+misses");
 
-    assertHas(index(), "<h1>2 data races.*hits</a></h3>\\s*<ul>(\\s*<li>\\S+Racy.[abc]</li>){3}");
+    assertHas(
+        index(),
+        "<h1>2 data races in test code.*hits</a></h3>\\s*<ul>(\\s*<li>\\S+Racy.[abc]</li>){3}");
     Matcher link = Pattern.compile("href=\"(.*?)\"").matcher(index());
     assertTrue(
         link.find() && Files.exists(module.resolve("target/dcore-reports/" + link.group(1))));
@@ -165,6 +168,54 @@ final class SuiteEngineTest {
   }
 
   @Test
+  void aFailureCountsHoweverFewRunsPass() {
+    System.setProperty("dcore.simulate", "2");
+    System.setProperty("dcore.seeds.shrink", "0");
+
+    expect(
+        run(selectClass(Unannotated.OftenWrong.class)),
+        "failsInEverySeed.. FAILED .*expected: <3000>",
+        "failsOrIsRefused.. FAILED .*expected: <3000>",
+        "failsWithoutPreemption.. FAILED .*expected: <2> but was: <1>",
+        "isAlwaysDeadlocked.. FAILED .*deadlock: ");
+  }
+
+  @Test
+  void aTestIsSimulatedEvenIfItsWorkForASharedThreadIsNotDue() throws IOException {
+    System.setProperty("dcore.simulate", "1");
+
+    List<String> _ = run(selectClass(Unannotated.SharedTimer.class));
+
+    assertHas(index(), "<h1>nothing found</h1>.*4 tests: 4 ran 1 seed");
+  }
+
+  @Test
+  void theFileAcceptsFlakyTestsAndLeavesOutOthers() throws IOException {
+    Path file = module.resolve("dcore-accepted-races.txt");
+    Files.writeString(file, "Flaky: Buggy#losesAnUpdate # rare\nflaky: deadlocks()\nskip:Racy");
+    System.setProperty("dcore.seeds.shrink", "0");
+
+    expect(run(selectClass(Unannotated.Racy.class)), "a.. SUCC", "b.. SUCC", "c.. SUCC");
+    expect(run(selectClass(Unannotated.Buggy.class)), "deadlocks.. FAILED", "losesAnUpdate.. SUCC");
+    assertHas(
+        index(), "<h1>1 deadlock, 1 test failed as accepted</h1>.*1 is flaky; 3 are left out");
+
+    Files.writeString(file, "skip: Racy.a[2]");
+    expect(run(selectClass(Unannotated.Racy.class)), ".* FAILED .*races.txt:1: expected a name");
+  }
+
+  @Test
+  void theNameOfARaceHasNoNumberOfAnAnonymousClass() throws IOException {
+    DiscoverySelector test = selectClass(Unannotated.Anonymous.class);
+    expect(run(test), "races.. FAILED .*add \"\\S+Anonymous.hits\" to");
+
+    for (String name : List.of("Anonymous.hits", "Anonymous$1.hits")) {
+      Files.writeString(module.resolve("dcore-accepted-races.txt"), name);
+      expect(run(test), "races.. SUCCESSFUL");
+    }
+  }
+
+  @Test
   void theInvocationsOfAMethodShareSeeds() throws IOException {
     expect(
         run(selectClass(Unannotated.Invocations.class)),
@@ -191,7 +242,7 @@ final class SuiteEngineTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"' 3 ', 3 ran 3 seeds", "TRUE, 3 ran 20 seeds", "1ms, have threads but got no seed"})
+  @CsvSource({"' 3 ', 3 ran 3 seeds", "TRUE, 3 ran 20 seeds", "1ms, 3 ran 1 seed"})
   void theValueIsANumberOfSeedsOrABudget(String value, String summary) throws IOException {
     System.setProperty("dcore.simulate", value);
 
