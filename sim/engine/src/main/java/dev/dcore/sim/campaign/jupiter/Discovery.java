@@ -1,17 +1,21 @@
 package dev.dcore.sim.campaign.jupiter;
 
 import dev.dcore.sim.base.BuildProperty;
-import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.campaign.suite.SuiteOptions;
 import dev.dcore.sim.junit.SimulatedTest;
 import java.util.List;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import org.junit.platform.commons.support.ReflectionSupport;
 import org.junit.platform.engine.EngineDiscoveryRequest;
+import org.junit.platform.engine.Filter;
 import org.junit.platform.engine.TestDescriptor;
+import org.junit.platform.engine.TestEngine;
+import org.junit.platform.engine.UniqueId;
 import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.LauncherDiscoveryRequest;
 
-/// Divides Jupiter's tests among our engines.
+/// Divides the tests of other engines among ours.
 final class Discovery {
   private Discovery() {}
 
@@ -28,58 +32,66 @@ final class Discovery {
   private static boolean claimIfAnnotated(TestNode test) {
     boolean isAnnotated = test.isAnnotated();
     if (isAnnotated) {
-      Takeover.claim(test.getUniqueId(), SimulatorEngine.ID);
+      Takeover.claim(test.getUniqueId().toString().replace(SimulatorEngine.ID, Engines.JUPITER));
     }
     return isAnnotated;
   }
 
-  /// Returns Jupiter's own tree of all other tests, if the user wants them simulated.
+  /// Returns the other engines' own trees of all other tests, if the user wants them simulated.
   static TestDescriptor ofOrdinary(EngineDiscoveryRequest request, TestDescriptor root) {
-    if (!SuiteOptions.areGiven(System.getProperties())) {
+    // A `@Suite` asks all engines again, but it is itself one of the tests that are taken over.
+    if (!SuiteOptions.areGiven(System.getProperties())
+        || root.getUniqueId().getSegments().size() > 1) {
       return root;
     }
-    TestDescriptor all = askJupiter(request, root).orElse(root);
-    for (TestDescriptor each : List.copyOf(all.getDescendants())) {
-      if (TestNode.hasMethodSource(each)) {
-        if (TestNode.of(each).isAnnotated()) {
-          each.removeFromHierarchy();
-        } else {
-          Takeover.claim(each.getUniqueId(), SuiteEngine.ID);
-        }
+    SuiteTree tree = new SuiteTree(root);
+    for (TestEngine engine : ServiceLoader.load(TestEngine.class)) {
+      if (engine instanceof PortableEngine || isExcluded(engine, request)) {
+        continue;
       }
+      TestDescriptor tests =
+          Engines.discover(engine, request, root.getUniqueId().appendEngine(engine.getId()));
+      List.copyOf(tests.getDescendants()).stream()
+          .filter(each -> Takeover.isClaimed(SuiteTree.originalId(each).toString()))
+          .forEach(TestDescriptor::removeFromHierarchy);
+      tests.getChildren().forEach(each -> Takeover.claim(SuiteTree.originalId(each).toString()));
+      tree.add(engine, tests);
     }
-    return all;
+    return tree;
+  }
+
+  private static boolean isExcluded(TestEngine engine, EngineDiscoveryRequest request) {
+    return request instanceof LauncherDiscoveryRequest build
+        && Filter.composeFilters(build.getEngineFilters()).apply(engine).excluded();
   }
 
   private static Optional<TestDescriptor> askJupiter(
       EngineDiscoveryRequest request, TestDescriptor root) {
     try {
-      return Optional.of(Jupiter.discover(request, root.getUniqueId()));
+      return Optional.of(Engines.discover(Engines.jupiter(), request, root.getUniqueId()));
     } catch (RuntimeException | LinkageError _) {
       // Either the build does not use Jupiter, or Jupiter reports the same problem.
       return Optional.empty();
     }
   }
 
-  /// Objects to a test that the user expects to be simulated, but that another engine, such as
-  /// JUnit 4's, would run on real threads.
+  /// Objects to a test that the user expects to be simulated, but that would run on real threads.
   static void checkUnclaimed(TestDescriptor test) {
-    if (!(test.getSource().orElse(null) instanceof MethodSource method)) {
-      return;
-    }
     String engine = TestNode.engineOf(test.getUniqueId()).getLastSegment().getValue();
-    if (engine.equals(SimulatorEngine.ID) || engine.equals(SuiteEngine.ID)) {
+    if (engine.equals(SimulatorEngine.ID)) {
       return;
-    } else if (!engine.equals(Jupiter.ID) && isAnnotated(method.getClassName())) {
+    } else if (!engine.equals(Engines.JUPITER)
+        && test.getSource().orElse(null) instanceof MethodSource method
+        && isAnnotated(method.getClassName())) {
       throw new IllegalStateException(
           "@SimulatedTest needs JUnit Jupiter, but %s.%s is a test of %s"
               .formatted(method.getClassName(), method.getMethodName(), engine));
-    } else if (SuiteOptions.areGiven(System.getProperties())) {
-      Warnings.printOnce(
-          BuildProperty.SIMULATE
-              + (engine.equals(Jupiter.ID)
-                  ? " needs the JUnit engine " + SuiteEngine.ID + ": do not exclude it"
-                  : " needs JUnit Jupiter, so the tests of " + engine + " are not simulated"));
+    } else if ((test.isTest() || test.mayRegisterTests())
+        && !test.getUniqueId().hasPrefix(UniqueId.forEngine(SuiteEngine.ID))
+        && SuiteOptions.areGiven(System.getProperties())) {
+      throw new IllegalStateException(
+          "-D%s cannot simulate the tests of %s: add %s to the JUnit engines that the build includes"
+              .formatted(BuildProperty.SIMULATE, engine, SuiteEngine.ID));
     }
   }
 

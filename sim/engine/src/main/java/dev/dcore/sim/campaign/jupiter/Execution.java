@@ -4,7 +4,6 @@ import dev.dcore.sim.campaign.runner.TestCampaign;
 import dev.dcore.sim.chaos.FaultChoice;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.junit.SimulatedTest;
-import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.runtime.Preemption;
 import java.util.List;
 import java.util.Optional;
@@ -73,6 +72,8 @@ final class Execution {
   private Optional<String> whySkipped(TestNode node) {
     if (isCancelled()) {
       return Optional.of("the build has cancelled the tests");
+    } else if (!TestNode.isOfJupiter(node)) {
+      return Optional.empty();
     }
     return node.nearest(Disabled.class)
         .filter(_ -> parameters.get("junit.jupiter.conditions.deactivate").isEmpty())
@@ -80,7 +81,7 @@ final class Execution {
   }
 
   private void run(TestDescriptor node) {
-    if (!(node instanceof TestNode test && test.isMethod())) {
+    if (!(node instanceof TestNode test && (test.isMethod() || test.isTest()))) {
       node.getChildren().forEach(this::execute);
       return;
     }
@@ -89,8 +90,7 @@ final class Execution {
           test.method().getClassName()
               + " does not inherit @SimulatedTest: annotate a static nested class itself, or move it out");
     }
-    TestProgram program =
-        test.program(ClassPath.of(test.method().getJavaClass()), Jupiter.settingsOf(parameters));
+    TestProgram program = test.program(test.classPath(), Engines.settingsOf(parameters));
     if (test.isTest()) {
       try {
         campaign.accept(test, program);

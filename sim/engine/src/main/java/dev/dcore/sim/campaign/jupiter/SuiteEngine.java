@@ -4,7 +4,7 @@ import org.junit.platform.engine.EngineDiscoveryRequest;
 import org.junit.platform.engine.ExecutionRequest;
 import org.junit.platform.engine.TestDescriptor;
 
-/// The JUnit engine for `-Ddcore.simulate`, which takes all of Jupiter's tests that the
+/// The JUnit engine for `-Ddcore.simulate`, which takes all tests of other engines that the
 /// [SimulatorEngine] does not. Without that property it has no tests.
 @SuppressWarnings("exports") // Only JUnit calls it.
 public final class SuiteEngine extends PortableEngine {

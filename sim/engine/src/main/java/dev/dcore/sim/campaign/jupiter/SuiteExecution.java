@@ -4,10 +4,11 @@ import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.campaign.suite.Suite;
 import dev.dcore.sim.campaign.suite.SuiteTest;
 import dev.dcore.sim.junit.Seeds;
-import dev.dcore.sim.loading.ClassPath;
 import dev.dcore.sim.threads.Stacks;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.platform.engine.EngineExecutionListener;
 import org.junit.platform.engine.ExecutionRequest;
@@ -16,15 +17,14 @@ import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.TestExecutionResult.Status;
 import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.engine.support.descriptor.EngineDescriptor;
-import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.engine.support.hierarchical.OpenTest4JAwareThrowableCollector;
 import org.junit.platform.engine.support.hierarchical.ThrowableCollector;
 import org.junit.platform.launcher.TestIdentifier;
 import org.opentest4j.TestAbortedException;
 
-/// Lets Jupiter run its tests as usual, and hands each one to the [Suite] before JUnit learns its
-/// verdict. A test that fails or is skipped because Testcontainers finds no Docker gets its verdict
-/// from the simulator.
+/// Lets each engine run its tests as usual, and hands each one to the [Suite] before JUnit learns
+/// its verdict. A test that fails or is skipped because Testcontainers finds no Docker gets its
+/// verdict from the simulator.
 final class SuiteExecution {
   /// Once a test has found no Docker, later ones may only say that their context has failed before.
   private static volatile boolean lacksDocker;
@@ -33,50 +33,49 @@ final class SuiteExecution {
   private final EngineExecutionListener listener;
   private final Map<String, String> settings;
   private final Suite suite;
+
+  /// The tests that have run in the seeds of another. TestNG, for example, can only select all
+  /// invocations of a method.
+  private final Set<String> covered = new TreeSet<>();
+
   private @Nullable TestDescriptor lastEnded;
   private @Nullable SuiteTest lastPassed;
 
   private SuiteExecution(ExecutionRequest request, Suite suite) {
     this.request = request;
     this.listener = request.getEngineExecutionListener();
-    this.settings = Jupiter.settingsOf(request.getConfigurationParameters());
+    this.settings = Engines.settingsOf(request.getConfigurationParameters());
     this.suite = suite;
   }
 
   static void execute(ExecutionRequest request) {
-    long methods =
-        request.getRootTestDescriptor().getDescendants().stream()
-            .filter(TestNode::hasMethodSource)
-            .count();
-    Suite suite;
-    try {
-      suite = new Suite(System.getProperties(), methods);
-    } catch (IllegalArgumentException invalid) {
-      EngineExecutionListener listener = request.getEngineExecutionListener();
-      listener.executionStarted(request.getRootTestDescriptor());
-      listener.executionFinished(
-          request.getRootTestDescriptor(), TestExecutionResult.failed(invalid));
-      return;
-    }
-    if (request.getConfigurationParameters().getBoolean(Jupiter.PARALLEL).orElse(false)) {
-      Warnings.print(
+    SuiteTree tree = (SuiteTree) request.getRootTestDescriptor();
+    request.getEngineExecutionListener().executionStarted(tree);
+    for (String setting : Engines.parallelism(request.getConfigurationParameters())) {
+      Warnings.printOnce(
           "tests that need each other to run at once will fail: -Ddcore.simulate turns off "
-              + Jupiter.PARALLEL);
+              + setting);
     }
-    try (suite) {
-      Jupiter.executePlainly(request, new SuiteExecution(request, suite).interceptor());
-    }
+    long methods = tree.getDescendants().stream().filter(TestNode::hasMethodSource).count();
+    ThrowableCollector result = new OpenTest4JAwareThrowableCollector();
+    result.execute(
+        () -> {
+          try (Suite suite = new Suite(System.getProperties(), methods)) {
+            tree.execute(request, new SuiteExecution(request, suite).interceptor());
+          }
+        });
+    request.getEngineExecutionListener().executionFinished(tree, result.toTestExecutionResult());
   }
 
   private EngineExecutionListener interceptor() {
     Class<EngineExecutionListener> type = EngineExecutionListener.class;
     EngineExecutionListener ofSkips =
-        Jupiter.overriding(
+        Engines.overriding(
             type,
             listener,
             "executionSkipped",
             with -> onSkipped((TestDescriptor) with[0], (String) with[1]));
-    return Jupiter.overriding(
+    return Engines.overriding(
         type,
         ofSkips,
         "executionFinished",
@@ -104,10 +103,10 @@ final class SuiteExecution {
     TestExecutionResult result = plain;
     if (node.isTest() && plain.getStatus() != Status.ABORTED) {
       TestNode test = TestNode.of(node);
-      if (test.nearest(Seeds.class).isPresent()) {
+      if (!test.isOfSuite() || test.nearest(Seeds.class).isPresent()) {
         // It runs simulations itself.
       } else if (failure == null) {
-        simulated.execute(() -> onPassed(describe(test)));
+        simulated.execute(() -> onPassed(test));
       } else if (lacksDocker) {
         simulated.execute(() -> simulateInstead(test, failure));
         result = TestExecutionResult.successful();
@@ -127,9 +126,17 @@ final class SuiteExecution {
     return node;
   }
 
-  private void onPassed(SuiteTest test) {
-    lastPassed = test;
-    suite.onPassed(test);
+  private void onPassed(TestNode node) {
+    if (covered.contains(SuiteTree.originalId(node).toString())) {
+      return;
+    }
+    TestProgram program = node.program(node.classPath(), settings);
+    lastPassed = describe(node, program);
+    try {
+      suite.onPassed(lastPassed);
+    } finally {
+      program.reports().started().forEach(each -> covered.add(each.toString()));
+    }
   }
 
   /// Whether a node is the class of a test, or a class that encloses it.
@@ -178,9 +185,10 @@ final class SuiteExecution {
   }
 
   private SuiteTest describe(TestNode node) {
-    MethodSource method = node.method();
-    TestProgram program = node.program(ClassPath.of(method.getJavaClass()), settings);
-    return new SuiteTest(
-        method.getClassName(), method.getMethodName(), node.name(), program::target);
+    return describe(node, node.program(node.classPath(), settings));
+  }
+
+  private static SuiteTest describe(TestNode node, TestProgram program) {
+    return new SuiteTest(node.className(), node.methodName(), node.name(), program::target);
   }
 }

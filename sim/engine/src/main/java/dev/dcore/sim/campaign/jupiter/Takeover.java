@@ -2,38 +2,55 @@ package dev.dcore.sim.campaign.jupiter;
 
 import dev.dcore.sim.base.BuildProperty;
 import dev.dcore.sim.base.Jdk;
+import java.util.ArrayList;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestDescriptor;
-import org.junit.platform.engine.UniqueId;
 import org.junit.platform.launcher.PostDiscoveryFilter;
 
-/// Removes from Jupiter the tests that our engines have claimed. If a build excludes the
+/// Removes from other engines the tests that our engines have claimed. If a build excludes the
 /// [SimulatorEngine], its tests stay with Jupiter and fail there, so no test is dropped silently.
 @SuppressWarnings("exports") // Only JUnit calls it.
 public final class Takeover implements PostDiscoveryFilter {
   /// JUnit asks all engines and then applies its filters, on one thread.
   private static final ThreadLocal<Set<String>> CLAIMED = ThreadLocal.withInitial(TreeSet::new);
 
-  static {
-    if (!Jdk.isSupported() && System.getProperty(BuildProperty.SIMULATE) != null) {
-      System.err.println("dcore: warning: " + Jdk.neededBy(BuildProperty.SIMULATE));
-    }
+  /// @param id the ID of a test or a container in its own engine
+  static void claim(String id) {
+    CLAIMED.get().add(id);
   }
 
-  /// @param test the ID that the test has in one of our engines
-  static void claim(UniqueId test, String engine) {
-    CLAIMED.get().add(test.toString().replace(engine, Jupiter.ID));
+  static boolean isClaimed(String id) {
+    return CLAIMED.get().contains(id);
   }
 
   @Override
-  public FilterResult apply(TestDescriptor test) {
-    if (CLAIMED.get().remove(test.getUniqueId().toString())) {
-      return FilterResult.excluded("it runs in the simulator");
-    } else if (Jdk.isSupported()) {
-      Discovery.checkUnclaimed(test);
+  public FilterResult apply(TestDescriptor node) {
+    if (!Jdk.isSupported()) {
+      if (isRequested()) {
+        throw new IllegalStateException(Jdk.neededBy("-D" + BuildProperty.SIMULATE));
+      }
+      return FilterResult.included(null);
     }
+    // A filter can exclude only single tests, which not all of JUnit 4's runners support.
+    for (TestDescriptor child : new ArrayList<>(node.getChildren())) {
+      if (release(child)) {
+        child.getDescendants().forEach(Takeover::release);
+        node.removeChild(child);
+      }
+    }
+    Discovery.checkUnclaimed(node);
     return FilterResult.included(null);
+  }
+
+  /// An older JDK cannot load the class that parses the property.
+  private static boolean isRequested() {
+    String value = System.getProperty(BuildProperty.SIMULATE, "false");
+    return !value.trim().matches("(?i)false|null|\\$\\{.*}");
+  }
+
+  private static boolean release(TestDescriptor node) {
+    return CLAIMED.get().remove(node.getUniqueId().toString());
   }
 }

@@ -24,10 +24,11 @@ public final class Targets {
         LauncherDiscoveryRequestBuilder.request()
             .selectors(classNames.stream().map(DiscoverySelectors::selectClass).toList())
             .build();
-    Map<String, String> settings = Jupiter.settingsOf(request.getConfigurationParameters());
-    TestDescriptor root = new EngineDescriptor(UniqueId.forEngine(Jupiter.ID), Jupiter.ID);
+    Map<String, String> settings = Engines.settingsOf(request.getConfigurationParameters());
+    TestDescriptor root =
+        new EngineDescriptor(UniqueId.forEngine(Engines.JUPITER), Engines.JUPITER);
     TestNode.copy(
-        Jupiter.discover(request, root.getUniqueId()),
+        Engines.discover(Engines.jupiter(), request, root.getUniqueId()),
         root,
         test ->
             test.nearest(SimulatedTest.class).isPresent() || test.nearest(Seeds.class).isPresent());

@@ -15,8 +15,7 @@ public final class TestFinder {
 
   /// Whether the class path has all parts of JUnit that a test's lifecycle needs.
   public static boolean hasJUnit(ClassPath path) {
-    return path.has("org.junit.jupiter.engine.JupiterTestEngine")
-        && path.has("org.junit.platform.launcher.Launcher");
+    return path.has(Engines.JUPITER_CLASS) && path.has("org.junit.platform.launcher.Launcher");
   }
 
   /// Returns the tests of these classes, named as in `WalletTest.withdraws[2]`.

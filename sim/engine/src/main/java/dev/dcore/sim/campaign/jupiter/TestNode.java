@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,9 +25,12 @@ import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestIdentifier;
 
 /// A class, a method or an invocation in the tree of simulated tests. It has the name, the source
-/// and the tags that Jupiter gave it, so builds and IDEs select and show it as usual.
+/// and the tags that its engine gave it, so builds and IDEs select and show it as usual.
 final class TestNode extends AbstractTestDescriptor {
-  /// What Jupiter has discovered. For an invocation, this is its method.
+  /// The classes that also have ordinary tests. A rerun of the failed tests would not show that.
+  private static final Set<String> MIXED_CLASSES = new ConcurrentSkipListSet<>();
+
+  /// What the engine has discovered. For an invocation, this is its method.
   private final TestDescriptor original;
 
   private final TestIdentifier names;
@@ -43,16 +47,24 @@ final class TestNode extends AbstractTestDescriptor {
   /// report would replace the other.
   private static @Nullable TestSource sourceOf(TestDescriptor original) {
     TestSource source = original.getSource().orElse(null);
-    return source instanceof ClassSource type
-            && System.getProperty("surefire.test.class.path") != null
-            && original.getDescendants().stream()
-                .filter(TestNode::hasMethodSource)
-                .anyMatch(each -> nearest(each, SimulatedTest.class).isEmpty())
+    if (!(source instanceof ClassSource type)
+        || System.getProperty("surefire.test.class.path") == null
+        || !engineOf(original.getUniqueId())
+            .getLastSegment()
+            .getValue()
+            .equals(SimulatorEngine.ID)) {
+      return source;
+    } else if (original.getDescendants().stream()
+        .filter(TestNode::hasMethodSource)
+        .anyMatch(each -> nearest(each, SimulatedTest.class).isEmpty())) {
+      MIXED_CLASSES.add(type.getClassName());
+    }
+    return MIXED_CLASSES.contains(type.getClassName())
         ? ClassSource.from(type.getClassName() + "-simulated")
         : source;
   }
 
-  /// Returns a node without a parent, for one of Jupiter's methods or invocations.
+  /// Returns a node without a parent, for a test of any engine.
   static TestNode of(TestDescriptor test) {
     return new TestNode(test.getUniqueId(), methodOf(test), TestIdentifier.from(test), Type.TEST);
   }
@@ -68,7 +80,9 @@ final class TestNode extends AbstractTestDescriptor {
       Type type = isOneTest(each) ? Type.TEST : Type.CONTAINER;
       TestNode node = new TestNode(each.getUniqueId(), each, TestIdentifier.from(each), type);
       copy(each, node, isSelected);
-      if (node.isMethod() ? isSelected.test(node) && !node.isTwin() : !node.children.isEmpty()) {
+      if ((node.isMethod() || each.isTest())
+          ? isSelected.test(node) && !node.isTwin()
+          : !node.children.isEmpty()) {
         to.addChild(node);
       }
     }
@@ -102,9 +116,43 @@ final class TestNode extends AbstractTestDescriptor {
     return (MethodSource) getSource().orElseThrow();
   }
 
+  /// Returns the nearest class that the engine names, or the engine's own if a test has none.
+  String className() {
+    for (TestDescriptor each = original; each != null; each = each.getParent().orElse(null)) {
+      if (each.getSource().orElse(null) instanceof MethodSource method) {
+        return method.getClassName();
+      } else if (each.getSource().orElse(null) instanceof ClassSource type) {
+        return type.getClassName();
+      }
+    }
+    return SuiteTree.engineClassOf(original);
+  }
+
+  ClassPath classPath() {
+    TestSource source = getSource().orElse(null);
+    return ClassPath.of(
+        source instanceof MethodSource method
+            ? method.getJavaClass()
+            : ClassSource.from(className()).getJavaClass());
+  }
+
+  String methodName() {
+    return isMethod() ? method().getMethodName() : getLegacyReportingName();
+  }
+
+  /// The sources of other engines need not name real methods, and Jupiter may then be missing.
+  static boolean isOfJupiter(TestDescriptor test) {
+    String engine = engineOf(test.getUniqueId()).getLastSegment().getValue();
+    return engine.equals(Engines.JUPITER) || engine.equals(SimulatorEngine.ID);
+  }
+
   /// Returns the name of a method or an invocation, such as `WalletTest.withdraws[2]`. An
   /// overloaded method also has its parameter types.
   String name() {
+    if (!isOfJupiter(this)) {
+      String simpleName = className().substring(className().lastIndexOf('.') + 1);
+      return simpleName + "." + getLegacyReportingName();
+    }
     StringBuilder name = new StringBuilder();
     StringBuilder indexes = new StringBuilder();
     for (UniqueId.Segment segment : getUniqueId().getSegments()) {
@@ -134,6 +182,9 @@ final class TestNode extends AbstractTestDescriptor {
   }
 
   private static <A extends Annotation> Optional<A> nearest(TestDescriptor test, Class<A> type) {
+    if (!isOfJupiter(test)) {
+      return Optional.empty();
+    }
     Optional<A> own =
         switch (test.getSource().orElse(null)) {
           case MethodSource it -> AnnotationSupport.findAnnotation(it.getJavaMethod(), type);
@@ -147,21 +198,32 @@ final class TestNode extends AbstractTestDescriptor {
   /// nested class as unrelated, so [#nearest] may not find that annotation.
   boolean isAnnotated() {
     return nearest(SimulatedTest.class).isPresent()
-        || Stream.<Class<?>>iterate(
-                method().getJavaClass(), Objects::nonNull, Class::getEnclosingClass)
-            .anyMatch(each -> AnnotationSupport.isAnnotated(each, SimulatedTest.class));
+        || (isOfJupiter(this)
+            && Stream.<Class<?>>iterate(
+                    method().getJavaClass(), Objects::nonNull, Class::getEnclosingClass)
+                .anyMatch(each -> AnnotationSupport.isAnnotated(each, SimulatedTest.class)));
   }
 
   TestProgram program(ClassPath path, Map<String, String> settings) {
-    UniqueId id = moved(getUniqueId(), UniqueId.forEngine(Jupiter.ID));
+    boolean isOfSuite = isOfSuite();
     return new TestProgram(
         path,
-        method().getClassName(),
-        id,
+        className(),
+        isOfSuite ? SuiteTree.engineClassOf(original) : Engines.JUPITER_CLASS,
+        isOfSuite
+            ? SuiteTree.originalId(this)
+            : moved(getUniqueId(), UniqueId.forEngine(Engines.JUPITER)),
         getDisplayName(),
         settings,
         nearest(SimulatedTest.class).isPresent() || nearest(Seeds.class).isEmpty(),
         new Reports());
+  }
+
+  /// Whether the [SuiteEngine] has this test. A `@Suite` among its tests may contain annotated
+  /// ones.
+  boolean isOfSuite() {
+    return getUniqueId().hasPrefix(UniqueId.forEngine(SuiteEngine.ID))
+        && !engineOf(getUniqueId()).getLastSegment().getValue().equals(SimulatorEngine.ID);
   }
 
   /// Adds one of this method's [invocations][TestProgram#invocations], and returns it.

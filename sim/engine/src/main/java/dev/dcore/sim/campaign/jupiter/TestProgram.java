@@ -29,14 +29,16 @@ import org.opentest4j.TestAbortedException;
 /// One JUnit test as a simulated program. Each run executes its whole lifecycle, from `@BeforeAll`
 /// to `@AfterAll`, on the run's own copy of its classes.
 ///
-/// @param id Jupiter's ID of the test
+/// @param engine the name of the class of the test's engine
+/// @param id that engine's ID of the test
 /// @param displayName the name under which the test is reported
 /// @param settings JUnit's configuration parameters
 /// @param failsOnRaces false for a `@Seeds` method, in which a data race is only a warning
-/// @param reports receives what the runs publish through a `TestReporter`
+/// @param reports receives what the runs execute and publish
 record TestProgram(
     ClassPath path,
     String className,
+    String engine,
     UniqueId id,
     String displayName,
     Map<String, String> settings,
@@ -58,7 +60,8 @@ record TestProgram(
   private void run(Runnable prepare) {
     prepare.run();
     Results results = new Results(this::onStarted, false);
-    Jupiter.execute(id, settings, results, reports.ofSeed(World.current().simulation().seed()));
+    Engines.execute(
+        engine, id, settings, results, reports.ofSeed(World.current().simulation().seed()));
     results.requireNotSkipped();
     if (results.tests.isEmpty()) {
       throw new AssertionError(
@@ -92,7 +95,7 @@ record TestProgram(
         _ -> {
           Simulated.preempt(Preemption.NONE);
           Simulated.heal();
-          Jupiter.execute(id, listing, results);
+          Engines.execute(engine, id, listing, results);
         };
     Simulated.Outcome outcome =
         Simulated.attempt(
@@ -106,8 +109,8 @@ record TestProgram(
     return results.tests;
   }
 
-  /// Collects what Jupiter reports, and fails the run at the first failure.
-  private static final class Results implements TestExecutionListener {
+  /// Collects what the engine reports, and fails the run at the first failure.
+  private final class Results implements TestExecutionListener {
     final List<TestIdentifier> tests = new ArrayList<>();
     private final Consumer<TestIdentifier> onStarted;
     private final boolean isListing;
@@ -130,7 +133,7 @@ record TestProgram(
     @Override
     public void executionSkipped(TestIdentifier node, String reason) {
       note(node);
-      whySkipped = reason;
+      onSkipped(node, reason);
     }
 
     @Override
@@ -140,7 +143,15 @@ record TestProgram(
           && !(isListing && node.isTest())) {
         fail(result.getThrowable().orElseThrow());
       } else if (result.getStatus() == TestExecutionResult.Status.ABORTED) {
-        whySkipped = result.getThrowable().map(Throwable::getMessage).orElse("the test is aborted");
+        onSkipped(
+            node, result.getThrowable().map(Throwable::getMessage).orElse("the test is aborted"));
+      }
+    }
+
+    /// An engine that cannot select a single test also runs others.
+    private void onSkipped(TestIdentifier node, String reason) {
+      if (id.hasPrefix(node.getUniqueIdObject()) || node.getUniqueIdObject().hasPrefix(id)) {
+        whySkipped = reason;
       }
     }
 

@@ -138,7 +138,7 @@ final class SimulatorEngineTest {
   @Test
   void withoutTheEngineATestFails() {
     expect(
-        run(selectClass(Samples.Lifecycle.class), EngineFilter.includeEngines(Jupiter.ID)),
+        run(selectClass(Samples.Lifecycle.class), EngineFilter.includeEngines(Engines.JUPITER)),
         "\\S+ FAILED .*@SimulatedTest needs the JUnit engine dcore-simulator");
   }
 
