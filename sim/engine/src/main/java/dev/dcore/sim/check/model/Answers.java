@@ -79,14 +79,17 @@ public final class Answers<S, I> implements SequentialModel<S, I, Object> {
     return arguments;
   }
 
-  /// Describes a common kind of request that has never been answered, such as `Op()` among
-  /// `Op(value)`. A kind is a class, with the components that are set.
+  /// Names a request's class and the components that are set, such as `Op()` or `Op(value)`.
+  static String kindOf(Object request) {
+    String set = String.join(", ", arguments(request).keySet());
+    return request.getClass().getSimpleName() + "(" + set + ")";
+  }
+
+  /// Returns a common [kind][#kindOf] of request that has never been answered.
   public static <I> Optional<String> neverAnswered(List<Operation<I, Object>> history) {
     Map<String, List<Operation<I, Object>>> kinds = new TreeMap<>();
     for (Operation<I, Object> each : history) {
-      String set = String.join(", ", arguments(each.input()).keySet());
-      String kind = each.input().getClass().getSimpleName() + "(" + set + ")";
-      kinds.computeIfAbsent(kind, _ -> new ArrayList<>()).add(each);
+      kinds.computeIfAbsent(kindOf(each.input()), _ -> new ArrayList<>()).add(each);
     }
     // Faults can hit all of a few requests.
     return kinds.entrySet().stream()

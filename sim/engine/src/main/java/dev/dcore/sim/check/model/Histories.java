@@ -40,6 +40,9 @@ final class Histories {
 
   private volatile boolean hasAnswer;
 
+  /// For each kind of request, whether one has been answered or refused. Guarded by `nodes`.
+  private final Map<String, Boolean> isAnswered = new TreeMap<>();
+
   Histories(Subject subject, Nodes nodes) {
     this.subject = subject;
     this.nodes = nodes;
@@ -54,9 +57,17 @@ final class Histories {
     return histories.get(history).failure;
   }
 
-  /// Whether a client has had an answer in any history that was checked.
-  boolean hasAnswer() {
-    return hasAnswer;
+  /// Describes the answers that no history has had. Without them, the check proves too little.
+  List<String> missingAnswers() {
+    if (!hasAnswer) {
+      return List.of(Answers.REQUIRED);
+    }
+    synchronized (nodes) {
+      return isAnswered.entrySet().stream()
+          .filter(kind -> !kind.getValue())
+          .map(kind -> Answers.REQUIRED + " to " + kind.getKey())
+          .toList();
+    }
   }
 
   long sizeBytes() {
@@ -125,6 +136,10 @@ final class Histories {
       int number = events.get(time).operation();
       Object value = nodes.value(events.get(time).value());
       Operation<Object, Object> invoked = byNumber.get(number);
+      isAnswered.merge(
+          Answers.kindOf(invoked == null ? value : invoked.input()),
+          invoked != null && !Answers.isUnknown(value),
+          Boolean::logicalOr);
       if (invoked == null) {
         byNumber.put(number, Operation.unknown(number, value, time));
       } else if (Answers.isRefusal(value)) {

@@ -132,10 +132,8 @@ public final class Search {
       (rules.judge.hasReached(i) ? reached : unreached)
           .add(subject.situations.get(i).description());
     }
-    if (verdict instanceof CheckResult.Verdict.Exhausted
-        && subject.linearizable
-        && !rules.histories.hasAnswer()) {
-      unreached.add(Answers.REQUIRED);
+    if (verdict instanceof CheckResult.Verdict.Exhausted && subject.linearizable) {
+      unreached.addAll(rules.histories.missingAnswers());
     }
     return new CheckResult(
         verdict,

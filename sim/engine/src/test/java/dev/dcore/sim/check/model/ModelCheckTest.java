@@ -519,6 +519,23 @@ class ModelCheckTest {
                 .clients(2, draw -> new Swap(1 + draw.below(2)), register)
                 .check();
     ModelCheck.run(TWO.withNodes(1), simulate).assertPassed();
+    Consumer<Probe> ignoresZero =
+        it ->
+            it.host.answer(
+                Swap.class,
+                (swap, answer) -> {
+                  if (swap.value != 0) {
+                    answer.accept(0);
+                  }
+                });
+    CheckResult deaf =
+        ModelCheck.run(
+            TWO.withNodes(1).withOperations(1),
+            trial ->
+                start(trial, Carrier.STREAM, ignoresZero)
+                    .clients(1, draw -> new Swap(draw.below(2)), register)
+                    .check());
+    assertEquals(List.of("a client gets an answer to Swap()"), deaf.unreached());
     Verdict.Violated violation = violated(ModelCheck.run(TWO, simulate));
     assertTrue(violation.why().contains("not linearizable"), violation.why());
     assertEquals(6, violation.run().size());
