@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// A thread may be *held* until other threads of its process have woken up a few times. Counting
 /// wake-ups suits timers of 2 ms as well as those of 100 ms, whereas a delay of a drawn length is
 /// mostly too short or too long. As in [RareCode], rare sites are favoured.
+///
+/// In a run with *crowds*, every thread that reaches the site of a held one is held with it.
+/// Otherwise one of many equal threads would always close the window that the others leave open.
 final class Holds implements Strategy {
   /// The *n*th lone visit to a site is held with this probability, divided by *n*.
   private static final double RATE = 0.5;
@@ -22,6 +25,9 @@ final class Holds implements Strategy {
   /// The probability of holding the first visitor of a site although other threads can run. Of many
   /// equal threads, often only the first opens a window.
   private static final double FIRST_VISIT_RATE = 0.15;
+
+  /// Replaces [#FIRST_VISIT_RATE] in a run with crowds, which few seeds have.
+  private static final double CROWD_RATE = 0.3;
 
   /// Multiplies [#RATE] for each thread that is already held, so that some keep running.
   private static final double FACTOR_PER_HOLD = 0.05;
@@ -39,7 +45,9 @@ final class Holds implements Strategy {
   private static final int STEPS = 100;
 
   /// @param lagNanos how long the thread that wakes last may run before the held one joins it
-  private record Hold(SimThread thread, long sinceNanos, long lastWakeUp, long lagNanos) {}
+  /// @param site where the thread is held; null if it has joined a crowd
+  private record Hold(
+      SimThread thread, long sinceNanos, long lastWakeUp, long lagNanos, @Nullable Site site) {}
 
   private final Strategy together;
   private final ProgramFaults faults;
@@ -48,6 +56,7 @@ final class Holds implements Strategy {
   private final Budget switches;
   private final Budget budget;
   private final Choices draws;
+  private final boolean hasCrowds;
   private final IntTable<long[]> loneVisits = new IntTable<>(_ -> new long[1]);
   private final List<Hold> holds = new ArrayList<>();
   private long wakeUps;
@@ -61,7 +70,8 @@ final class Holds implements Strategy {
   private double holdShare;
 
   /// @param together the strategy for threads that can run at the same time
-  Holds(World world, Processor processor, Choices draws, Strategy together) {
+  Holds(World world, Processor processor, Choices draws, Strategy together, boolean hasCrowds) {
+    this.hasCrowds = hasCrowds;
     this.together = together;
     this.faults = world.programFaults();
     this.processor = processor;
@@ -86,10 +96,11 @@ final class Holds implements Strategy {
 
   private double holdProbability(Site site) {
     boolean isAlone = !processor.hasRunnableThread();
-    if (!hasSeveralThreads
-        || (!isAlone && site.visits > 1)
-        || processor.isSlow()
-        || !faults.allowLongDelays()) {
+    if (!hasSeveralThreads || processor.isSlow() || !faults.allowLongDelays()) {
+      return 0;
+    } else if (crowdAt(site) != null) {
+      return switches.throttle();
+    } else if (!isAlone && site.visits > 1) {
       return 0;
     }
     endDueHolds();
@@ -98,8 +109,19 @@ final class Holds implements Strategy {
             ? RATE
                 / (double) ++loneVisits.get(site.number)[0]
                 * StrictMath.pow(FACTOR_PER_HOLD, holds.size())
-            : FIRST_VISIT_RATE;
+            : hasCrowds ? CROWD_RATE : FIRST_VISIT_RATE;
     return rate * Math.min(budget.throttle(), switches.throttle());
+  }
+
+  /// Returns the hold that a thread at this site joins, if any.
+  private @Nullable Hold crowdAt(Site site) {
+    for (int i = 0; hasCrowds && i < holds.size(); i++) {
+      Hold hold = holds.get(i);
+      if (site.equals(hold.site) && queue.nowNanos() - hold.sinceNanos < HOLD_NANOS_MAX) {
+        return hold;
+      }
+    }
+    return null;
   }
 
   @Override
@@ -107,13 +129,18 @@ final class Holds implements Strategy {
     if (holdShare == 0 || visitor == null) {
       return together.pause(site);
     }
+    Hold first = crowdAt(site);
+    if (first != null) {
+      holds.add(new Hold(visitor, first.sinceNanos, first.lastWakeUp, first.lagNanos, null));
+      return new Pause(first.sinceNanos + HOLD_NANOS_MAX - queue.nowNanos(), false, true);
+    }
     Choice draw = draws.choice(site.visitLabel());
     if (!draw.chance(holdShare)) {
       return together.pause(site);
     }
     long count = (long) StrictMath.pow(WAKE_UPS_MAX + 1, draw.below(STEPS) / (double) STEPS);
     long lagNanos = SHORT_PAUSE_NANOS / (draw.chance(0.5) ? 1 + draw.below(STEPS) : 1);
-    holds.add(new Hold(visitor, queue.nowNanos(), wakeUps + count, lagNanos));
+    holds.add(new Hold(visitor, queue.nowNanos(), wakeUps + count, lagNanos, site));
     return new Pause(HOLD_NANOS_MAX, false, true);
   }
 
@@ -152,7 +179,7 @@ final class Holds implements Strategy {
 
   private void end(Hold hold, long lagNanos) {
     long nanos = queue.nowNanos() - hold.sinceNanos;
-    budget.spend(Math.min(nanos, HOLD_NANOS_MAX));
+    budget.spend(hold.site == null ? 0 : Math.min(nanos, HOLD_NANOS_MAX));
     if (nanos < HOLD_NANOS_MAX) {
       processor.resumeSoon(hold.thread, lagNanos);
     }

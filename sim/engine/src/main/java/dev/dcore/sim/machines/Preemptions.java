@@ -148,9 +148,12 @@ final class Preemptions {
         simulation.seed() % 4 != 0
             ? new Priorities(world, processor, run.of(name))
             : new Gates(world, processor, run);
-    return inEvenSeeds(simulation.choices("world").of("preemption").choice("holds"))
-        ? new Holds(world, processor, run.of(name).of("holds"), together)
-        : together;
+    Choices surprises = simulation.choices("world").of("preemption");
+    if (!inEvenSeeds(surprises.choice("holds"))) {
+      return together;
+    }
+    boolean hasCrowds = simulation.seed() % 8 == 0 && inEvenSeeds(surprises.choice("crowds"));
+    return new Holds(world, processor, run.of(name).of("holds"), together, hasCrowds);
   }
 
   /// Draws a surprise that every even seed has, unless shrinking has removed it. The product's own

@@ -159,6 +159,33 @@ final class StrategiesTest {
     }
   }
 
+  /// Any one of the threads closes the window, so all must stay in it until the reader wakes.
+  static final class BehindACrowd {
+    volatile boolean loaded;
+    volatile boolean filled;
+
+    void main() throws InterruptedException {
+      for (int i = 0; i < 30; i++) {
+        Thread.ofPlatform()
+            .start(
+                () -> {
+                  loaded = true;
+                  filled = true;
+                });
+      }
+      Thread.sleep(20);
+      assert !loaded || filled : "raced";
+    }
+  }
+
+  @Test
+  void aCrowdIsHeldAtOneLine() {
+    // Every eighth seed has crowds.
+    assertTrue(
+        LongStream.rangeClosed(1, 25)
+            .anyMatch(n -> run(BehindACrowd.class, 8 * n).why().startsWith("raced")));
+  }
+
   @ParameterizedTest
   @ValueSource(
       classes = {
