@@ -10,7 +10,6 @@ import static java.lang.constant.ConstantDescs.CD_void;
 import dev.dcore.sim.threads.classes.Initialization;
 import dev.dcore.sim.threads.patching.Bridge;
 import dev.dcore.sim.threads.races.Access;
-import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.CodeElement;
@@ -23,10 +22,8 @@ import java.lang.classfile.instruction.ArrayLoadInstruction;
 import java.lang.classfile.instruction.ArrayStoreInstruction;
 import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
-import java.lang.classfile.instruction.LineNumber;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
-import java.lang.reflect.AccessFlag;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -66,6 +63,10 @@ final class AccessProbes extends Probes {
       Pattern.compile(
           "java/(util/ResourceBundle\\.getBundle|lang/ref/ReferenceQueue\\.(poll|remove))");
 
+  /// Methods that get or set an element of an array.
+  private static final Pattern REFLECTS =
+      Pattern.compile("java/lang/reflect/Array\\.[gs]et\\w*\\(Ljava/lang/Object;I.*");
+
   private static final Pattern LOCKS =
       Pattern.compile("(un)?lock(Interruptibly)?\\(\\)V|tryLock\\(.*\\)Z");
 
@@ -79,17 +80,17 @@ final class AccessProbes extends Probes {
   private final BenignRaces benign;
   private final Coverage.Probes coverage = new Coverage.Probes();
   private final boolean isInitializer;
-  private final boolean freezes;
-  private int line;
 
-  AccessProbes(MethodModel method, CodeAttribute original, Outlines outlines) {
+  /// The flag that all accesses to fields and elements have, if any.
+  private final int opaque;
+
+  AccessProbes(MethodModel method, CodeAttribute original, Outlines outlines, boolean usesFences) {
     super(method, original);
     this.outlines = outlines;
     this.benign = new BenignRaces(method, original);
     this.isInitializer =
         Resettable.isInitializer(method) || method.methodName().equalsString(Initialization.METHOD);
-    this.freezes =
-        isConstructor && type.fields().stream().anyMatch(it -> it.flags().has(AccessFlag.FINAL));
+    this.opaque = usesFences ? Access.OPAQUE : 0;
   }
 
   /// Whether a call of this instance method may access a JDK object that is not thread-safe.
@@ -110,16 +111,15 @@ final class AccessProbes extends Probes {
 
   @Override
   void probe(CodeBuilder code, CodeElement element) {
-    line = element instanceof LineNumber number ? number.line() : line;
     switch (element) {
       case Instruction instruction when coverage.include(instruction) -> code.with(element);
       case FieldInstruction field -> probeField(code, field);
       case Instruction _ when isInitializer -> code.with(element);
       case ArrayLoadInstruction _ when !benign.validatesReads ->
-          report(code.dup2(), "raceElement", ELEMENT, 0).with(element);
+          report(code.dup2(), "raceElement", ELEMENT, opaque).with(element);
       case ArrayStoreInstruction store -> {
         List<ClassDesc> value = List.of(store.typeKind().upperBound());
-        report(save(code, value).dup2(), "raceElement", ELEMENT, Access.WRITE);
+        report(save(code, value).dup2(), "raceElement", ELEMENT, opaque | Access.WRITE);
         restore(code, value).with(store);
       }
       case InvokeInstruction call -> probeCall(code, call);
@@ -135,10 +135,9 @@ final class AccessProbes extends Probes {
     if ((outlines.modifiers(owner, name) & (ClassFile.ACC_FINAL | ClassFile.ACC_VOLATILE)) == 0
         && !isInitializer
         && !benign.includes(field)) {
-      accessAndLoadOwner(code, field, depth)
-          .ldc(outlines.ancestor(owner, depth).replace('/', '.') + "." + name);
-      int write = isReference ? Access.WRITE | Access.PUBLISHES : Access.WRITE;
-      report(code, "raceField", FIELD, writes(field) ? write : 0);
+      accessAndLoadOwner(code, field, depth).ldc(nameOf(field, depth, outlines));
+      int flags = (writes(field) ? Access.WRITE : 0) | (isReference ? Access.REFERENCE : 0);
+      report(code, "raceField", FIELD, opaque | flags);
     } else if (field.opcode() == Opcode.GETSTATIC
         && isReference
         && InitializationChecks.isProgramClass(field.owner())) {
@@ -152,15 +151,20 @@ final class AccessProbes extends Probes {
     String owner = call.owner().asInternalName();
     String member = call.name().stringValue() + call.type();
     List<ClassDesc> arguments = call.typeSymbol().parameterList();
-    if (COPIES.matcher(owner + "." + member).matches() && !benign.validatesReads) {
+    boolean isChecked = opaque == 0 && !benign.validatesReads;
+    if (COPIES.matcher(owner + "." + member).matches() && isChecked) {
       report(code.dup().aconst_null(), "raceCall", CALL, 0).pop();
     }
     if (HANDS_OVER.matcher(owner + "." + call.name()).matches()) {
       call(code.with(call).dup(), OrderProbes.UPDATE);
+    } else if (REFLECTS.matcher(owner + "." + member).matches() && !benign.validatesReads) {
+      List<ClassDesc> value = arguments.subList(2, arguments.size());
+      int flags = opaque | (value.isEmpty() ? 0 : Access.WRITE);
+      report(save(code, value).dup2(), "raceElement", ELEMENT, flags);
+      restore(code, value).with(call);
     } else if (call.opcode() == Opcode.INVOKESTATIC || call.opcode() == Opcode.INVOKESPECIAL) {
       code.with(call);
-    } else if ((isAccess(call.method()) || isInheritedAccess(call.method()))
-        && !benign.validatesReads) {
+    } else if ((isAccess(call.method()) || isInheritedAccess(call.method())) && isChecked) {
       loadKey(save(code, arguments).dup(), call);
       int flags = WRITES.matcher(call.name().stringValue()).matches() ? Access.WRITE : 0;
       report(code, "raceCall", CALL, flags).astore(spareSlot);
@@ -196,18 +200,5 @@ final class AccessProbes extends Probes {
           .invokestatic(
               Bridge.TYPE, "raceLocked", MethodTypeDesc.of(CD_void, CD_boolean, CD_Object));
     }
-  }
-
-  /// Calls a hook whose last arguments are the site and the flags of an [Access].
-  private CodeBuilder report(CodeBuilder code, String hook, MethodTypeDesc signature, int flags) {
-    String place =
-        type.findAttribute(Attributes.sourceFile())
-            .filter(_ -> line > 0)
-            .map(file -> file.sourceFile().stringValue() + ":" + line)
-            .orElse("");
-    String owner = type.thisClass().asInternalName().replace('/', '.');
-    return code.ldc(owner + "." + MethodReferences.sourceName(method) + "(" + place + ")")
-        .loadConstant(freezes ? flags | Access.FREEZES : flags)
-        .invokestatic(Bridge.TYPE, hook, signature);
   }
 }

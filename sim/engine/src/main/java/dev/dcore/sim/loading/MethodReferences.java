@@ -15,7 +15,6 @@ import java.lang.classfile.constantpool.MemberRefEntry;
 import java.lang.classfile.constantpool.MethodHandleEntry;
 import java.lang.classfile.constantpool.PoolEntry;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
-import java.lang.classfile.instruction.LineNumber;
 import java.lang.constant.ConstantDesc;
 import java.lang.constant.DirectMethodHandleDesc.Kind;
 import java.lang.constant.DynamicCallSiteDesc;
@@ -30,7 +29,6 @@ final class MethodReferences extends Probes {
   private static final String PREFIX = InitializationHooks.HIDDEN_PREFIX;
 
   private final ClassBuilder out;
-  private int line;
   private int count;
 
   MethodReferences(ClassBuilder out, MethodModel method, CodeAttribute original) {
@@ -53,7 +51,6 @@ final class MethodReferences extends Probes {
 
   @Override
   void probe(CodeBuilder code, CodeElement element) {
-    line = element instanceof LineNumber number ? number.line() : line;
     // A serializable reference has another bootstrap method, and must keep its target.
     if (element instanceof InvokeDynamicInstruction site
         && site.bootstrapMethod().owner().equals(InitializationChecks.LAMBDAS)

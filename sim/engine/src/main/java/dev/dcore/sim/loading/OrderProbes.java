@@ -2,9 +2,14 @@ package dev.dcore.sim.loading;
 
 import static java.lang.constant.ConstantDescs.CD_Object;
 import static java.lang.constant.ConstantDescs.CD_String;
+import static java.lang.constant.ConstantDescs.CD_int;
+import static java.lang.constant.ConstantDescs.CD_long;
 import static java.lang.constant.ConstantDescs.CD_void;
 
 import dev.dcore.sim.threads.patching.Bridge;
+import dev.dcore.sim.threads.races.Access;
+import dev.dcore.sim.threads.races.Mode;
+import dev.dcore.sim.threads.races.Offsets;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.CodeBuilder;
@@ -24,8 +29,6 @@ import java.lang.constant.MethodTypeDesc;
 import java.lang.reflect.AccessFlag;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// Reports a method's monitors, volatile fields and atomic operations to the race detector. Locks,
 /// queues, pools and futures are built from these, so none of them needs a model.
@@ -34,13 +37,13 @@ final class OrderProbes extends Probes {
   private static final String ACQUIRE = "raceAcquire";
   private static final String RELEASE = "raceRelease";
   private static final String ENTER = "raceEnter";
-  private static final String HANDLE = "java/lang/invoke/VarHandle";
 
   /// How a class's synchronization is reported.
   enum Detail {
-    /// Each volatile field has its own order. The user's code gets this.
+    /// Each variable has its own order, and each access its exact mode. The user's code gets this.
     FIELDS,
-    /// The volatile fields of an object share their order, since a library may rely on that.
+    /// The variables of an object share their order, and weak modes count as volatile, since a
+    /// library may rely on either. So do all fields in a class that uses fences.
     OBJECTS,
     /// Only what can pass on a program's objects: monitors and volatile references, unless they are
     /// static. The JDK fills static caches in a JVM's first run, so their order would not repeat.
@@ -48,10 +51,15 @@ final class OrderProbes extends Probes {
   }
 
   private static final MethodTypeDesc OF_FIELD = MethodTypeDesc.of(CD_void, CD_Object, CD_String);
+  private static final MethodTypeDesc OF_MODE = MethodTypeDesc.of(CD_void, CD_int);
+  private static final MethodTypeDesc OF_CALLER = MethodTypeDesc.of(CD_void, CD_String, CD_int);
+  private static final MethodTypeDesc AT_OFFSET =
+      MethodTypeDesc.of(CD_void, CD_int, CD_Object, CD_long);
 
   private final Outlines outlines;
   private final BitSet members;
   private final Detail detail;
+  private final boolean usesFences;
 
   /// @param members the result of [#membersOf]
   OrderProbes(
@@ -59,8 +67,10 @@ final class OrderProbes extends Probes {
       CodeAttribute original,
       Outlines outlines,
       BitSet members,
-      Detail detail) {
+      Detail detail,
+      boolean usesFences) {
     super(method, original);
+    this.usesFences = usesFences;
     this.detail = detail;
     this.outlines = outlines;
     this.members = members;
@@ -72,7 +82,7 @@ final class OrderProbes extends Probes {
     if (detail == Detail.HANDOVERS) {
       return volatileReferencesOf(type);
     }
-    boolean usesFences = usesFences(type);
+    boolean usesFences = detail == Detail.OBJECTS && MemoryCalls.usesFences(type);
     BitSet members = new BitSet();
     for (PoolEntry entry : type.constantPool()) {
       if (entry instanceof FieldRefEntry field) {
@@ -83,7 +93,8 @@ final class OrderProbes extends Probes {
             (modifiers & ClassFile.ACC_VOLATILE) != 0
                 || (usesFences && (modifiers & ClassFile.ACC_FINAL) == 0)
                 || outlines.isUnknown(owner, field.name().stringValue()));
-      } else if (entry instanceof MethodRefEntry called && hookOf(called) != null) {
+      } else if (entry instanceof MethodRefEntry called
+          && needsProbe(called, type, outlines, detail)) {
         members.set(entry.index());
       }
     }
@@ -108,54 +119,29 @@ final class OrderProbes extends Probes {
     return members;
   }
 
-  /// Whether the class orders plain accesses with fences. All fields then count as volatile in it.
-  static boolean usesFences(ClassModel type) {
-    for (PoolEntry entry : type.constantPool()) {
-      if (entry instanceof MethodRefEntry called
-          && isOfHandleOrUnsafe(called)
-          && called.name().stringValue().endsWith("Fence")) {
-        return true;
-      }
-    }
-    // These nested classes rely on the fences of their outer class.
-    return type.thisClass().asInternalName().startsWith("java/util/concurrent/ConcurrentSkipList");
+  /// Whether the class only makes the accesses that its callers ask for, in their modes.
+  private static boolean forwards(ClassModel type) {
+    String name = type.thisClass().asInternalName();
+    return name.startsWith(MemoryCalls.ATOMIC) || name.startsWith(MemoryCalls.HANDLE);
   }
 
-  private static boolean isOfHandleOrUnsafe(MemberRefEntry called) {
-    return called.owner().name().equalsString(HANDLE)
-        || called.owner().asInternalName().endsWith("/misc/Unsafe");
-  }
-
-  /// Returns the hook for an atomic operation on the call's first argument, or else null. Weak
-  /// access modes count as volatile, because a fence elsewhere may strengthen them.
-  private static @Nullable String hookOf(MemberRefEntry called) {
-    if (!isOfHandleOrUnsafe(called)) {
-      return null;
+  private static boolean needsProbe(
+      MemberRefEntry called, ClassModel type, Outlines outlines, Detail detail) {
+    int mode = MemoryCalls.modeOf(called);
+    if (MemoryCalls.fenceOf(called) != 0) {
+      // The JDK also fences while it loads classes, which only a JVM's first run does.
+      return !type.thisClass().asInternalName().startsWith("java/");
+    } else if (detail == Detail.FIELDS) {
+      return mode != 0
+          || MemoryCalls.isIndirect(called)
+          || MemoryCalls.isWeakAtomic(called, outlines);
+    } else if (mode == 0 || !MemoryCalls.takesObject(called)) {
+      return false;
     }
-    String name = called.name().stringValue();
-    MethodTypeDesc signature = MethodTypeDesc.ofDescriptor(called.type().stringValue());
-    if (signature.parameterCount() == 0 || signature.parameterType(0).isPrimitive()) {
-      return null;
-    } else if (name.contains("And")) {
-      return UPDATE;
-    } else if (isPlainNumber(name, signature)) {
-      return null;
-    } else if (name.startsWith("get")) {
-      return ACQUIRE;
-    }
-    return name.startsWith("set") || name.startsWith("put") ? RELEASE : null;
-  }
-
-  /// Whether the call only gets or sets a number, as buffers do all the time.
-  private static boolean isPlainNumber(String name, MethodTypeDesc signature) {
-    for (String mode : List.of("Volatile", "Acquire", "Release", "Opaque", "Ordered")) {
-      if (name.contains(mode)) {
-        return false;
-      }
-    }
-    return signature.returnType().isPrimitive()
-        && signature.parameterCount() > (name.startsWith("get") ? 1 : 2)
-        && signature.parameterList().getLast().isPrimitive();
+    // Buffers get and set plain numbers all the time.
+    return forwards(type)
+        ? !MemoryCalls.isOfHandle(called)
+        : !Mode.has(mode, Mode.PLAIN) || Mode.has(mode, Mode.REFERENCE);
   }
 
   static boolean mayBeNeeded(ClassModel type, BitSet members) {
@@ -170,17 +156,32 @@ final class OrderProbes extends Probes {
       int opcode = Byte.toUnsignedInt(bytes[i]);
       if (opcode == Opcode.MONITORENTER.bytecode()
           || (opcode >= Opcode.GETSTATIC.bytecode()
-              && opcode <= Opcode.INVOKEVIRTUAL.bytecode()
+              && opcode <= Opcode.INVOKESTATIC.bytecode()
               && members.get((bytes[i + 1] & 0xff) << Byte.SIZE | (bytes[i + 2] & 0xff)))) {
         return true;
       }
     }
-    return method.flags().has(AccessFlag.SYNCHRONIZED);
+    return method.flags().has(AccessFlag.SYNCHRONIZED) || isPlainArrayHandle(method);
+  }
+
+  /// Whether this is a plain mode of an array's handle, which needs no `Unsafe`.
+  private static boolean isPlainArrayHandle(MethodModel method) {
+    if (!method.methodName().equalsString("get") && !method.methodName().equalsString("set")) {
+      return false;
+    }
+    String type = method.parent().orElseThrow().thisClass().asInternalName();
+    return type.startsWith(MemoryCalls.HANDLE) && type.endsWith("$Array");
   }
 
   @Override
   public void atStart(CodeBuilder code) {
     super.atStart(code);
+    if (isPlainArrayHandle(method)) {
+      code.loadConstant(MemoryCalls.modeOf(method.methodName().stringValue()))
+          .aload(1)
+          .iload(2)
+          .invokestatic(Bridge.TYPE, "raceInArrayHandle", AT_OFFSET.changeParameterType(2, CD_int));
+    }
     if (method.flags().has(AccessFlag.SYNCHRONIZED) && !isStaticOfJdk()) {
       call(
           method.flags().has(AccessFlag.STATIC)
@@ -197,24 +198,78 @@ final class OrderProbes extends Probes {
         && !fillsNewJdkObject(field)) {
       int depth = outlines.depthOf(field.owner().asInternalName(), field.name().stringValue());
       String hook = writes(field) ? RELEASE : ACQUIRE;
+      accessAndLoadOwner(code, field, depth);
       if (detail == Detail.FIELDS) {
-        accessAndLoadOwner(code, field, depth)
-            .ldc(field.name().stringValue())
+        code.ldc(nameOf(field, depth, outlines))
             .invokestatic(Bridge.TYPE, hook.concat("Field"), OF_FIELD);
+      } else if (forwards(type) && method.methodName().stringValue().endsWith("Plain")) {
+        // The field is volatile, but the method promises less.
+        code.loadConstant(writes(field) ? Mode.WRITES : Mode.READS)
+            .swap()
+            .loadConstant(Offsets.UNKNOWN)
+            .invokestatic(Bridge.TYPE, "raceAt", AT_OFFSET);
       } else {
-        call(accessAndLoadOwner(code, field, depth), hook);
+        call(code, hook);
       }
-    } else if (element instanceof InvokeInstruction atomic
-        && members.get(atomic.method().index())) {
-      String hook = Objects.requireNonNull(hookOf(atomic.method()));
-      List<ClassDesc> arguments = atomic.typeSymbol().parameterList();
-      keepOperand(code, arguments.subList(1, arguments.size()));
-      call(code.with(atomic).aload(spareSlot), hook);
+    } else if (element instanceof InvokeInstruction call && members.get(call.method().index())) {
+      probeCall(code, call);
     } else if (Points.entersMonitor(element) && !isStaticOfJdk()) {
       call(code.dup(), ENTER).with(element);
     } else {
       code.with(element);
     }
+  }
+
+  private void probeCall(CodeBuilder code, InvokeInstruction call) {
+    int fence = MemoryCalls.fenceOf(call.method());
+    int mode = MemoryCalls.modeOf(call.method());
+    if (fence != 0) {
+      code.with(call).loadConstant(fence).invokestatic(Bridge.TYPE, "raceFence", OF_MODE);
+      return;
+    }
+    boolean namesCaller = detail == Detail.FIELDS && (mode == 0 || Mode.isWeak(mode));
+    if (namesCaller) {
+      boolean isOpaque = usesFences || MemoryCalls.isWeakAtomic(call.method(), outlines);
+      report(code, "raceCaller", OF_CALLER, isOpaque ? Access.OPAQUE : 0);
+    }
+    if (mode != 0 && MemoryCalls.takesObject(call.method())) {
+      List<ClassDesc> arguments = call.typeSymbol().parameterList();
+      keepOperand(code, arguments.subList(1, arguments.size())).with(call);
+      afterAccess(code, call, mode);
+    } else {
+      code.with(call);
+    }
+    if (namesCaller) {
+      code.aconst_null().iconst_0().invokestatic(Bridge.TYPE, "raceCaller", OF_CALLER);
+    }
+  }
+
+  private void afterAccess(CodeBuilder code, InvokeInstruction call, int mode) {
+    if (detail != Detail.FIELDS && !forwards(type)) {
+      boolean writes = Mode.has(mode, Mode.WRITES);
+      call(
+          code.aload(spareSlot), !writes ? ACQUIRE : Mode.has(mode, Mode.READS) ? UPDATE : RELEASE);
+      return;
+    }
+    String name = call.name().stringValue();
+    if (name.contains("ompareAndS") && call.type().stringValue().endsWith(")Z")) {
+      // A comparison that fails only reads.
+      int writing = mode & (Mode.WRITES | Mode.RELEASES);
+      code.dup().loadConstant(writing).imul().loadConstant(mode & ~writing).ior();
+    } else {
+      code.loadConstant(mode);
+    }
+    List<ClassDesc> arguments = call.typeSymbol().parameterList();
+    boolean isOfHandle = MemoryCalls.isOfHandle(call.method());
+    code.aload(spareSlot);
+    if (!isOfHandle && arguments.size() > 1 && arguments.get(1).equals(CD_long)) {
+      restore(code, List.of(CD_long));
+    } else {
+      code.loadConstant(Offsets.UNKNOWN);
+    }
+    boolean isInHandle = type.thisClass().asInternalName().startsWith(MemoryCalls.HANDLE);
+    String hook = isOfHandle ? "raceAfterHandle" : isInHandle ? "raceInHandle" : "raceAt";
+    code.invokestatic(Bridge.TYPE, hook, AT_OFFSET);
   }
 
   private boolean isStaticOfJdk() {

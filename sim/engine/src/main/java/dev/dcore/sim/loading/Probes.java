@@ -6,6 +6,7 @@ import static java.lang.constant.ConstantDescs.CD_void;
 import static java.lang.constant.ConstantDescs.INIT_NAME;
 
 import dev.dcore.sim.threads.patching.Bridge;
+import dev.dcore.sim.threads.races.Access;
 import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.CodeBuilder;
@@ -18,9 +19,11 @@ import java.lang.classfile.attribute.CodeAttribute;
 import java.lang.classfile.attribute.StackMapTableAttribute;
 import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.LineNumber;
 import java.lang.classfile.instruction.NewObjectInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
+import java.lang.reflect.AccessFlag;
 import java.util.List;
 
 /// Rewrites one method for the race detector. The new code has no branches, so the stack map frames
@@ -39,6 +42,9 @@ abstract sealed class Probes implements CodeTransform
 
   /// The number of constructor calls until `this` is initialized, and may be passed to a hook.
   private int pendingConstructors;
+
+  /// The line of the current instruction; 0 if unknown.
+  int line;
 
   Probes(MethodModel method, CodeAttribute original) {
     this.type = method.parent().orElseThrow();
@@ -60,6 +66,7 @@ abstract sealed class Probes implements CodeTransform
 
   @Override
   public final void accept(CodeBuilder code, CodeElement element) {
+    line = element instanceof LineNumber number ? number.line() : line;
     if (pendingConstructors > 0) {
       if (element instanceof NewObjectInstruction) {
         pendingConstructors++;
@@ -118,6 +125,27 @@ abstract sealed class Probes implements CodeTransform
       code.loadLocal(TypeKind.from(operands.get(i)).asLoadable(), spareSlot + 1 + 2 * i);
     }
     return code;
+  }
+
+  /// Calls a hook whose last arguments are the site and the flags of an [Access].
+  final CodeBuilder report(CodeBuilder code, String hook, MethodTypeDesc signature, int flags) {
+    String place =
+        type.findAttribute(Attributes.sourceFile())
+            .filter(_ -> line > 0)
+            .map(file -> file.sourceFile().stringValue() + ":" + line)
+            .orElse("");
+    String owner = type.thisClass().asInternalName().replace('/', '.');
+    boolean freezes =
+        isConstructor && type.fields().stream().anyMatch(it -> it.flags().has(AccessFlag.FINAL));
+    return code.ldc(owner + "." + MethodReferences.sourceName(method) + "(" + place + ")")
+        .loadConstant(freezes ? flags | Access.FREEZES : flags)
+        .invokestatic(Bridge.TYPE, hook, signature);
+  }
+
+  /// Returns the name under which the detector knows the field.
+  static String nameOf(FieldInstruction field, int depth, Outlines outlines) {
+    String owner = outlines.ancestor(field.owner().asInternalName(), depth);
+    return owner.replace('/', '.') + "." + field.name().stringValue();
   }
 
   /// Calls a hook that takes one object.

@@ -2,12 +2,14 @@ package dev.dcore.sim.loading;
 
 import dev.dcore.sim.loading.OrderProbes.Detail;
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.races.Offsets;
 import dev.dcore.sim.threads.races.RaceOptions;
 import java.lang.classfile.ClassBuilder;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.MethodTransform;
 import java.lang.classfile.attribute.CodeAttribute;
+import java.lang.reflect.AccessFlag;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
@@ -65,14 +67,12 @@ public final class RaceProbes {
     return forOrder(file, outlines, Detail.OBJECTS);
   }
 
-  static byte[] forOrder(byte[] file, Outlines outlines, Detail wanted) {
+  static byte[] forOrder(byte[] file, Outlines outlines, Detail detail) {
     ClassModel type = RaceOptions.ofJvm().isOn() ? parse(file) : null;
     if (type == null) {
       return file;
     }
-    // With fences, any field may publish any other.
-    Detail detail =
-        wanted == Detail.FIELDS && OrderProbes.usesFences(type) ? Detail.OBJECTS : wanted;
+    boolean usesFences = MemoryCalls.usesFences(type);
     BitSet members = OrderProbes.membersOf(type, outlines, detail);
     return !OrderProbes.mayBeNeeded(type, members)
         ? file
@@ -81,7 +81,7 @@ public final class RaceProbes {
             type,
             (_, method, code) ->
                 OrderProbes.mayBeNeeded(method, members)
-                    ? new OrderProbes(method, code, outlines, members, detail)
+                    ? new OrderProbes(method, code, outlines, members, detail, usesFences)
                     : null);
   }
 
@@ -94,9 +94,25 @@ public final class RaceProbes {
 
   static byte[] forAccesses(byte[] file, Outlines outlines) {
     ClassModel type = parse(file);
-    return type != null && !OrderProbes.usesFences(type)
-        ? apply(file, type, (_, method, code) -> new AccessProbes(method, code, outlines))
-        : file;
+    if (type == null) {
+      return file;
+    }
+    List<Offsets.Field> fields =
+        type.fields().stream()
+            .filter(field -> !field.flags().has(AccessFlag.FINAL))
+            .map(
+                field ->
+                    new Offsets.Field(
+                        field.fieldName().stringValue(),
+                        field.flags().has(AccessFlag.STATIC),
+                        field.flags().has(AccessFlag.VOLATILE)))
+            .toList();
+    if (!fields.isEmpty()) {
+      Offsets.declare(type.thisClass().asInternalName().replace('/', '.'), fields);
+    }
+    boolean usesFences = MemoryCalls.usesFences(type);
+    return apply(
+        file, type, (_, method, code) -> new AccessProbes(method, code, outlines, usesFences));
   }
 
   /// Applies [MethodReferences] to a class.

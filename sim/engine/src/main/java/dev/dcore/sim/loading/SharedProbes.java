@@ -129,13 +129,17 @@ public final class SharedProbes implements ClassFileTransformer {
   }
 
   private static boolean isConcurrent(String jdkClass) {
-    // Only the handle of a static field knows the field's class.
+    // Only a handle knows its variable, and a program can call it in many ways.
     return (Prefixes.match(JDK, jdkClass) && !Prefixes.match(THREAD_LOCAL, jdkClass))
-        || (jdkClass.startsWith("java/lang/invoke/VarHandle") && jdkClass.contains("$FieldStatic"));
+        || (jdkClass.startsWith(MemoryCalls.HANDLE)
+            && (jdkClass.contains("$Field") || jdkClass.endsWith("$Array")));
   }
 
   private static Detail detailOf(String name, @Nullable ClassLoader loader) {
-    return isJdk(loader) && !isConcurrent(name) ? Detail.HANDOVERS : Detail.OBJECTS;
+    if (isJdk(loader)) {
+      return isConcurrent(name) ? Detail.OBJECTS : Detail.HANDOVERS;
+    }
+    return RaceOptions.ofJvm().checks(name) ? Detail.FIELDS : Detail.OBJECTS;
   }
 
   @Override

@@ -3,21 +3,21 @@ package dev.dcore.sim.threads;
 import dev.dcore.sim.threads.patching.Patch;
 import dev.dcore.sim.threads.races.Access;
 import dev.dcore.sim.threads.races.ThreadClock;
-import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
+import java.lang.invoke.MutableCallSite;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /// Passes the running thread's synchronization and accesses to the run's race detector. The hooks
 /// without a [Patch] are called by the code that `loading.RaceProbes` inserts.
 @SuppressWarnings("ReferenceEquality")
-final class RaceHooks {
+public final class RaceHooks {
   private static final String VIRTUAL = "java/lang/VirtualThread.";
-  private static final String FIELD = "java/lang/reflect/Field.";
+  private static final String CALL_SITE = "java/lang/invoke/CallSite.";
+  private static final String MUTABLE_SITE = "java/lang/invoke/MutableCallSite.";
   private static final String STAMPED = "java/util/concurrent/locks/StampedLock.";
 
   /// Stands for all memory outside the heap, which `Unsafe` addresses without an object.
-  private static final Object OFF_HEAP = new Object();
+  static final Object OFF_HEAP = new Object();
 
   static {
     // Load what this call needs now. A class loader enters monitors, so it would recurse in a hook.
@@ -61,7 +61,7 @@ final class RaceHooks {
 
   /// Printing is not treated as synchronization, or adding a `printf` would hide a race. A program
   /// that locks a standard stream itself locks a substitute.
-  static void raceEnter(Carrier carrier, @Nullable Object monitor) {
+  public static void raceEnter(Carrier carrier, @Nullable Object monitor) {
     ThreadClock thread = carrier.runningClock();
     if (monitor != null && monitor != System.out && monitor != System.err && thread != null) {
       thread.enter(monitor, ProcessMonitors.objectOf(monitor));
@@ -113,30 +113,20 @@ final class RaceHooks {
     raceAcquire(carrier, other);
   }
 
-  @Patch({
-    FIELD + "get(Ljava/lang/Object;)",
-    FIELD + "getBoolean(Ljava/lang/Object;)",
-    FIELD + "getByte(Ljava/lang/Object;)",
-    FIELD + "getChar(Ljava/lang/Object;)",
-    FIELD + "getShort(Ljava/lang/Object;)",
-    FIELD + "getInt(Ljava/lang/Object;)",
-    FIELD + "getLong(Ljava/lang/Object;)",
-    FIELD + "getFloat(Ljava/lang/Object;)",
-    FIELD + "getDouble(Ljava/lang/Object;)",
-    FIELD + "set(Ljava/lang/Object;Ljava/lang/Object;)",
-    FIELD + "setBoolean(Ljava/lang/Object;Z)",
-    FIELD + "setByte(Ljava/lang/Object;B)",
-    FIELD + "setChar(Ljava/lang/Object;C)",
-    FIELD + "setShort(Ljava/lang/Object;S)",
-    FIELD + "setInt(Ljava/lang/Object;I)",
-    FIELD + "setLong(Ljava/lang/Object;J)",
-    FIELD + "setFloat(Ljava/lang/Object;F)",
-    FIELD + "setDouble(Ljava/lang/Object;D)"
-  })
-  static void orderReflection(Carrier carrier, Field field, @Nullable Object owner) {
-    Class<?> type = field.getDeclaringClass();
-    if (Modifier.isVolatile(field.getModifiers()) && type.getClassLoader() != null) {
-      raceUpdate(carrier, Modifier.isStatic(field.getModifiers()) ? type : owner);
+  @Patch({CALL_SITE + "getTargetVolatile()", MUTABLE_SITE + "getTarget()"})
+  static void raceGetTarget(Carrier carrier, Object site) {
+    raceAcquire(carrier, site);
+  }
+
+  @Patch(CALL_SITE + "setTargetVolatile(Ljava/lang/invoke/MethodHandle;)")
+  static void raceSetTarget(Carrier carrier, Object site) {
+    raceRelease(carrier, site);
+  }
+
+  @Patch(MUTABLE_SITE + "syncAll([Ljava/lang/invoke/MutableCallSite;)")
+  static void raceSyncTargets(Carrier carrier, MutableCallSite @Nullable [] sites) {
+    for (int i = 0; sites != null && i < sites.length; i++) {
+      raceRelease(carrier, sites[i]);
     }
   }
 
@@ -187,7 +177,7 @@ final class RaceHooks {
   static void raceElement(
       Carrier carrier, @Nullable Object array, int index, String site, int flags) {
     ThreadClock thread = checked(carrier, flags);
-    if (array != null && thread != null) {
+    if (array != null && thread != null && array.getClass().isArray()) {
       carrier.detector().onElement(thread, array, index, site, flags);
     }
   }
@@ -209,7 +199,7 @@ final class RaceHooks {
 
   /// Returns the running thread's clock, or null inside a static initializer. An initializer
   /// happens before every use of its class, and most uses have no hook.
-  private static @Nullable ThreadClock checked(Carrier carrier, int flags) {
+  static @Nullable ThreadClock checked(Carrier carrier, int flags) {
     SimThread thread = carrier.running();
     boolean writes = (flags & Access.WRITE) != 0;
     return thread == null || thread.isInitializing() || (writes && SharedState.initializesClass())

@@ -1,5 +1,6 @@
 package dev.dcore.sim.threads;
 
+import dev.dcore.sim.threads.races.Mode;
 import dev.dcore.sim.threads.races.ThreadClock;
 import java.util.List;
 
@@ -17,6 +18,7 @@ public final class ThreadParts {
         TaskHooks.class,
         PreemptionHooks.class,
         RaceHooks.class,
+        VariableHooks.class,
         Spinners.class,
         JdkMonitors.class,
         ProcessMonitors.class,
@@ -33,6 +35,7 @@ public final class ThreadParts {
         ThreadObserver.class,
         Order.class,
         ThreadClock.class,
+        Mode.class,
         Relief.class,
         SimThread.class,
         ScheduledTask.class,

@@ -8,6 +8,12 @@ import java.io.PipedOutputStream;
 import java.io.Reader;
 import java.io.StringWriter;
 import java.io.Writer;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.SwitchPoint;
+import java.lang.invoke.VolatileCallSite;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,17 +27,24 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingDeque;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.SubmissionPublisher;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicMarkableReference;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.concurrent.locks.StampedLock;
@@ -95,6 +108,8 @@ public final class Chain extends Sample
   private final Map<String, Callable<Link>> links = new TreeMap<>();
 
   public Chain() {
+    addLanguage();
+    addConcurrent();
     links.put("volatile", () -> flag(new Flags()));
     links.put("monitor", () -> guarded(Sample::locked, new Object()));
     links.put("lock", () -> guarded(Sample::holding, new ReentrantLock()));
@@ -159,6 +174,108 @@ public final class Chain extends Sample
         });
   }
 
+  /// The JDK calls `findClass` with the class loading lock held.
+  private static class Loader extends ClassLoader {
+    private boolean hasPassed;
+
+    /// Whether the caller is the signaller.
+    final ThreadLocal<Boolean> signals = ThreadLocal.withInitial(() -> false);
+
+    Loader() {
+      super(null);
+    }
+
+    @Override
+    protected Class<?> findClass(String name) {
+      hasPassed |= signals.get();
+      return hasPassed ? Object.class : Void.class;
+    }
+
+    Link link(ClassLoader loader) {
+      Step signal =
+          () -> {
+            signals.set(true);
+            loader.loadClass("a.Plugin");
+            signals.set(false);
+          };
+      return polled(signal, () -> loader.loadClass("a.Plugin") == Object.class);
+    }
+  }
+
+  private static final class OwnLockLoader extends Loader {
+    private final Object lock = new Object();
+
+    @Override
+    protected Object getClassLoadingLock(String name) {
+      return lock;
+    }
+  }
+
+  private static final class ParallelLoader extends ClassLoader {
+    static {
+      registerAsParallelCapable();
+    }
+
+    private final Loader delegate = new Loader();
+
+    @Override
+    protected Class<?> findClass(String name) {
+      return delegate.findClass(name);
+    }
+  }
+
+  /// The edges that `java.lang` documents.
+  private void addLanguage() {
+    add("class loader", Loader::new, it -> it.link(it));
+    add("loader's own lock", OwnLockLoader::new, it -> it.link(it));
+    add("parallel loader", ParallelLoader::new, it -> it.delegate.link(it));
+    MethodHandle no = MethodHandles.constant(boolean.class, false);
+    MethodHandle yes = MethodHandles.constant(boolean.class, true);
+    add(
+        "volatile call site",
+        () -> new VolatileCallSite(no),
+        it -> polled(() -> it.setTarget(yes), () -> it.getTarget() == yes));
+    add(
+        "switch point",
+        SwitchPoint::new,
+        it ->
+            polled(
+                () -> SwitchPoint.invalidateAll(new SwitchPoint[] {it}), it::hasBeenInvalidated));
+    add(
+        "reference queue",
+        ReferenceQueue<Object>::new,
+        it -> {
+          var reference = new WeakReference<Object>(this, it);
+          return polled(reference::enqueue, () -> it.poll() != null);
+        });
+    add("buffer", StringBuffer::new, it -> polled(() -> it.append(1), () -> it.length() > 0));
+  }
+
+  /// The edges that `java.util.concurrent` documents, beyond those of its simplest classes.
+  private void addConcurrent() {
+    addCollection("blocking queue", LinkedBlockingQueue::new);
+    addCollection("transfer queue", LinkedTransferQueue::new);
+    addCollection("linked deque", ConcurrentLinkedDeque::new);
+    add(
+        "read lock",
+        ReentrantReadWriteLock::new,
+        it -> guarded(Sample::holding, it.writeLock(), it.readLock()));
+    add(
+        "stamped read lock",
+        StampedLock::new,
+        it -> guarded(Sample::holding, it.asWriteLock(), it.asReadLock()));
+    add("adder", LongAdder::new, it -> polled(it::increment, () -> it.sum() > 0));
+    add(
+        "completion service",
+        () -> new ExecutorCompletionService<Integer>(Runnable::run),
+        it -> new Link(() -> it.submit(() -> 1), it::take));
+    add("fork-join task", () -> ForkJoinTask.adapt(() -> 1), it -> new Link(it::invoke, it::join));
+    add(
+        "publisher",
+        () -> new SubmissionPublisher<Integer>(Runnable::run, 1),
+        it -> polled(it::close, it::isClosed));
+  }
+
   private interface Use<T> {
     Link of(T medium);
   }
@@ -184,12 +301,16 @@ public final class Chain extends Sample
   }
 
   private static <T> Link guarded(Guard<T> guard, T lock) {
+    return guarded(guard, lock, lock);
+  }
+
+  private static <T> Link guarded(Guard<T> guard, T lock, T readLock) {
     Flags flags = new Flags();
     return polled(
         guard.around(lock, () -> flags.plain = true),
         () -> {
           boolean[] seen = {false};
-          guard.around(lock, () -> seen[0] = flags.plain).run();
+          guard.around(readLock, () -> seen[0] = flags.plain).run();
           return seen[0];
         });
   }

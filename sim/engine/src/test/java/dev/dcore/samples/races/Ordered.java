@@ -161,6 +161,51 @@ public final class Ordered extends Sample {
     handOver(flag::set, until(flag::get));
   }
 
+  /// A ring for one producer and one consumer, whose slots are plain.
+  private static final class Ring {
+    private static final VarHandle SLOTS = MethodHandles.arrayElementVarHandle(Tally[].class);
+
+    private final Tally[] slots = new Tally[2];
+    private final AtomicLong added = new AtomicLong();
+    private final AtomicLong taken = new AtomicLong();
+
+    boolean offer(Tally value) {
+      long index = added.getPlain();
+      if (index - taken.getAcquire() == slots.length) {
+        return false;
+      }
+      SLOTS.set(slots, (int) index % slots.length, value);
+      added.setRelease(index + 1);
+      return true;
+    }
+
+    boolean take() {
+      long index = taken.getOpaque();
+      if (index == added.getAcquire()) {
+        return false;
+      }
+      slots[(int) index % slots.length].add();
+      SLOTS.set(slots, (int) index % slots.length, null);
+      taken.lazySet(index + 1);
+      return true;
+    }
+  }
+
+  public void ringWithWeakModes() throws Exception {
+    var ring = new Ring();
+    Step producer = until(() -> ring.offer(new Tally().add()));
+    Step consumer = until(ring::take);
+    together(times(5, producer), times(5, consumer));
+  }
+
+  private static Step times(int count, Step step) {
+    return () -> {
+      for (int i = 0; i < count; i++) {
+        step.run();
+      }
+    };
+  }
+
   public void locks() throws Exception {
     twice(holding(new ReentrantLock(), tally::add));
     twice(holding(new StampedLock().asWriteLock(), tally::add));

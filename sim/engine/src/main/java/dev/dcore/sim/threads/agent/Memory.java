@@ -61,6 +61,8 @@ public abstract class Memory {
 
   public abstract long arrayBaseOffset(Class<?> type);
 
+  public abstract int arrayIndexScale(Class<?> type);
+
   abstract void copyMemory(
       @Nullable Object from, long fromOffset, @Nullable Object to, long toOffset, long bytes);
 

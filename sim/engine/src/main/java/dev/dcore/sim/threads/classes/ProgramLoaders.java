@@ -3,6 +3,7 @@ package dev.dcore.sim.threads.classes;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Lineage;
 import dev.dcore.sim.threads.OwnJvm;
+import dev.dcore.sim.threads.RaceHooks;
 import dev.dcore.sim.threads.SharedState;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
@@ -35,6 +36,12 @@ public final class ProgramLoaders {
           ClassLoader.class,
           "loadClass",
           MethodType.methodType(Class.class, String.class, boolean.class));
+
+  private static final MethodHandle LOCK =
+      Mirrors.virtual(
+          ClassLoader.class,
+          "getClassLoadingLock",
+          MethodType.methodType(Object.class, String.class));
 
   private static final StackWalker STACK =
       StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
@@ -150,6 +157,19 @@ public final class ProgramLoaders {
     if (carrier != null) {
       carrier.loads.awaitMonitor(lock);
     }
+    return lock;
+  }
+
+  /// Shows the race detector the monitor that `loadClass` is about to enter. The locks of other
+  /// loaders order nothing, because a run that reuses their classes does not take them.
+  @Patch(value = LOADER + ".getClassLoadingLock(Ljava/lang/String;)", callsIn = LOADER)
+  static @Nullable Object enterClassLoadingLock(Carrier carrier, ClassLoader loader, String name)
+      throws Throwable {
+    if (Lineage.creatorOf(loader) == null) {
+      return null;
+    }
+    Object lock = (Object) LOCK.invokeExact(loader, name);
+    RaceHooks.raceEnter(carrier, lock);
     return lock;
   }
 }

@@ -12,12 +12,15 @@ import org.jspecify.annotations.Nullable;
 public record Access(Epoch epoch, String site, int flags, String callers) {
   public static final int WRITE = 1;
 
-  /// The access stores a reference in a field.
-  public static final int PUBLISHES = 2;
+  /// The variable is a field that holds a reference.
+  public static final int REFERENCE = 2;
 
   /// The access is in the constructor of a class with final fields. Every thread sees the arrays
   /// and collections of such fields filled, however it gets the object (JLS 17.5).
   public static final int FREEZES = 4;
+
+  /// The access may race by design, and counts as opaque.
+  public static final int OPAQUE = 8;
 
   /// A stretch of one thread's execution in which it neither releases nor locks anything.
   ///
@@ -37,6 +40,11 @@ public record Access(Epoch epoch, String site, int flags, String callers) {
 
   boolean has(int flag) {
     return (flags & flag) != 0;
+  }
+
+  /// Whether the access stores a reference in a field.
+  boolean publishes() {
+    return has(WRITE) && has(REFERENCE);
   }
 
   /// Returns the optimistic read that this access is part of. A write never is.

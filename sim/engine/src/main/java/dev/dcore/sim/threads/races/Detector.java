@@ -47,12 +47,16 @@ public final class Detector {
 
   /// Loads and links the code that will run inside the JDK's concurrent classes.
   public static void link() {
-    var thread = new ThreadClock(new Detector(_ -> {}), Thread.currentThread(), "", () -> "");
+    var detector = new Detector(_ -> {});
+    var thread = new ThreadClock(detector, Thread.currentThread(), "", () -> "");
     Object table = new ConcurrentLinkedQueue<>();
     thread.enter(table, table);
     Access _ = thread.access("", 0);
     thread.releaseLeftMonitors();
     thread.release(table, "field");
+    Offsets.declare(Detector.class.getName(), List.of(new Offsets.Field("lastSlot", false, false)));
+    thread.setCaller("", 0);
+    detector.onOffset(thread, detector, Offsets.UNKNOWN, Mode.READS, false);
     thread.beginOptimisticRead();
     thread.endOptimisticRead();
     for (int i = 0; i < WALKS_TO_LINK; i++) {
@@ -115,13 +119,16 @@ public final class Detector {
   public void onField(ThreadClock thread, Object owner, String name, String site, int flags) {
     Shadow shadow = shadows.forAccess(owner);
     thread.learn(shadow.initializer);
+    if (!isChecked(thread, owner, shadow, name, flags)) {
+      return;
+    }
     thread.releaseLeftMonitors();
     Access access = thread.access(site, flags);
     Variable field = shadow.field(name);
     Access rival = record(thread, field, access, access.has(Access.WRITE));
     if (rival != null) {
       report(new Race(owner, name, true, rival, access));
-      if (rival.has(Access.PUBLISHES) && !access.has(Access.WRITE) && access.optimistic() == null) {
+      if (rival.publishes() && !access.has(Access.WRITE) && access.optimistic() == null) {
         // An unsafe publication is one race, not another for each field of the published object.
         Access.Epoch epoch = rival.epoch();
         thread.learn(Clocks.advance(epoch.known(), epoch.slot(), epoch.time()));
@@ -132,12 +139,58 @@ public final class Detector {
   public void onElement(ThreadClock thread, Object array, int index, String site, int flags) {
     int length = array instanceof Object[] objects ? objects.length : Array.getLength(array);
     if (index >= 0 && index < length) {
-      Variable element = shadows.forAccess(array).element(index, length);
+      Shadow shadow = shadows.forAccess(array);
+      int kind = array instanceof Object[] ? flags | Access.REFERENCE : flags;
+      Variable element =
+          isChecked(thread, array, shadow, Shadow.nameOfElement(index), kind)
+              ? shadow.element(index, length)
+              : null;
       if (element != null) {
         thread.releaseLeftMonitors();
         Access access = thread.access(site, flags);
         check(thread, array, element, access, access.has(Access.WRITE));
       }
+    }
+  }
+
+  /// Applies what order a plain access has, and returns whether it must not race.
+  private static boolean isChecked(
+      ThreadClock thread, Object owner, Shadow shadow, String variable, int flags) {
+    boolean writes = (flags & Access.WRITE) != 0;
+    boolean isReference = (flags & Access.REFERENCE) != 0;
+    if ((flags & Access.OPAQUE) != 0) {
+      int mode = (writes ? Mode.WRITES : Mode.READS) | (isReference ? Mode.REFERENCE : 0);
+      thread.synchronize(owner, variable, mode);
+      return false;
+    } else if (!writes && shadow.volatiles.length > 0) {
+      thread.observe(shadow.ownClockOf(variable), isReference);
+    }
+    return true;
+  }
+
+  /// Handles an access to the variable at an offset. Only the user's code is held to a weak mode.
+  /// For a library it counts as volatile, since a user cannot mend what a library relies on.
+  ///
+  /// @param canRace whether the access is plain, and the thread's accesses are being checked
+  public void onOffset(ThreadClock thread, Object owner, long offset, int mode, boolean canRace) {
+    Offsets.Placed field = Offsets.field(owner, offset);
+    int index = Offsets.index(owner, offset);
+    String variable =
+        field != null ? field.name() : index >= 0 ? Shadow.nameOfElement(index) : Shadow.ANY_FIELD;
+    String site = Mode.isWeak(mode) ? thread.callerSite : null;
+    if (site == null) {
+      thread.synchronize(owner, variable, Mode.strongest(mode));
+      return;
+    }
+    thread.callerSite = null;
+    int flags = thread.callerFlags | (Mode.has(mode, Mode.WRITES) ? Access.WRITE : 0);
+    if (canRace && index >= 0) {
+      onElement(thread, owner, index, site, flags);
+    } else if (canRace && field != null && !field.field().isVolatile()) {
+      int kind = Mode.has(mode, Mode.REFERENCE) ? flags | Access.REFERENCE : flags;
+      onField(thread, owner, variable, site, kind);
+    } else {
+      thread.synchronize(owner, variable, mode);
     }
   }
 

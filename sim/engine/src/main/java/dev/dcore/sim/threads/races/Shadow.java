@@ -9,8 +9,17 @@ final class Shadow extends WeakReference<Object> {
   /// for a large buffer.
   static final int ELEMENTS_MAX = 256;
 
-  /// Stands for a field that code reaches through a `VarHandle`, by offset or in a library.
+  /// Stands for a variable that is not known, as in a library's object.
   static final String ANY_FIELD = "";
+
+  /// The names of an array's clocks. Further elements share them.
+  private static final String[] ELEMENT_NAMES = new String[64];
+
+  static {
+    for (int i = 0; i < ELEMENT_NAMES.length; i++) {
+      ELEMENT_NAMES[i] = Integer.toString(i);
+    }
+  }
 
   static final class Volatile {
     final String name;
@@ -49,6 +58,10 @@ final class Shadow extends WeakReference<Object> {
     super(object);
   }
 
+  static String nameOfElement(int index) {
+    return ELEMENT_NAMES[index % ELEMENT_NAMES.length];
+  }
+
   void release(String field, long[] clock) {
     if (named == null && !field.isEmpty()) {
       named = new Volatile(ANY_FIELD, volatiles, null);
@@ -72,6 +85,16 @@ final class Shadow extends WeakReference<Object> {
       }
     }
     return clock;
+  }
+
+  /// Returns the clock of the writes that are known to have gone to this variable.
+  long[] ownClockOf(String field) {
+    for (Volatile each = named; each != null; each = each.next) {
+      if (each.name.equals(field)) {
+        return each.clock;
+      }
+    }
+    return Clocks.ZERO;
   }
 
   boolean hasClock() {

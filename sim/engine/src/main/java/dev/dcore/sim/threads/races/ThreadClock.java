@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
 /// Tracks which accesses happen before a thread's next one. To *release* an object adds the
 /// thread's clock to the object's, and to *acquire* it does the reverse.
 ///
+/// A write in a weaker [Mode] releases only what preceded the thread's last release fence, and a
+/// read acquires only at its next acquire fence (C11, 7.17.4). A read of a reference always
+/// acquires: processors keep the loads that depend on it in order, and the JDK relies on that.
+///
 /// Leaving a monitor has no hook, because HotSpot does not compile a method with a call there.
 /// Instead, the thread looks for the monitors that it has left before its clock changes. It also
 /// releases its monitors whenever it stops running, and acquires them when it continues. That
@@ -31,6 +35,12 @@ public final class ThreadClock {
   /// The clock. Its own slot may lag behind `time` until the next release.
   private long[] known = Clocks.ZERO;
 
+  /// The clock at the last release fence.
+  private long[] fenced = Clocks.ZERO;
+
+  /// What the next acquire fence adds to the clock.
+  private long[] observed = Clocks.ZERO;
+
   private int slot;
 
   /// The time of the latest access; 0 if there was none, and the thread has no slot.
@@ -44,6 +54,14 @@ public final class ThreadClock {
   private @Nullable Object medium;
 
   private @Nullable OptimisticRead optimistic;
+
+  /// The site in the user's code that is making a weak access through the JDK, if any.
+  @Nullable String callerSite;
+
+  int callerFlags;
+
+  /// The method handle of the field that the thread has accessed last in that way.
+  public @Nullable Object accessor;
 
   /// @param thread the thread that really runs, and holds the monitors
   public ThreadClock(Detector detector, Thread thread, String machine, Supplier<String> name) {
@@ -84,6 +102,50 @@ public final class ThreadClock {
     if (publish().length > 0) {
       shadows.of(object).release(field, known);
     }
+  }
+
+  /// Applies the order of an access that cannot race.
+  void synchronize(Object object, String variable, int mode) {
+    Shadow shadow = Mode.has(mode, Mode.READS) ? find(object) : null;
+    if (shadow != null) {
+      long[] clock = variable.isEmpty() ? shadow.volatiles : shadow.clockOf(variable);
+      if (!Clocks.covers(known, clock) && !detector.isHousekeeping(object, shadow)) {
+        observe(clock, Mode.has(mode, Mode.ACQUIRES | Mode.REFERENCE));
+      }
+    }
+    if (Mode.has(mode, Mode.RELEASES)) {
+      release(object, variable);
+    } else if (Mode.has(mode, Mode.WRITES) && fenced.length > 0) {
+      shadows.of(object).release(variable, fenced);
+    }
+  }
+
+  /// Notes that the thread has read a variable with this clock.
+  void observe(long[] clock, boolean acquires) {
+    if (acquires) {
+      learn(clock);
+    } else {
+      observed = Clocks.join(clock, observed);
+    }
+  }
+
+  public void fence(int mode) {
+    if (Mode.has(mode, Mode.ACQUIRES)) {
+      learn(observed);
+    }
+    if (Mode.has(mode, Mode.RELEASES)) {
+      fenced = publish();
+    }
+  }
+
+  /// @param flags the constants of [Access] that apply at the site
+  public void setCaller(@Nullable String site, int flags) {
+    callerSite = site;
+    callerFlags = flags;
+  }
+
+  public boolean hasCaller() {
+    return callerSite != null;
   }
 
   /// Orders this thread after everything that the other has done so far.
@@ -204,7 +266,7 @@ public final class ThreadClock {
     if (access == null || access.site() != site || access.flags() != flags || !callers.isEmpty()) {
       access = new Access(access == null ? beginEpoch() : access.epoch(), site, flags, callers);
     }
-    latest = access.has(Access.PUBLISHES) ? null : access;
+    latest = access.publishes() ? null : access;
     return access;
   }
 

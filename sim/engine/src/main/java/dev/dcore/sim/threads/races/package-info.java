@@ -1,6 +1,7 @@
 /// Finds data races: two accesses to one variable, at least one a write, that *happens-before* (JLS
 /// 17.4.5) does not order. Start with [Detector]. Each thread has a [ThreadClock], and each object
-/// a [Shadow]. `loading.RaceProbes` inserts the calls that feed them, through `threads.RaceHooks`.
+/// a [Shadow]. `loading.RaceProbes` inserts the calls that feed them, through `threads.RaceHooks`
+/// and `threads.VariableHooks`.
 ///
 /// Each approximation adds order or forgets an access, and so can only hide a race. The exception
 /// is order inside the JVM's own machinery, which `loading.SharedProbes` leaves out. The code runs
