@@ -104,7 +104,16 @@ public class Four {
     @ClassRule public static Timeout timeout = Timeout.seconds(600);
 
     @Test public void a() {}
-    @Test public void b() throws Exception { assertEquals(2, count()); }
+    @Test public void b() {}
+    @Test public void c() throws Exception { assertEquals(2, count()); }
+  }
+
+  public static class Refused {
+    @Test public void hasOneThread() {}
+    @Test public void startsAProcess() throws Exception {
+      together(() -> {});
+      new ProcessBuilder(System.getProperty("java.home") + "/bin/java", "-version").start().waitFor();
+    }
   }
 
   /** It cannot be filtered, and its test is no method. */

@@ -1,7 +1,6 @@
 package dev.dcore.sim.campaign.jupiter;
 
-import dev.dcore.sim.base.BuildProperty;
-import dev.dcore.sim.campaign.suite.SuiteOptions;
+import dev.dcore.sim.base.SuiteFlag;
 import dev.dcore.sim.junit.SimulatedTest;
 import java.util.List;
 import java.util.Optional;
@@ -37,11 +36,10 @@ final class Discovery {
     return isAnnotated;
   }
 
-  /// Returns the other engines' own trees of all other tests, if the user wants them simulated.
+  /// Returns the other engines' own trees of all other tests.
   static TestDescriptor ofOrdinary(EngineDiscoveryRequest request, TestDescriptor root) {
     // A `@Suite` asks all engines again, but it is itself one of the tests that are taken over.
-    if (!SuiteOptions.areGiven(System.getProperties())
-        || root.getUniqueId().getSegments().size() > 1) {
+    if (root.getUniqueId().getSegments().size() > 1) {
       return root;
     }
     SuiteTree tree = new SuiteTree(root);
@@ -88,10 +86,10 @@ final class Discovery {
               .formatted(method.getClassName(), method.getMethodName(), engine));
     } else if ((test.isTest() || test.mayRegisterTests())
         && !test.getUniqueId().hasPrefix(UniqueId.forEngine(SuiteEngine.ID))
-        && SuiteOptions.areGiven(System.getProperties())) {
+        && SuiteFlag.isSet()) {
       throw new IllegalStateException(
-          "-D%s cannot simulate the tests of %s: add %s to the JUnit engines that the build includes"
-              .formatted(BuildProperty.SIMULATE, engine, SuiteEngine.ID));
+          "%s cannot simulate the tests of %s: add %s to the JUnit engines that the build includes"
+              .formatted(SuiteFlag.NAME, engine, SuiteEngine.ID));
     }
   }
 

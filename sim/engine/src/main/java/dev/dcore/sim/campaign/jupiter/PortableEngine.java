@@ -1,6 +1,7 @@
 package dev.dcore.sim.campaign.jupiter;
 
 import dev.dcore.sim.base.Jdk;
+import java.util.Optional;
 import org.junit.platform.engine.EngineDiscoveryRequest;
 import org.junit.platform.engine.ExecutionRequest;
 import org.junit.platform.engine.TestDescriptor;
@@ -13,6 +14,11 @@ import org.junit.platform.engine.support.descriptor.EngineDescriptor;
 abstract class PortableEngine implements TestEngine {
   /// Adds tests to the empty root, or returns another root with the same ID.
   abstract TestDescriptor discover(EngineDiscoveryRequest request, TestDescriptor root);
+
+  /// Returns why the engine fails although it has no tests.
+  Optional<String> obstacle() {
+    return Optional.empty();
+  }
 
   /// Is called only if there are tests.
   abstract void executeTests(ExecutionRequest request);
@@ -28,9 +34,11 @@ abstract class PortableEngine implements TestEngine {
     TestDescriptor root = request.getRootTestDescriptor();
     if (root.getChildren().isEmpty()) {
       request.getEngineExecutionListener().executionStarted(root);
-      request
-          .getEngineExecutionListener()
-          .executionFinished(root, TestExecutionResult.successful());
+      TestExecutionResult result =
+          obstacle()
+              .map(why -> TestExecutionResult.failed(new IllegalStateException(why)))
+              .orElse(TestExecutionResult.successful());
+      request.getEngineExecutionListener().executionFinished(root, result);
     } else {
       executeTests(request);
     }

@@ -1,5 +1,8 @@
 package dev.dcore.sim.campaign.jupiter;
 
+import dev.dcore.sim.base.Jdk;
+import dev.dcore.sim.base.SuiteFlag;
+import java.util.Optional;
 import org.junit.platform.engine.EngineDiscoveryRequest;
 import org.junit.platform.engine.ExecutionRequest;
 import org.junit.platform.engine.TestDescriptor;
@@ -10,6 +13,9 @@ import org.junit.platform.engine.TestDescriptor;
 public final class SuiteEngine extends PortableEngine {
   static final String ID = "dcore-suite";
 
+  private static final String LAUNCHER_SINCE_1_10 =
+      "org/junit/platform/launcher/LauncherInterceptor.class";
+
   @Override
   public String getId() {
     return ID;
@@ -17,7 +23,23 @@ public final class SuiteEngine extends PortableEngine {
 
   @Override
   TestDescriptor discover(EngineDiscoveryRequest request, TestDescriptor root) {
-    return Discovery.ofOrdinary(request, root);
+    return SuiteFlag.isSet() && !obstacle().isPresent()
+        ? Discovery.ofOrdinary(request, root)
+        : root;
+  }
+
+  /// An old launcher ignores both our filter and a failed discovery, so this fails the execution.
+  @Override
+  Optional<String> obstacle() {
+    if (!SuiteFlag.isSet()) {
+      return Optional.empty();
+    } else if (!Jdk.isSupported()) {
+      return Optional.of(Jdk.neededBy(SuiteFlag.NAME));
+    } else if (SuiteEngine.class.getClassLoader().getResource(LAUNCHER_SINCE_1_10) == null) {
+      return Optional.of(
+          SuiteFlag.NAME + " needs JUnit 5.10 or later, and with Maven, Surefire 3 or later");
+    }
+    return Optional.empty();
   }
 
   @Override

@@ -33,6 +33,7 @@ final class SuiteExecution {
   private final EngineExecutionListener listener;
   private final Map<String, String> settings;
   private final Suite suite;
+  private final EventQueue events = new EventQueue();
 
   /// The tests that have run in the seeds of another. TestNG, for example, can only select all
   /// invocations of a method.
@@ -61,10 +62,16 @@ final class SuiteExecution {
     result.execute(
         () -> {
           try (Suite suite = new Suite(System.getProperties(), methods)) {
-            tree.execute(request, new SuiteExecution(request, suite).interceptor());
+            new SuiteExecution(request, suite).run(tree);
           }
         });
     request.getEngineExecutionListener().executionFinished(tree, result.toTestExecutionResult());
+  }
+
+  private void run(SuiteTree tree) {
+    tree.execute(request, events.to(interceptor()));
+    events.flush();
+    suite.requireSimulation();
   }
 
   private EngineExecutionListener interceptor() {
@@ -133,7 +140,7 @@ final class SuiteExecution {
     TestProgram program = node.program(node.classPath(), settings);
     lastPassed = describe(node, program);
     try {
-      suite.onPassed(lastPassed);
+      suite.onPassed(lastPassed, events.isLate());
     } finally {
       program.reports().started().forEach(each -> covered.add(each.toString()));
     }

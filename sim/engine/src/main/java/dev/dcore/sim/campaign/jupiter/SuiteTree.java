@@ -3,9 +3,7 @@ package dev.dcore.sim.campaign.jupiter;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.platform.engine.EngineExecutionListener;
 import org.junit.platform.engine.ExecutionRequest;
 import org.junit.platform.engine.TestDescriptor;
@@ -50,33 +48,10 @@ final class SuiteTree extends EngineDescriptor {
     return Objects.requireNonNull(engines.get(child.getUniqueId().getLastSegment().getValue()));
   }
 
-  /// Runs all tests in the real JVM, and calls the listener only on this thread. An event of
-  /// another thread waits for the next one of this, since the engine may limit that thread's time.
+  /// Runs all tests in the real JVM.
   void execute(ExecutionRequest request, EngineExecutionListener listener) {
-    Thread caller = Thread.currentThread();
-    Queue<Runnable> events = new ConcurrentLinkedQueue<>();
-    EngineExecutionListener queueing =
-        Engines.proxy(
-            EngineExecutionListener.class,
-            (_, method, arguments) -> {
-              if (method.getReturnType() != void.class) {
-                return Engines.call(method, listener, arguments);
-              }
-              events.add(() -> Engines.call(method, listener, arguments));
-              if (Thread.currentThread().equals(caller)) {
-                drain(events);
-              }
-              return null;
-            });
     for (TestDescriptor tests : List.copyOf(getChildren())) {
-      Engines.executePlainly(engineOf(tests), tests, request, queueing);
-      drain(events);
-    }
-  }
-
-  private static void drain(Queue<Runnable> events) {
-    for (Runnable event = events.poll(); event != null; event = events.poll()) {
-      event.run();
+      Engines.executePlainly(engineOf(tests), tests, request, listener);
     }
   }
 }

@@ -1,7 +1,7 @@
 package dev.dcore.sim.campaign.jupiter;
 
-import dev.dcore.sim.base.BuildProperty;
 import dev.dcore.sim.base.Jdk;
+import dev.dcore.sim.base.SuiteFlag;
 import java.util.ArrayList;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,8 +28,8 @@ public final class Takeover implements PostDiscoveryFilter {
   @Override
   public FilterResult apply(TestDescriptor node) {
     if (!Jdk.isSupported()) {
-      if (isRequested()) {
-        throw new IllegalStateException(Jdk.neededBy("-D" + BuildProperty.SIMULATE));
+      if (SuiteFlag.isSet()) {
+        throw new IllegalStateException(Jdk.neededBy(SuiteFlag.NAME));
       }
       return FilterResult.included(null);
     }
@@ -42,12 +42,6 @@ public final class Takeover implements PostDiscoveryFilter {
     }
     Discovery.checkUnclaimed(node);
     return FilterResult.included(null);
-  }
-
-  /// An older JDK cannot load the class that parses the property.
-  private static boolean isRequested() {
-    String value = System.getProperty(BuildProperty.SIMULATE, "false");
-    return !value.trim().matches("(?i)false|null|\\$\\{.*}");
   }
 
   private static boolean release(TestDescriptor node) {

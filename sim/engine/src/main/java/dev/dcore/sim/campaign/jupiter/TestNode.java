@@ -136,8 +136,11 @@ final class TestNode extends AbstractTestDescriptor {
             : ClassSource.from(className()).getJavaClass());
   }
 
+  /// A runner may name no method, and append the arguments to the name of a test.
   String methodName() {
-    return isMethod() ? method().getMethodName() : getLegacyReportingName();
+    return isMethod()
+        ? method().getMethodName()
+        : getLegacyReportingName().replaceFirst("(?s)(?<=\\S)\\s*[(\\[].*", "");
   }
 
   /// The sources of other engines need not name real methods, and Jupiter may then be missing.

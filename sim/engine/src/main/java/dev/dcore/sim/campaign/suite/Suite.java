@@ -1,6 +1,7 @@
 package dev.dcore.sim.campaign.suite;
 
 import dev.dcore.kernel.base.ShownText;
+import dev.dcore.sim.base.SuiteFlag;
 import dev.dcore.sim.base.Warnings;
 import dev.dcore.sim.campaign.runner.ReplayCommand;
 import dev.dcore.sim.campaign.runner.TestCampaign;
@@ -96,9 +97,10 @@ public final class Suite implements AutoCloseable {
 
   /// Simulates a test that has just passed its plain run, if that has used threads.
   ///
+  /// @param isLate whether other tests may have run since, which hides whose threads were whose
   /// @throws AssertionError with the report, if the test shows something that no other has
-  public void onPassed(SuiteTest test) {
-    boolean hasThreads = progress.watch.haveOthersRun();
+  public void onPassed(SuiteTest test, boolean isLate) {
+    boolean hasThreads = progress.watch.haveOthersRun() || isLate;
     if (!hasThreads && !seedProperties.isReplay() && !hasReported(test)) {
       record(test, Outcome.of(accepted.skips(test) ? Treatment.SKIPPED : Treatment.ONE_THREAD));
       return;
@@ -264,6 +266,27 @@ public final class Suite implements AutoCloseable {
                     .formatted(ShownText.of(acceptance), Accepted.FILE)));
     String page = report.isPresent() ? campaign.pageName() : "";
     return new Finding(found.title(), code, replay, page, acceptance);
+  }
+
+  /// @throws AssertionError if this JVM has tests with threads, but could simulate none of them
+  public void requireSimulation() {
+    Overview overview = new Overview(progress.outcomes);
+    Map<String, Outcome> outside = overview.with(Treatment.OUTSIDE);
+    outside.putAll(overview.with(Treatment.ALWAYS_FAILS));
+    if (outside.isEmpty()
+        || !progress.reports.isEmpty()
+        || !overview.with(Treatment.SIMULATED).isEmpty()
+        || !overview.with(Treatment.FLAKY).isEmpty()) {
+      return;
+    }
+    String first = outside.keySet().iterator().next();
+    throw new AssertionError(
+        "%s could simulate none of the tests with threads, such as %s: %s\n  to leave tests out, add \"skip: CLASS\" to %s"
+            .formatted(
+                SuiteFlag.NAME,
+                ShownText.of(first),
+                ShownText.of(outside.values().iterator().next().note()),
+                Accepted.FILE));
   }
 
   /// Updates the index, and prints the summary of this JVM's tests so far.

@@ -15,21 +15,10 @@ import java.util.Properties;
 public record SuiteOptions(int seeds, Duration budget) {
   private static final int SEEDS_DEFAULT = 20;
 
-  /// Unlike our other properties, this one counts as set if it is empty, since that is how Gradle
-  /// and `java` pass a flag.
-  public static boolean areGiven(Properties properties) {
-    String text = text(properties);
-    return text.isEmpty() || !(text.equals("false") || BuildProperty.isUnset(text));
-  }
-
-  private static String text(Properties properties) {
-    return TypedText.word(properties.getProperty(BuildProperty.SIMULATE, "false"))
-        .toLowerCase(Locale.ROOT);
-  }
-
   /// @throws IllegalArgumentException if the value is invalid
   static SuiteOptions of(Properties properties) {
-    String text = text(properties);
+    String text =
+        TypedText.word(properties.getProperty(BuildProperty.SIMULATE, "")).toLowerCase(Locale.ROOT);
     if (text.isEmpty() || text.equals("true")) {
       return new SuiteOptions(SEEDS_DEFAULT, TypedSpan.MAX);
     } else if (text.matches("0*[1-9]\\d{0,8}")) {

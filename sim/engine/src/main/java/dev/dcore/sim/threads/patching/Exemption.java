@@ -114,7 +114,9 @@ public enum Exemption {
           row("org.bouncycastle.", NOT_USER_CODE),
           row("org.hamcrest.", NOT_USER_CODE),
           row("org.mockito.", NOT_USER_CODE),
-          row("org.opentest4j.", NOT_USER_CODE));
+          row("org.opentest4j.", NOT_USER_CODE),
+          row("org.testng.", NOT_USER_CODE),
+          row("junit.framework.", NOT_USER_CODE));
 
   static {
     for (Row row : TABLE) {

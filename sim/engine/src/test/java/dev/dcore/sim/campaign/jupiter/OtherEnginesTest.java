@@ -129,7 +129,8 @@ final class OtherEnginesTest {
 
   @Test
   void aTestThatEndsOnAnotherThreadIsSimulated() {
-    expect(run("Four$Timed"), "a SUCCESSFUL", "b FAILED .*expected:<2> but was:<1>");
+    expect(
+        run("Four$Timed"), "a SUCCESSFUL", "b SUCCESSFUL", "c FAILED .*expected:<2> but was:<1>");
   }
 
   @Test
@@ -171,6 +172,18 @@ final class OtherEnginesTest {
   @Test
   void anEngineThatTheBuildExcludesRunsNothing() {
     expect(run("Four$Three", excludeEngines("junit-vintage")));
+  }
+
+  @Test
+  void aBuildThatCanSimulateNoTestFailsUntilTheyAreLeftOut() throws IOException {
+    expect(
+        run("Four$Refused"),
+        "Simulator FAILED .*could simulate none .*Refused.startsAProcess: .*Four.java:\\d+ starts",
+        "hasOneThread SUCCESSFUL",
+        "startsAProcess SUCCESSFUL");
+
+    Files.writeString(module.resolve("dcore-accepted-races.txt"), "skip: Refused");
+    expect(run("Four$Refused"), "hasOneThread SUCCESSFUL", "startsAProcess SUCCESSFUL");
   }
 
   @Test
