@@ -16,7 +16,7 @@
   <description>The simulator's engine and its users' tools. Depend on dcore-sim-core, which brings it.</description>
 
   <properties>
-    <dcore.portable>**/Jdk.java,**/SuiteFlag.java,**/jupiter/*Engine.java,**/Takeover.java,**/SimulatedTest.java,**/OnlySimulated.java</dcore.portable>
+    <dcore.portable>**/Jdk.java,**/SuiteFlag.java,**/jupiter/*Engine.java,**/Takeover.java,**/jupiter/SessionListener.java,**/SimulatedTest.java,**/OnlySimulated.java</dcore.portable>
     <dcore.portable.phase>compile</dcore.portable.phase>
     <!-- All of them are in virtual time. -->
     <dcore.test.parallel>true</dcore.test.parallel>

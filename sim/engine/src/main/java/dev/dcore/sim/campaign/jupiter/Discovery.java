@@ -55,6 +55,7 @@ final class Discovery {
       tests.getChildren().forEach(each -> Takeover.claim(SuiteTree.originalId(each).toString()));
       tree.add(engine, tests);
     }
+    SuiteSession.onDiscovered(tree);
     return tree;
   }
 

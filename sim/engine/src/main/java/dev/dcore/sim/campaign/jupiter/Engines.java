@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -52,8 +53,8 @@ final class Engines {
       Pattern.compile(
           "junit\\.(platform|jupiter\\.execution\\.(parallel|timeout))\\..*|" + PARALLEL);
 
-  private static final String SESSION_LISTENERS =
-      "META-INF/services/" + LauncherSessionListener.class.getName();
+  /// A run has this setting if the user has a listener for JUnit's sessions.
+  private static final String SESSION_LISTENERS = "dcore.session.listeners";
 
   /// JUnit's static caches, which would keep all classes of earlier runs in memory.
   private static final List<Map<?, ?>> CACHES =
@@ -158,6 +159,10 @@ final class Engines {
         build.get(key).ifPresent(value -> settings.put(key, value));
       }
     }
+    if (ServiceLoader.load(LauncherSessionListener.class).stream()
+        .anyMatch(each -> each.type() != SessionListener.class)) {
+      settings.put(SESSION_LISTENERS, "true");
+    }
     // The simulator trims stack traces itself.
     settings.put("junit.platform.stacktrace.pruning.enabled", "false");
     return settings;
@@ -176,8 +181,7 @@ final class Engines {
     LauncherConfig onlyThatEngine =
         LauncherConfig.builder()
             .enableTestEngineAutoRegistration(false)
-            .enableLauncherSessionListenerAutoRegistration(
-                loader.getResource(SESSION_LISTENERS) != null)
+            .enableLauncherSessionListenerAutoRegistration(settings.containsKey(SESSION_LISTENERS))
             .enableLauncherDiscoveryListenerAutoRegistration(false)
             .enablePostDiscoveryFilterAutoRegistration(false)
             .enableTestExecutionListenerAutoRegistration(false)

@@ -57,21 +57,15 @@ final class SuiteExecution {
           "tests that need each other to run at once will fail: -Ddcore.simulate turns off "
               + setting);
     }
-    long methods = tree.getDescendants().stream().filter(TestNode::hasMethodSource).count();
     ThrowableCollector result = new OpenTest4JAwareThrowableCollector();
     result.execute(
-        () -> {
-          try (Suite suite = new Suite(System.getProperties(), methods)) {
-            new SuiteExecution(request, suite).run(tree);
-          }
-        });
+        () -> SuiteSession.execute(tree, suite -> new SuiteExecution(request, suite).run(tree)));
     request.getEngineExecutionListener().executionFinished(tree, result.toTestExecutionResult());
   }
 
   private void run(SuiteTree tree) {
     tree.execute(request, events.to(interceptor()));
     events.flush();
-    suite.requireSimulation();
   }
 
   private EngineExecutionListener interceptor() {

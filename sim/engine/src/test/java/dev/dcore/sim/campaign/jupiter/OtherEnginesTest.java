@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 import static org.junit.platform.launcher.EngineFilter.excludeEngines;
 import static org.junit.platform.launcher.EngineFilter.includeEngines;
+import static org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder.request;
 
 import dev.dcore.sim.loading.ClassPath;
 import java.io.File;
@@ -28,7 +29,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.platform.engine.Filter;
+import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
+import org.junit.platform.launcher.core.LauncherFactory;
 
 /// Launches the tests in `src/test/resources/engines` with `-Ddcore.simulate`.
 @Tag("slow")
@@ -72,6 +75,7 @@ final class OtherEnginesTest {
 
   @BeforeEach
   void turnOn() {
+    Thread.currentThread().setContextClassLoader(loader);
     System.setProperty("dcore.simulate", "10");
     System.setProperty("dcore.seeds.shrink", "0");
     System.setProperty("user.dir", module.toString());
@@ -81,17 +85,12 @@ final class OtherEnginesTest {
 
   @AfterEach
   void turnOff() {
+    Thread.currentThread().setContextClassLoader(loader.getParent());
     System.setProperties(original);
   }
 
   private static List<String> run(String type, Filter<?>... filters) {
-    ClassLoader previous = Thread.currentThread().getContextClassLoader();
-    Thread.currentThread().setContextClassLoader(loader);
-    try {
-      return SimulatorEngineTest.run(selectClass("shop." + type), filters);
-    } finally {
-      Thread.currentThread().setContextClassLoader(previous);
-    }
+    return SimulatorEngineTest.run(selectClass("shop." + type), filters);
   }
 
   private void assertIndexHas(String text) throws IOException {
@@ -176,14 +175,22 @@ final class OtherEnginesTest {
 
   @Test
   void aBuildThatCanSimulateNoTestFailsUntilTheyAreLeftOut() throws IOException {
-    expect(
-        run("Four$Refused"),
-        "Simulator FAILED .*could simulate none .*Refused.startsAProcess: .*Four.java:\\d+ starts",
-        "hasOneThread SUCCESSFUL",
-        "startsAProcess SUCCESSFUL");
+    String said = assertThrows(AssertionError.class, () -> run("Four$Refused")).getMessage();
+    assertTrue(said.matches("(?s).*could simulate none .*startsAProcess: .* real process.*"), said);
 
     Files.writeString(module.resolve("dcore-accepted-races.txt"), "skip: Refused");
     expect(run("Four$Refused"), "hasOneThread SUCCESSFUL", "startsAProcess SUCCESSFUL");
+  }
+
+  @Test
+  void classesThatASessionExecutesOneByOneAreOneSuite() throws IOException {
+    try (LauncherSession session = LauncherFactory.openSession()) {
+      for (String type : List.of("shop.Four$Refused", "shop.Four$Three")) {
+        session.getLauncher().execute(request().selectors(selectClass(type)).build());
+      }
+    }
+
+    assertIndexHas("3 tests: ");
   }
 
   @Test
