@@ -50,7 +50,7 @@ final class Election {
 
   private long exitedTerm = -1;
 
-  /// The term in which this node's candidacy has outlasted a timeout and is not won yet, or -1.
+  /// The term in which this node's candidacy has outlasted a timeout and may still win, or -1.
   private long overdueTerm = -1;
 
   Election(RaftState replica, LogLossRecovery lossRecovery, Choices choices, Runnable onElected) {
@@ -163,6 +163,10 @@ final class Election {
   }
 
   private void preCampaign() {
+    if (replica.role() == Role.FOLLOWER) {
+      // A rival may have won this term and changed the voters, so it must not be contested again.
+      overdueTerm = -1;
+    }
     replica.become(Role.PRE_CANDIDATE, NodeId.NONE);
     votesGranted.clear();
     votesGranted.add(replica.self);

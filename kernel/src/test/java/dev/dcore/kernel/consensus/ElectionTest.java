@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.dcore.kernel.identity.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -120,6 +121,25 @@ final class ElectionTest {
     voter.step(new RaftInput.Stop());
     voter.step(new RaftInput.TimerFired(RaftTimer.ELECTION));
     voter.receive(THIRD, new RaftMessage.Voted(TERM, true));
+    assertEquals(Role.PRE_CANDIDATE, voter.raft.status().role());
+  }
+
+  /// The winner has since changed the voters, so a second majority exists in its term.
+  @Test
+  void lateVoteRevivesNoCandidacyThatARivalHasWon() {
+    voter.start(TERM - 1).step(new RaftInput.TimerFired(RaftTimer.ELECTION));
+    voter.receive(OTHER, new RaftMessage.PreVoted(TERM, true));
+    voter.step(new RaftInput.BallotSaved(new Ballot(TERM, SELF)));
+    voter.step(new RaftInput.TimerFired(RaftTimer.ELECTION));
+    NodeId added = new NodeId(1, 4);
+    byte[] voters = Configuration.of(List.of(SELF, OTHER, added)).encode();
+    Entry change = new Entry(1, TERM, Entry.Kind.CONFIGURATION, voters);
+    voter.receive(OTHER, new RaftMessage.Append(TERM, 0, 0, 1, List.of(change)));
+    voter.step(new RaftInput.TimerFired(RaftTimer.ELECTION));
+
+    voter.receive(THIRD, new RaftMessage.Voted(TERM, true));
+    voter.receive(added, new RaftMessage.Voted(TERM, true));
+
     assertEquals(Role.PRE_CANDIDATE, voter.raft.status().role());
   }
 
