@@ -448,7 +448,7 @@ final class Replication {
     }
   }
 
-  private boolean heardWithin(NodeId id, long nanos) {
+  boolean heardWithin(NodeId id, long nanos) {
     Progress peer = peers.get(id);
     return peer != null && replica.now() - peer.heardNanos() < nanos;
   }

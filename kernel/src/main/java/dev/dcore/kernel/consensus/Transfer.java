@@ -61,13 +61,14 @@ final class Transfer {
     }
   }
 
-  /// The other voter with the highest match index, or [NodeId#NONE].
+  /// The other voter with the highest match index, or [NodeId#NONE]. Silent voters are skipped: the
+  /// log does not grow during a transfer, so one that has just failed would be chosen forever.
   private NodeId mostUpToDate() {
     NodeId best = NodeId.NONE;
     for (NodeId voter : replica.log.configuration().all()) {
       boolean ahead =
           best.equals(NodeId.NONE) || replication.matchOf(voter) > replication.matchOf(best);
-      if (!voter.equals(replica.self) && ahead) {
+      if (ahead && replication.heardWithin(voter, replica.config.electionNanos())) {
         best = voter;
       }
     }

@@ -9,8 +9,11 @@ import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.sim.junit.Seeds;
 import dev.dcore.sim.runtime.SimProcess;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests a leader whose disk hangs.
 @Tag("slow")
@@ -57,6 +60,31 @@ final class HungDiskTest {
     group.runFor(2);
     assertEquals("later", group.get(hung, "k", ReadLevel.LOCAL));
     assertEquals(term, group.status(next).raft().term());
+  }
+
+  /// The failed voter has the whole log, which cannot grow while the leader is handing over.
+  @ParameterizedTest
+  @CsvSource({"0, false", "0, true", "3, false"})
+  void theLeaderPassesOverAVoterThatHasJustFailed(int rank, boolean onlyItsDisk) {
+    SimulatedGroup group = new SimulatedGroup(1, 5, 5);
+    group.startAll();
+    group.runFor(5);
+    SimProcess hung = group.leader();
+    List<SimProcess> others = group.voters().stream().filter(each -> each != hung).toList();
+    SimProcess writer = others.get(1);
+    hung.disk().hang();
+    group.put(writer, "k", "before");
+    group.simulation.runFor(Duration.ofMillis(100).toNanos());
+
+    if (onlyItsDisk) {
+      others.get(rank).disk().hang();
+    } else {
+      others.get(rank).losePower();
+    }
+    group.runFor(3);
+
+    group.put(writer, "k", "after");
+    assertNotEquals(hung, group.leader());
   }
 
   private static SimulatedGroup started(long seed) {
