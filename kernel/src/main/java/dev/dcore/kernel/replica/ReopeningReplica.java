@@ -59,6 +59,10 @@ public final class ReopeningReplica {
     WATCHING,
     WAITING,
     PROBING,
+    /// A durable backend stays open, and recovery takes all that it holds for durable. It is
+    /// flushed only after the probe has succeeded, because RocksDB never recovers from a failed
+    /// flush.
+    FLUSHING,
     /// The files are damaged, or the node has halted.
     ENDED
   }
@@ -239,10 +243,6 @@ public final class ReopeningReplica {
     probeDisk.write(0, PROBE_FILE, 0, new byte[1]);
     probeDisk.sync(0, PROBE_FILE);
     probeDisk.delete(0, PROBE_FILE);
-    if (replica().hasDurableBackend()) {
-      // The backend stays open, and recovery takes all that it holds for durable.
-      probeDisk.syncDirectory(0, OrderedBytes.DIRECTORY);
-    }
   }
 
   private void onProbeDisk(long nowNanos, DiskEvent event) {
@@ -252,10 +252,13 @@ public final class ReopeningReplica {
     if (!disk.isIdle()) {
       return;
     }
-    if (probeFailure == null) {
-      reopen();
-    } else {
+    if (probeFailure != null) {
       retryLater(nowNanos, probeFailure.full(), probeFailure.reason());
+    } else if (stage == Stage.PROBING && replica().hasDurableBackend()) {
+      stage = Stage.FLUSHING;
+      probeDisk.syncDirectory(0, OrderedBytes.DIRECTORY);
+    } else {
+      reopen();
     }
   }
 

@@ -12,6 +12,7 @@ import dev.dcore.kernel.store.KvMachine;
 import dev.dcore.kernel.store.KvOp;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.StoreLimits;
+import dev.dcore.sim.persistence.DiskFault;
 import dev.dcore.sim.persistence.DiskFaults;
 import dev.dcore.sim.runtime.SimProcess;
 import org.junit.jupiter.api.Test;
@@ -48,6 +49,20 @@ final class ReopeningTest {
       assertEquals(doubtful, group.get(node, "doubtful", ReadLevel.LINEARIZABLE));
       assertEquals("2", group.get(node, "after", ReadLevel.LINEARIZABLE));
     }
+  }
+
+  /// RocksDB would refuse all writes after a failed flush, and so never reopen.
+  @Test
+  void aStorageEngineIsNotFlushedWhileTheDiskFails() {
+    SimulatedGroup group = group(1, 1);
+    SimProcess node = group.node(1);
+    node.keepState();
+    stop(start(group), node);
+
+    group.runFor(10);
+
+    assertTrue(node.disk().counts().of(DiskFault.SYNC_FAILED) > 3);
+    assertEquals(0, node.disk().counts().of(DiskFault.DIRECTORY_SYNC_FAILED));
   }
 
   @Test
