@@ -63,6 +63,27 @@ class KeptStateTest extends OrderedBytesContract {
     }
   }
 
+  /// A node clears on its event loop, and flushes on another thread.
+  @Test
+  void aFlushCreatesTheReplacementAheadOfTheClear() throws IOException {
+    write(1);
+    assertTrue(bytes.prepareToClear());
+    bytes.flush();
+    reopen();
+    assertEquals(List.of("01=01"), dump(bytes));
+    assertTrue(bytes.prepareToClear());
+    bytes.flush();
+    Path witness = Files.createFile(state("rocksdb.2").resolve("witness"));
+
+    bytes.clear();
+
+    assertTrue(Files.exists(witness));
+    write(0);
+    bytes.flush();
+    reopen();
+    assertEquals(List.of("00=00"), dump(bytes));
+  }
+
   /// Otherwise a restart would open the previous state, whose log entries are already deleted.
   @Test
   void aFlushCountsOnlyWhenTheStateBeforeIsGone() throws IOException {

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The state is replaced in three steps, so that a crash leaves the old state intact:
 ///
-/// 1. [#clear] starts an empty state in the next numbered directory.
+/// 1. [#clear] starts an empty state in the next numbered directory. Creating it takes many syncs,
+///    which would freeze the node's event loop, so a flush does that after [#prepareToClear].
 /// 2. The caller fills it, and writes the key `StateStore.progressKey` last, to mark it complete.
 /// 3. The first flush after that write deletes the old directory.
 ///
@@ -53,6 +54,11 @@ public final class KeptState implements OrderedBytes {
   /// The old state that `current` is replacing. It is kept until the replacement is durable, and is
   /// null at all other times.
   private @Nullable OrderedBytes previous;
+
+  /// The empty state for the next [#clear]. It exists only while `previous` does not.
+  private @Nullable OrderedBytes prepared;
+
+  private boolean preparing;
 
   private KeptState(
       StateBackend backend, Path dataDirectory, long generation, @Nullable OrderedBytes current)
@@ -230,25 +236,47 @@ public final class KeptState implements OrderedBytes {
       // deletion. As long as the old state exists, a restart would open it.
       previous = null;
     }
+    if (preparing) {
+      preparing = false;
+      prepared = create(generation + 1);
+    }
+  }
+
+  @Override
+  public boolean prepareToClear() {
+    preparing = previous == null && prepared == null;
+    return preparing;
   }
 
   @Override
   public void clear() {
-    try {
-      OrderedBytes replaced = previous;
-      long next = generation;
-      if (replaced == null) {
-        replaced = current;
-        next++;
-      } else {
-        current.close();
-        PrivateFiles.deleteTree(path(generation));
-      }
-      OrderedBytes empty = backend.open(path(next));
-      FileDisk.syncDirectory(dataDirectory.resolve(DIRECTORY));
-      previous = replaced;
+    if (previous == null) {
+      OrderedBytes empty = prepared == null ? create(generation + 1) : prepared;
+      prepared = null;
+      preparing = false;
+      previous = current;
       current = empty;
-      generation = next;
+      generation++;
+    } else {
+      current.close();
+      current = create(generation);
+    }
+  }
+
+  /// Creates an empty state in place of any unfinished one with this number.
+  private OrderedBytes create(long number) {
+    try {
+      if (Files.exists(path(number))) {
+        PrivateFiles.deleteTree(path(number));
+      }
+      OrderedBytes empty = backend.open(path(number));
+      try {
+        FileDisk.syncDirectory(dataDirectory.resolve(DIRECTORY));
+      } catch (IOException e) {
+        empty.close();
+        throw e;
+      }
+      return empty;
     } catch (IOException e) {
       throw new StateFailed("the state cannot be replaced: " + e.getMessage(), e);
     }
@@ -257,9 +285,9 @@ public final class KeptState implements OrderedBytes {
   @Override
   public void close() {
     current.close();
-    OrderedBytes unreplaced = previous;
-    if (unreplaced != null) {
-      unreplaced.close();
+    OrderedBytes other = previous == null ? prepared : previous;
+    if (other != null) {
+      other.close();
     }
   }
 

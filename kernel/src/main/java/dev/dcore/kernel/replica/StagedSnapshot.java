@@ -161,7 +161,11 @@ final class StagedSnapshot {
   /// Begins to load the chunks into the backend.
   void beginLoading() {
     loading = true;
-    readNext();
+    if (bytes.prepareToClear()) {
+      flushTicket = flush();
+    } else {
+      readNext();
+    }
   }
 
   /// Whether the backend holds the whole snapshot.
@@ -198,6 +202,12 @@ final class StagedSnapshot {
         }
       }
     }
+  }
+
+  /// Begins to flush the backend, and returns the ticket.
+  private long flush() {
+    disk.syncDirectory(++lastTicket, OrderedBytes.DIRECTORY);
+    return lastTicket;
   }
 
   private void readNext() {
@@ -249,8 +259,7 @@ final class StagedSnapshot {
         && bytes.durable()
         && (unflushedBytes >= FLUSH_BYTES || flushesSoon.fires())) {
       unflushedBytes = 0;
-      flushTicket = ++lastTicket;
-      disk.syncDirectory(flushTicket, OrderedBytes.DIRECTORY);
+      flushTicket = flush();
     } else if (loadedChunks < chunks.size()) {
       readNext();
     } else if (positionWrites != null) {

@@ -1,6 +1,7 @@
 package dev.dcore.kernel.persistence.state;
 
 import dev.dcore.kernel.annotations.ExtensionPoint;
+import dev.dcore.kernel.annotations.Internal;
 
 /// A storage backend for a [StateStore]: an ordered map of byte keys to byte values, written in
 /// atomic batches. Confined to one thread, except that another thread may read snapshots.
@@ -27,6 +28,15 @@ public interface OrderedBytes extends OrderedView {
 
   /// Removes all keys.
   void clear();
+
+  /// Announces a [#clear], so that the next [#flush] can do its slow part on another thread.
+  ///
+  /// @return whether the caller should flush before it clears
+  /// @hidden
+  @Internal
+  default boolean prepareToClear() {
+    return false;
+  }
 
   /// Returns whether flushed data survives a crash. If not, the state must be saved in checkpoints.
   default boolean durable() {
