@@ -17,6 +17,7 @@ import dev.dcore.testbed.browser.SimulatedFeed;
 import dev.dcore.testbed.process.Child;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -324,8 +325,30 @@ class DashboardTest {
     }
   }
 
+  /// The browser's history keeps the address of a navigation, whatever the page does afterwards.
   @Test
   @Order(FIRST_STOP + 2)
+  void aFailoverPutsATypedTokenIntoNoAddress() throws Exception {
+    String token =
+        cluster.client("n1").post("/v1/access", "name", "ada", "role", "read").exact("token");
+    tab = browser.open(cluster.page("n4", ""), 1366, 768);
+    tab.await("document.querySelector('#login').open");
+    type("#login input", token);
+    press("#login", "Open");
+    tab.await("JSON.parse(sessionStorage.dcore).others.length > 0");
+
+    cluster.kill("n4");
+
+    tab.await("/Live from n[13], read-only/.test(document.querySelector('#link').innerText)");
+    String visited =
+        String.valueOf(tab.value("performance.getEntriesByType('navigation')[0].name"));
+    assertTrue(visited.contains("#token="), visited);
+    assertFalse(URLDecoder.decode(visited, StandardCharsets.UTF_8).contains(token));
+    assertEquals("", tab.value("location.hash"));
+  }
+
+  @Test
+  @Order(FIRST_STOP + 3)
   void noGoodNewsOutlivesTheAgents() throws Exception {
     open(cluster.page("n1"));
     awaitText("#figures", "leader");

@@ -18,7 +18,15 @@ const TOKEN = /^[!-~]{1,1000}$/;
 /** The delay before a failover. An agent that merely restarts is back sooner. */
 const LOST_MILLIS = 1_500;
 
-/** `token` is for this agent. `others` are the agents to fail over to, whose `admin` is HOST:PORT. */
+/** Half the lifetime of a dashboard token. */
+const RENEWAL_MILLIS = 6 * 3_600_000;
+
+/**
+ * `token` is for this agent. `others` are the agents to fail over to, whose `admin` is HOST:PORT.
+ *
+ * A failover passes tokens in the URL, which the browser keeps in its history. A token that was
+ * typed may never expire, so it stays in this tab: `spare` goes in its place, until `renewAt`.
+ */
 let session = { token: '', others: [] };
 
 export class Refused extends Error {
@@ -42,7 +50,7 @@ export function begin() {
 }
 
 export function use(token) {
-  keep({ token, others: [] });
+  keep({ token, others: [], renewAt: 0 });
 }
 
 /** Whether the page has a token to try. If not, `denial()` says why the last one was refused. */
@@ -59,12 +67,27 @@ function keep(next) {
  * Records the other agents' addresses. A granted token works with all of them; an agent's
  * own token does not.
  */
-export function learn(agents, granted) {
-  if (granted) {
-    const others = agents.filter(agent => agent.admin && agent.admin !== location.host);
-    if (others.length > 0) {
-      keep({ ...session, others: others.map(({ admin }) => ({ admin, token: session.token })) });
+export async function learn(agents, granted) {
+  const others = agents.filter(agent => agent.admin && agent.admin !== location.host);
+  if (granted && others.length > 0) {
+    if (Date.now() >= (session.renewAt ?? Infinity)) {
+      const spare = await dashboardToken();
+      keep({ ...session, spare, renewAt: Date.now() + RENEWAL_MILLIS });
     }
+    keep({ ...session, others: others.map(({ admin }) => ({ admin, token: tokenForUrl() })) });
+  }
+}
+
+const tokenForUrl = () => session.spare ?? session.token;
+
+async function dashboardToken() {
+  try {
+    return (await ask('POST', '/v1/access/dashboard')).token;
+  } catch (failure) {
+    if (failure.status === 403) {
+      return session.token; // Only a dashboard token cannot create another.
+    }
+    throw failure;
   }
 }
 
@@ -189,7 +212,7 @@ async function failOver(back) {
   // This agent comes last, in case the next one stops too.
   const all = others.filter(other => other !== next);
   if (back) {
-    all.push({ admin: location.host, token: session.token });
+    all.push({ admin: location.host, token: tokenForUrl() });
   }
   const fragment = new URLSearchParams({ token: next.token });
   all.forEach(({ admin, token }) => fragment.append('other', `${admin} ${token}`));

@@ -109,9 +109,9 @@ async function summary() {
   const answer = await ask('GET', '/v1/dashboard');
   if (!model.lost) {
     Object.assign(model, answer);
-    learn(answer.agents, answer.holder !== 'owner');
     changed('agents');
     expireIn('agents', LATE_MILLIS, forgetAgents);
+    await learn(answer.agents, answer.holder !== 'owner');
   }
 }
 
