@@ -68,6 +68,9 @@ public final class Checkpoints implements Protocol<CheckpointInput, CheckpointEf
   /// The highest ordinal used so far, including by failed checkpoints.
   private long lastOrdinal;
 
+  /// How many more checkpoints must complete until none from before [#onReplaced] is retained.
+  private int outdated;
+
   private boolean opened;
 
   /// Creates a manager that has not loaded a checkpoint yet.
@@ -122,6 +125,7 @@ public final class Checkpoints implements Protocol<CheckpointInput, CheckpointEf
   public void onReplaced() {
     retained.replaceAll(each -> DirtyChunks.allDirty(each.manifest()));
     dirtySinceSnapshot = null;
+    outdated = config.keptMax();
   }
 
   /// Estimates the heap needed by the state that a manifest describes; 0 if the manifest is
@@ -171,7 +175,7 @@ public final class Checkpoints implements Protocol<CheckpointInput, CheckpointEf
     DirtyChunks base = retained.size() < 2 ? null : retained.get(1);
     CheckpointWriter writer =
         new CheckpointWriter(
-            config,
+            outdated > 0 ? config.inBulk() : config,
             operations,
             bufferAllocator,
             snapshot,
@@ -273,6 +277,7 @@ public final class Checkpoints implements Protocol<CheckpointInput, CheckpointEf
   private void onComplete(CheckpointWriter writer) {
     Manifest manifest = writer.manifest();
     DirtyChunks dirty = dirtySinceSnapshot;
+    outdated = Math.max(0, outdated - 1);
     activeWriter = null;
     dirtySinceSnapshot = null;
     retained.addFirst(dirty == null ? DirtyChunks.allDirty(manifest) : dirty.projectOnto(manifest));

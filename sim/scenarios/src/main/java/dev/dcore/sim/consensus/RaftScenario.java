@@ -182,7 +182,7 @@ public final class RaftScenario {
             // In larger clusters, also test the fast failover after a leader's process exits.
             .withNotice(settings.nodes > 3 ? 500_000 : 0),
         new LogConfig(LOG_DIRECTORY, 32 << 10, 4 << 10, 8 << 10, SyncPolicy.EVERY_APPEND),
-        new CheckpointConfig(CheckpointConfig.KEPT_MIN, 4 << 10, 32 << 10),
+        new CheckpointConfig(CheckpointConfig.KEPT_MIN, 4 << 10, 32 << 10, 1),
         state,
         checkpointBytes);
   }

@@ -126,17 +126,7 @@ final class SlowDisksTest {
   @Test
   void aSlowFollowerRequestsASnapshotAtThePaceOfItsDisk() {
     SimulatedGroup group = new SimulatedGroup(1, 3, 3);
-    group.startAll();
-    group.runFor(3);
-    SimProcess leader = group.leader();
-    SimProcess slow = follower(group);
-    slow.kill();
-    group.runFor(6);
-    for (int i = 0; i < 32; i++) {
-      var _ = group.submit(leader, new KvOp.Put(Bytes.utf8("k" + i), new byte[260_000]));
-    }
-    group.put(leader, "last", "value");
-    var _ = group.request(leader, new GroupRequest.Checkpoint(2));
+    SimProcess slow = leaveBehind(group);
     long[] received = {0};
     NetworkTap counter =
         new NetworkTap() {
@@ -156,6 +146,38 @@ final class SlowDisksTest {
     group.runFor(5);
 
     assertEquals("value", group.get(slow, "last", ReadLevel.LOCAL));
+  }
+
+  /// Each of the 32 chunks is staged and read back, and then both checkpoints are written.
+  @Test
+  void aSnapshotIsCheckpointedInFewDiskOperations() {
+    SimulatedGroup group = new SimulatedGroup(1, 3, 3);
+    SimProcess slow = leaveBehind(group);
+    long last = raft(group, group.leader()).commit();
+    long before = slow.disk().completed();
+
+    slow.start();
+    group.runFor(5);
+
+    assertTrue(raft(group, slow).durable() >= last);
+    long operations = slow.disk().completed() - before;
+    assertTrue(operations < 160, () -> operations + " operations");
+  }
+
+  /// Starts the group, and returns a stopped follower that needs a snapshot of 8 MB.
+  private static SimProcess leaveBehind(SimulatedGroup group) {
+    group.startAll();
+    group.runFor(3);
+    SimProcess leader = group.leader();
+    SimProcess behind = follower(group);
+    behind.kill();
+    group.runFor(6);
+    for (int i = 0; i < 32; i++) {
+      var _ = group.submit(leader, new KvOp.Put(Bytes.utf8("k" + i), new byte[260_000]));
+    }
+    group.put(leader, "last", "value");
+    var _ = group.request(leader, new GroupRequest.Checkpoint(2));
+    return behind;
   }
 
   private static SimulatedGroup started(long seed, int voters, boolean storageEngine) {

@@ -23,7 +23,7 @@ import java.util.List;
 /// An in-memory state with checkpoints on a simulated disk, but no log. The batches are derived
 /// from a seed, so those lost in a crash can be regenerated.
 final class CheckpointedState {
-  static final CheckpointConfig SMALL = new CheckpointConfig(2, 400, 1_000);
+  static final CheckpointConfig SMALL = new CheckpointConfig(2, 400, 1_000, 1);
   private static final int KEYS = 200;
   private static final long HOUR_NANOS = 3_600_000_000_000L;
 

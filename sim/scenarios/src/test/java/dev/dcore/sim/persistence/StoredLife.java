@@ -49,7 +49,7 @@ final class StoredLife implements GroupReplica.Outputs {
           new KvMachine(StoreLimits.DEFAULT),
           RaftConfig.DEFAULT,
           new LogConfig("wal", 32 << 10, 4 << 10, 8 << 10, SyncPolicy.EVERY_APPEND),
-          new CheckpointConfig(CheckpointConfig.KEPT_MIN, 1_000, 4_000),
+          new CheckpointConfig(CheckpointConfig.KEPT_MIN, 1_000, 4_000, 1),
           ReplicatedState.Config.DEFAULT,
           10_000);
 

@@ -79,7 +79,7 @@ final class StoreProcess implements GroupReplica.Outputs {
           new KvMachine(StoreLimits.DEFAULT),
           RaftConfig.DEFAULT,
           new LogConfig("wal", 8 << 10, 1_024, 1_000, SyncPolicy.EVERY_APPEND),
-          new CheckpointConfig(CheckpointConfig.KEPT_MIN, 600, 1_500),
+          new CheckpointConfig(CheckpointConfig.KEPT_MIN, 600, 1_500, 1),
           ReplicatedState.Config.DEFAULT,
           5_000);
 
