@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.dcore.sim.junit.SimulatedTest;
+import dev.dcore.sim.program.Simulated;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -209,7 +210,8 @@ public final class Unannotated {
 
     @Test
     void failsInEverySeed() throws InterruptedException {
-      assertEquals(3_000, addInTenThreads(300));
+      // These loops outlast a time slice, so they would also overlap without preemption.
+      assertEquals(45_000, addInTenThreads(4_500));
     }
 
     @Test
@@ -266,6 +268,35 @@ public final class Unannotated {
         TIMER.shutdownNow();
         assertTrue(TIMER.awaitTermination(1, TimeUnit.MINUTES));
       }
+    }
+  }
+
+  public static class InALibrary {
+    @Test
+    void fails() throws InterruptedException {
+      AtomicInteger count = new AtomicInteger();
+      Runnable add = () -> count.set(count.get() + 1);
+      together(add, add);
+      if (count.get() < 2) {
+        AssertionError error = new AssertionError("lost\nan update");
+        StackTraceElement library = new StackTraceElement("org.any.Is", "equal", "Is.java", 94);
+        error.setStackTrace(new StackTraceElement[] {library, error.getStackTrace()[0]});
+        throw error;
+      }
+    }
+  }
+
+  @TestMethodOrder(MethodOrderer.MethodName.class)
+  public static class WithoutDocker {
+    @Test
+    void aNeedsIt() {
+      throw new IllegalStateException("Could not find a valid Docker environment");
+    }
+
+    @Test
+    void bHasAMachineButNoContainer() {
+      assertTrue(!isPlain, "its own failure");
+      var _ = Simulated.machine("server");
     }
   }
 

@@ -174,7 +174,7 @@ final class SuiteEngineTest {
 
     expect(
         run(selectClass(Unannotated.OftenWrong.class)),
-        "failsInEverySeed.. FAILED .*expected: <3000>",
+        "failsInEverySeed.. FAILED .*expected: <45000>",
         "failsOrIsRefused.. FAILED .*expected: <3000>",
         "failsWithoutPreemption.. FAILED .*expected: <2> but was: <1>",
         "isAlwaysDeadlocked.. FAILED .*deadlock: ");
@@ -213,6 +213,23 @@ final class SuiteEngineTest {
       Files.writeString(module.resolve("dcore-accepted-races.txt"), name);
       expect(run(test), "races.. SUCCESSFUL");
     }
+  }
+
+  @Test
+  void aFailureIsLocatedInTheProjectsOwnCode() throws IOException {
+    System.setProperty("dcore.seeds.shrink", "0");
+
+    List<String> _ = run(selectClass(Unannotated.InALibrary.class));
+
+    assertHas(index(), ">lost \\(Unannotated.java:\\d+\\)<");
+  }
+
+  @Test
+  void aMissingDockerExcusesOnlyATestWithAContainer() {
+    expect(
+        run(selectClass(Unannotated.WithoutDocker.class)),
+        "aNeedsIt.. FAILED .*Docker",
+        "bHasAMachineButNoContainer.. FAILED its own failure");
   }
 
   @Test
