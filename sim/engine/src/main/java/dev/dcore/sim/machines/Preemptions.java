@@ -53,6 +53,9 @@ final class Preemptions {
   /// this long must be waiting for another thread.
   private static final int INITIALIZER_SPINS_MAX = 50 * SPINS_MAX;
 
+  /// See [ProgramFaults#lengthenFirstSlices].
+  private static final int LONG_SPINS_MAX = 1_000 * SPINS_MAX;
+
   /// The recent accesses to one field, in all objects that have it.
   private static final class Field {
     int lastThread;
@@ -183,8 +186,14 @@ final class Preemptions {
       site.visitsInTurn = 0;
       site.turn = turn;
     }
-    return ++site.visitsInTurn >= SPINS_MAX
-        && site.visitsInTurn == (isInExemptInitializer() ? INITIALIZER_SPINS_MAX : SPINS_MAX);
+    return ++site.visitsInTurn >= SPINS_MAX && site.visitsInTurn == spinsMax(site);
+  }
+
+  private int spinsMax(Site site) {
+    if (site.slices == 0 && world.programFaults().hasLongFirstSlices()) {
+      return LONG_SPINS_MAX;
+    }
+    return isInExemptInitializer() ? INITIALIZER_SPINS_MAX : SPINS_MAX;
   }
 
   /// Returns how long to suspend a spinning thread. The delay lasts until all preempted threads

@@ -90,6 +90,7 @@ public final class ProgramFaults implements Observer {
   private boolean recovering;
   private boolean haveStruck;
   private boolean hasShortDelays;
+  private boolean hasLongFirstSlices;
 
   /// How many scheduled faults have been passed to [#effects].
   private int trackedFaultCount;
@@ -422,6 +423,16 @@ public final class ProgramFaults implements Observer {
   /// Keeps every preemption of this run as short as those after the faults have ended.
   public void shortenDelays() {
     hasShortDelays = true;
+  }
+
+  /// Lets even a stress test's loop finish in one turn. A loop that waits for another thread still
+  /// yields in the end.
+  public void lengthenFirstSlices() {
+    hasLongFirstSlices = true;
+  }
+
+  boolean hasLongFirstSlices() {
+    return hasLongFirstSlices;
   }
 
   boolean allowLongDelays() {

@@ -110,7 +110,7 @@ final class Exploration {
     if (isReplay) {
       return;
     } else if (!hasPassed() && !hasTimedOut()) {
-      campaign(test.name(), this::watch, control(seeds.getFirst()))
+      control(test.name(), this::watch, seeds.getFirst())
           .sample(seeds.subList(0, 1), time, run -> record(run, true));
     }
     // These run in turn, so that the verdict does not depend on the number of processors.
@@ -124,12 +124,17 @@ final class Exploration {
     }
   }
 
-  /// Returns the properties that replay a seed with none of its surprises.
-  private Properties control(long seed) {
-    Properties control = (Properties) properties.clone();
-    control.setProperty(SeedProperties.SEED, "" + seed);
-    control.setProperty("dcore.seeds.only", "none");
-    return control;
+  /// Returns the campaign that replays a seed with none of its surprises.
+  private TestCampaign control(String name, Runnable prepare, long seed) {
+    Properties quiet = (Properties) properties.clone();
+    quiet.setProperty(SeedProperties.SEED, "" + seed);
+    quiet.setProperty("dcore.seeds.only", "none");
+    Runnable withLongSlices =
+        () -> {
+          prepare.run();
+          World.current().programFaults().lengthenFirstSlices();
+        };
+    return campaign(name, withLongSlices, quiet);
   }
 
   /// Runs inside the simulation.
@@ -258,9 +263,9 @@ final class Exploration {
 
   /// Returns the campaign that fails as suspected, and writes a report with this name.
   TestCampaign reproduction(Suspicion suspicion, String name) {
-    return campaign(
-        name,
-        () -> prepare(race -> race.title().equals(suspicion.title)),
-        suspicion.isControl ? control(suspicion.seed) : properties);
+    Runnable prepare = () -> prepare(race -> race.title().equals(suspicion.title));
+    return suspicion.isControl
+        ? control(name, prepare, suspicion.seed)
+        : campaign(name, prepare, properties);
   }
 }
