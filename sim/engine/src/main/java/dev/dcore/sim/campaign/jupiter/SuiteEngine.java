@@ -13,8 +13,12 @@ import org.junit.platform.engine.TestDescriptor;
 public final class SuiteEngine extends PortableEngine {
   static final String ID = "dcore-suite";
 
-  private static final String LAUNCHER_SINCE_1_10 =
-      "org/junit/platform/launcher/LauncherInterceptor.class";
+  /// That class has come with JUnit Platform 1.10.
+  private static final boolean IS_LAUNCHER_OLD =
+      SuiteEngine.class
+              .getClassLoader()
+              .getResource("org/junit/platform/launcher/LauncherInterceptor.class")
+          == null;
 
   @Override
   public String getId() {
@@ -23,19 +27,16 @@ public final class SuiteEngine extends PortableEngine {
 
   @Override
   TestDescriptor discover(EngineDiscoveryRequest request, TestDescriptor root) {
-    return SuiteFlag.isSet() && !obstacle().isPresent()
-        ? Discovery.ofOrdinary(request, root)
-        : root;
+    return SuiteFlag.isSet() ? Discovery.ofOrdinary(request, root) : root;
   }
 
-  /// An old launcher ignores both our filter and a failed discovery, so this fails the execution.
   @Override
   Optional<String> obstacle() {
     if (!SuiteFlag.isSet()) {
       return Optional.empty();
     } else if (!Jdk.isSupported()) {
       return Optional.of(Jdk.neededBy(SuiteFlag.NAME));
-    } else if (SuiteEngine.class.getClassLoader().getResource(LAUNCHER_SINCE_1_10) == null) {
+    } else if (IS_LAUNCHER_OLD) {
       return Optional.of(
           SuiteFlag.NAME + " needs JUnit 5.10 or later, and with Maven, Surefire 3 or later");
     }

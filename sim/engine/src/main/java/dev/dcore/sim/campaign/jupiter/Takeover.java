@@ -1,8 +1,8 @@
 package dev.dcore.sim.campaign.jupiter;
 
 import dev.dcore.sim.base.Jdk;
-import dev.dcore.sim.base.SuiteFlag;
 import java.util.ArrayList;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.platform.engine.FilterResult;
@@ -27,10 +27,10 @@ public final class Takeover implements PostDiscoveryFilter {
 
   @Override
   public FilterResult apply(TestDescriptor node) {
-    if (!Jdk.isSupported()) {
-      if (SuiteFlag.isSet()) {
-        throw new IllegalStateException(Jdk.neededBy(SuiteFlag.NAME));
-      }
+    Optional<String> obstacle = new SuiteEngine().obstacle();
+    if (obstacle.isPresent()) {
+      throw new IllegalStateException(obstacle.get());
+    } else if (!Jdk.isSupported()) {
       return FilterResult.included(null);
     }
     // A filter can exclude only single tests, which not all of JUnit 4's runners support.
