@@ -77,6 +77,9 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
 
   SimFiles files;
 
+  /// Null unless the process is a JUnit test in a campaign.
+  @Nullable MeetingRun meeting;
+
   private final JdkStatics statics = new JdkStatics();
   private Preemptions preemptions;
   private SpuriousWakeUps wakeUps;
@@ -211,12 +214,17 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
 
   @Override
   public long preemptionNanos(int site, Supplier<String> line) {
-    return preemptions.nanosAt(site, line, alive);
+    long nanos = meeting == null ? 0 : meeting.nanosAt(line);
+    return meeting != null && meeting.hasBegun() ? nanos : preemptions.nanosAt(site, line, alive);
   }
 
   @Override
   public boolean preemptsAtField(int field) {
-    return preemptions.preemptsAtField(field);
+    boolean preempts = preemptions.preemptsAtField(field);
+    if (preempts && meeting != null) {
+      meeting.onField();
+    }
+    return preempts;
   }
 
   @Override
@@ -286,6 +294,9 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
 
   @Override
   public Future<?> schedule(long delayNanos, Runnable action) {
+    if (meeting != null) {
+      meeting.onTimer(delayNanos);
+    }
     return timers.schedule(delayNanos, action, Runnable::run);
   }
 

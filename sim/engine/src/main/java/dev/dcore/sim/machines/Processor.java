@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The thread scheduler of one simulated process. It runs ready threads in a random order that the
@@ -41,6 +43,11 @@ final class Processor extends Event {
   /// Called after a turn that leaves no thread ready.
   Runnable onIdle = () -> {};
 
+  /// Returns how long to postpone the turn of a thread, or 0.
+  ToLongFunction<SimThread> beforeTurn = _ -> 0;
+
+  Consumer<SimThread> afterTurn = _ -> {};
+
   private final BooleanSupplier paused;
   private final LongSupplier extraTurnNanos;
   private final List<SimThread> ready = new ArrayList<>();
@@ -53,7 +60,7 @@ final class Processor extends Event {
   private final Map<SimThread, Long> overtaken =
       new TreeMap<>(Comparator.comparingInt(SimThread::number));
 
-  /// The thread that must run next, because it is in a system call that stops the whole process.
+  /// The thread that must run next, as when it is in a system call that stops the whole process.
   private @Nullable SimThread exclusiveThread;
 
   private long lastTurnNanos;
@@ -114,6 +121,14 @@ final class Processor extends Event {
     if (delayed.containsKey(thread.number())) {
       enqueueAfter(nanos, thread);
       resumeWhenIdle(thread, queue.nowNanos() + nanos);
+    }
+  }
+
+  /// Gives the next turn to a thread that is waiting out a delay.
+  void runNext(SimThread thread) {
+    if (delayed.remove(thread.number()) != null) {
+      exclusiveThread = thread;
+      enqueue(thread);
     }
   }
 
@@ -195,12 +210,19 @@ final class Processor extends Event {
       return;
     }
     exclusiveThread = null;
+    long postponedNanos = beforeTurn.applyAsLong(next);
+    if (postponedNanos > 0) {
+      enqueueAfter(postponedNanos, next);
+      wake();
+      return;
+    }
     lastTurnNanos = queue.nowNanos();
     world.onTurn(next);
     isInTurn = true;
     carrier.step(next);
     isInTurn = false;
     world.programFaults().afterTurn(next);
+    afterTurn.accept(next);
     if (ready.isEmpty() && !overtaken.isEmpty()) {
       resumeOvertaken();
     }

@@ -156,6 +156,17 @@ public final class RunChoices implements ChoiceLog {
     return new RunChoices(quietLabels, recordedLabels, surprises, allowedOrdinals, expected, next);
   }
 
+  /// Returns a new log with these settings, for a further run that is never stale.
+  public RunChoices again() {
+    return new RunChoices(
+        quietLabels, recordedLabels, surprises, allowedOrdinals, List.of(), forks);
+  }
+
+  /// Records a surprise that was not drawn, so that a saved run lists it for [#takeListed].
+  public void take(String label, long number) {
+    drawn.add(new Drawn(label, number, 1, 0));
+  }
+
   /// Takes a surprise that no seed draws, and that only shrinking can have listed.
   ///
   /// @return the number after the `#` in its name, if it is listed
@@ -164,7 +175,7 @@ public final class RunChoices implements ChoiceLog {
     if (listed == null) {
       return OptionalLong.empty();
     }
-    drawn.add(new Drawn(label, Collections.min(listed), 1, 0));
+    take(label, Collections.min(listed));
     return OptionalLong.of(drawn.getLast().ordinal());
   }
 

@@ -1,5 +1,7 @@
 package dev.dcore.sim.threads;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import dev.dcore.sim.threads.agent.Privates;
 import java.lang.reflect.Field;
 import java.util.List;
@@ -8,6 +10,7 @@ import java.util.Timer;
 import java.util.TimerTask;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A task that `main` has handed to one of the JDK's schedulers.
@@ -16,8 +19,10 @@ import org.jspecify.annotations.Nullable;
 /// clock, which would change the run.
 ///
 /// @param caller the call that scheduled the task
+/// @param deadlineNanos when it is first due, on the clock of `main`
 /// @param isPending whether the task still waits for its first execution
-public record ScheduledTask(StackWalker.StackFrame caller, BooleanSupplier isPending) {
+public record ScheduledTask(
+    StackWalker.StackFrame caller, long deadlineNanos, BooleanSupplier isPending) {
   private static final String POOL_TASK =
       "java.util.concurrent.ScheduledThreadPoolExecutor$ScheduledFutureTask";
   private static final Field POOL_DEADLINE = Privates.field(POOL_TASK, "time");
@@ -32,6 +37,10 @@ public record ScheduledTask(StackWalker.StackFrame caller, BooleanSupplier isPen
   private static final Field TIMER_IS_OPEN =
       Privates.field("java.util.TimerThread", "newTasksMayBeScheduled");
 
+  /// What a `ForkJoinPool` adds to the clock's reading in its deadlines.
+  private static final Field FORK_JOIN_OFFSET =
+      Privates.field("java.util.concurrent.DelayScheduler", "nanoTimeOffset");
+
   /// Tasks that have run are forgotten whenever the list reaches a multiple of this size.
   private static final int PRUNING_SIZE = 1_024;
 
@@ -40,6 +49,7 @@ public record ScheduledTask(StackWalker.StackFrame caller, BooleanSupplier isPen
       Object deadline = Privates.get(POOL_DEADLINE, task);
       add(
           carrier,
+          _ -> (Long) Objects.requireNonNull(deadline),
           () ->
               !((Future<?>) task).isDone()
                   && has(task, POOL_DEADLINE, deadline)
@@ -49,13 +59,19 @@ public record ScheduledTask(StackWalker.StackFrame caller, BooleanSupplier isPen
 
   static void onForkJoinPool(Carrier carrier, Future<?> task) {
     Object deadline = Privates.get(ForkJoinHooks.DEADLINE, task);
-    add(carrier, () -> !task.isDone() && has(task, ForkJoinHooks.DEADLINE, deadline));
+    add(
+        carrier,
+        _ ->
+            (Long) Objects.requireNonNull(deadline)
+                - (Long) Objects.requireNonNull(Privates.get(FORK_JOIN_OFFSET, null)),
+        () -> !task.isDone() && has(task, ForkJoinHooks.DEADLINE, deadline));
   }
 
   static void onTimer(Carrier carrier, Timer timer, @Nullable TimerTask task, long deadline) {
     if (task != null && Privates.get(ThreadHooks.THREAD_OF_TIMER, timer) instanceof Thread thread) {
       add(
           carrier,
+          home -> home.nanoTime() + MILLISECONDS.toNanos(deadline - home.now().toEpochMilli()),
           () ->
               has(task, TIMER_STATE, TIMER_STATE_SCHEDULED)
                   && has(task, TIMER_DEADLINE, deadline)
@@ -67,7 +83,8 @@ public record ScheduledTask(StackWalker.StackFrame caller, BooleanSupplier isPen
     return Objects.equals(Privates.get(field, owner), value);
   }
 
-  private static void add(Carrier carrier, BooleanSupplier isPending) {
+  private static void add(
+      Carrier carrier, ToLongFunction<Home> deadline, BooleanSupplier isPending) {
     if (carrier.where() != Where.THREAD || !carrier.home().equals(carrier.mainHome())) {
       return;
     }
@@ -77,7 +94,8 @@ public record ScheduledTask(StackWalker.StackFrame caller, BooleanSupplier isPen
     }
     StackWalker.StackFrame caller = carrier.really(Stacks::callerOfJdk);
     if (caller != null) {
-      tasks.add(new ScheduledTask(caller, isPending));
+      long nanos = carrier.really(() -> deadline.applyAsLong(carrier.home()));
+      tasks.add(new ScheduledTask(caller, nanos, isPending));
     }
   }
 }

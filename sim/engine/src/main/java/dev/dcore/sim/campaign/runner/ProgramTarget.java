@@ -3,11 +3,14 @@ package dev.dcore.sim.campaign.runner;
 import dev.dcore.sim.loading.Delegating;
 import dev.dcore.sim.loading.Reuse;
 import dev.dcore.sim.machines.LeftoverThreads;
+import dev.dcore.sim.machines.MeetingRun;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.Preemption;
+import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.service.Trial;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,16 +49,19 @@ public record ProgramTarget(String name, Factory factory, boolean reusesClasses)
 
   /// Returns a target whose threads are never delayed for more than a millisecond.
   ProgramTarget withShortDelays() {
+    Runnable shorten = () -> World.current().programFaults().shortenDelays();
     return new ProgramTarget(
         name,
-        (seed, preemption, check) -> new Hurried(factory.program(seed, preemption, check)),
+        (seed, preemption, check) ->
+            new Prepared(shorten, factory.program(seed, preemption, check)),
         reusesClasses);
   }
 
-  private record Hurried(Simulated.Program main) implements Simulated.Program, Delegating {
+  private record Prepared(Runnable prepare, Simulated.Program main)
+      implements Simulated.Program, Delegating {
     @Override
     public void run() throws Exception {
-      World.current().programFaults().shortenDelays();
+      prepare.run();
       main.run();
     }
 
@@ -98,13 +104,14 @@ public record ProgramTarget(String name, Factory factory, boolean reusesClasses)
             + USUAL_CAUSES;
   }
 
-  /// One run of the program. When the run ends, the `finished` flag stops any loops that the
+  /// One seed of the program. When the run ends, the `finished` flag stops any loops that the
   /// program is still executing. An interrupt would not do, because the program may use interrupts
   /// for its own purposes.
   private final class Launch implements Running {
     private final Trial trial;
     private final Preemption preemption;
-    private final RunNotes notes = new RunNotes();
+    private volatile RunNotes notes = new RunNotes();
+    private @Nullable RunResult last;
     private volatile Thread worker = Thread.currentThread();
     private volatile boolean finished;
     private long checks;
@@ -121,22 +128,29 @@ public record ProgramTarget(String name, Factory factory, boolean reusesClasses)
 
     @Override
     public RunResult run() {
-      Trial watched =
-          new Trial(
-              trial.seed(),
-              trial.nodes(),
-              trial.faults(),
-              trial.choices(),
-              trial.watch().andThen(this::begin));
       try {
-        Supplier<Simulated.Outcome> attempt =
-            () ->
-                Simulated.attempt(watched, factory.program(trial.seed(), preemption, this::check));
-        Simulated.Outcome outcome = reusesClasses ? attempt.get() : Reuse.onFreshClasses(attempt);
-        return notes.result(trial.seed(), outcome);
+        return new TimeoutSearch(trial.choices(), this::runOnce).run();
       } finally {
         finished = true;
       }
+    }
+
+    private RunResult runOnce(RunChoices choices, MeetingRun meeting, boolean isShown) {
+      if (Thread.currentThread().isInterrupted() && last != null) {
+        return last; // The watchdog has stopped an earlier run.
+      }
+      notes = new RunNotes();
+      Consumer<Simulation> watch = isShown ? trial.watch().andThen(this::begin) : this::begin;
+      Trial watched = new Trial(trial.seed(), trial.nodes(), trial.faults(), choices, watch);
+      Supplier<Simulated.Outcome> attempt =
+          () -> {
+            Simulated.Program main = factory.program(trial.seed(), preemption, this::check);
+            Runnable attach = () -> meeting.attach(() -> Delegating.originOf(main));
+            return Simulated.attempt(watched, new Prepared(attach, main));
+          };
+      Simulated.Outcome outcome = reusesClasses ? attempt.get() : Reuse.onFreshClasses(attempt);
+      last = notes.result(trial.seed(), outcome);
+      return last;
     }
 
     private void begin(Simulation simulation) {

@@ -54,6 +54,26 @@ public record RunResult(
         new Evidence());
   }
 
+  /// Returns the result with a line before its details, unless it has passed.
+  RunResult withNote(String note) {
+    return passed()
+        ? this
+        : new RunResult(
+            seed,
+            why,
+            note + "\n" + details,
+            timedOut,
+            traceHash,
+            nanos,
+            hasMachines,
+            faults,
+            applicationFailures,
+            warnings,
+            exemptions,
+            recentEvents,
+            evidence);
+  }
+
   public boolean passed() {
     return why == null;
   }
