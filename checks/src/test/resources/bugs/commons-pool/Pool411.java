@@ -2,7 +2,7 @@
 // release: org.apache.commons:commons-pool2:2.11.1
 // fixed:   org.apache.commons:commons-pool2:2.12.0
 // options: --faults none
-// seed:    8
+// seed:    10
 // fails:   the pool fails: java.lang.NullPointerException
 
 import dev.dcore.sim.program.Simulated;

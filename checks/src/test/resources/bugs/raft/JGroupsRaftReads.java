@@ -9,7 +9,7 @@
 //
 // finding: jgroups-raft-2
 // options: --faults partition
-// seed:    8
+// seed:    9
 // fails:   the replicas diverge
 // real:    RealRaft.java diverged
 // prints:  a has uncommitted, b has committed
