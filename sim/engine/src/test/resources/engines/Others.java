@@ -23,9 +23,9 @@ public class Others {
   }
 
   public static class Pool {
-    int hits;
+    final AtomicInteger hits = new AtomicInteger();
 
-    @Test(invocationCount = 2, threadPoolSize = 2) public void races() { hits++; }
+    @Test(invocationCount = 2, threadPoolSize = 2) public void counts() { hits.incrementAndGet(); }
   }
 
   public static class Session implements LauncherSessionListener {

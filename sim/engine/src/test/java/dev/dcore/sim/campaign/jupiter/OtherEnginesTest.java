@@ -141,7 +141,7 @@ final class OtherEnginesTest {
   void testNgKeepsItsLifecycleAndDependencies() throws IOException {
     expect(run("Lifecycle"), "first SUCCESSFUL", "second SUCCESSFUL");
 
-    assertIndexHas("2 tests: 2 ran 10 seeds");
+    assertIndexHas("2 tests: 1 has one thread and ran once; 1 ran 10 seeds");
   }
 
   @Test
@@ -156,8 +156,10 @@ final class OtherEnginesTest {
   }
 
   @Test
-  void theInvocationsOfAThreadPoolRace() {
-    assertTrue(run("Others$Pool").toString().contains("data race on shop.Others$Pool.hits"));
+  void theThreadsOfTestNgsPoolCount() throws IOException {
+    expect(run("Others$Pool"), ".0. SUCCESSFUL", ".1. SUCCESSFUL");
+
+    assertIndexHas("1 test: 1 ran 10 seeds");
   }
 
   @Test
