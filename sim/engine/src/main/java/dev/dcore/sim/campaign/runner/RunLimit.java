@@ -44,6 +44,9 @@ public final class RunLimit implements AutoCloseable {
   private final Thread thread =
       Thread.ofPlatform().daemon().name("run-limit").unstarted(this::poll);
 
+  /// What has ended the watchdog's thread, or null. No run may go on without a limit.
+  private volatile @Nullable Throwable death;
+
   /// Starts a watchdog with the default limit for stalls.
   ///
   /// @param timeout the wall-clock timeout of a run
@@ -124,6 +127,8 @@ public final class RunLimit implements AutoCloseable {
   }
 
   /// Runs one seed. A run that has to be stopped counts as failed.
+  ///
+  /// @throws IllegalStateException if the watchdog has died
   public RunResult run(Trial trial) {
     return watch("seed " + trial.seed(), prepare.apply(trial));
   }
@@ -148,6 +153,7 @@ public final class RunLimit implements AutoCloseable {
     }
     RunResult result;
     try {
+      requireAlive();
       result = watched.run.run();
     } finally {
       synchronized (running) {
@@ -155,6 +161,7 @@ public final class RunLimit implements AutoCloseable {
       }
       boolean _ = Thread.interrupted(); // Do not interrupt this thread's next run.
     }
+    requireAlive();
     if (watched.stopReason == null) {
       return result;
     }
@@ -164,6 +171,12 @@ public final class RunLimit implements AutoCloseable {
     String line =
         watched.line == null && lineInMessage.lookingAt() ? lineInMessage.group() : watched.line;
     return result.stopped((line == null ? "" : line + ": ") + watched.stopReason);
+  }
+
+  private void requireAlive() {
+    if (death != null) {
+      throw new IllegalStateException("the thread that enforces the time limit has died", death);
+    }
   }
 
   private void poll() {
@@ -176,6 +189,13 @@ public final class RunLimit implements AutoCloseable {
       }
     } catch (InterruptedException _) {
       // The watchdog is closed.
+    } catch (Throwable e) {
+      death = e;
+      synchronized (running) {
+        for (WatchedRun each : running) {
+          each.thread.interrupt();
+        }
+      }
     }
   }
 

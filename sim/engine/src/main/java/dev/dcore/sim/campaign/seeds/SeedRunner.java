@@ -2,13 +2,14 @@ package dev.dcore.sim.campaign.seeds;
 
 import dev.dcore.kernel.base.TypedSpan;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Hands seeds to workers in order, and reports progress and failures on stderr. A seed that has
-/// started always finishes. An instance can be used once. Thread-safe.
+/// started finishes, unless a worker dies. An instance can be used once. Thread-safe.
 public final class SeedRunner {
   /// Which seeds to run, and within which limits.
   ///
@@ -38,6 +39,8 @@ public final class SeedRunner {
   private final Progress progress = new Progress();
   private final long startNanos = System.nanoTime();
   private final FirstFailures failures = new FirstFailures(Progress::announce);
+  private final List<Thread> busy = new ArrayList<>();
+  private boolean hasDeadWorker;
   private int startedRuns;
   private int finishedRuns;
   private boolean stopped;
@@ -54,8 +57,8 @@ public final class SeedRunner {
 
   /// Runs the seeds, and returns when all runs have finished.
   ///
-  /// @param run runs one seed, and returns whether to continue. If it throws, no more seeds start,
-  ///   and the exception is rethrown here
+  /// @param run runs one seed, and returns whether to continue. If it throws, the other workers are
+  ///   interrupted, and the exception is rethrown here
   /// @throws IllegalStateException if the calling thread is interrupted
   public void run(LongPredicate run) {
     var _ =
@@ -67,16 +70,25 @@ public final class SeedRunner {
   }
 
   private boolean work(LongPredicate run) {
-    for (Long seed = takeNextSeed(); seed != null; seed = takeNextSeed()) {
-      boolean shouldContinue = false;
-      try {
-        shouldContinue = run.test(seed);
-      } finally {
-        boolean _ = Thread.interrupted(); // An interrupt concerns only the seed that it hit.
-        onEnded(shouldContinue);
+    try {
+      for (Long seed = takeNextSeed(); seed != null; seed = takeNextSeed()) {
+        onEnded(run.test(seed));
+      }
+    } catch (Throwable e) {
+      if (onDeath()) {
+        throw e;
       }
     }
     return true;
+  }
+
+  /// Returns whether this worker is the first to die. The others may die of its interrupt.
+  private synchronized boolean onDeath() {
+    boolean isFirst = !hasDeadWorker;
+    hasDeadWorker = true;
+    stopped = true;
+    busy.forEach(Thread::interrupt);
+    return isFirst;
   }
 
   private synchronized void stop() {
@@ -86,12 +98,16 @@ public final class SeedRunner {
   private synchronized @Nullable Long takeNextSeed() {
     boolean pastTimeLimit =
         startedRuns > 0 && scope.time != null && elapsed().compareTo(scope.time) >= 0;
-    return stopped || pastTimeLimit || startedRuns == scope.seeds.size()
-        ? null
-        : scope.seeds.get(startedRuns++);
+    if (stopped || pastTimeLimit || startedRuns == scope.seeds.size()) {
+      return null;
+    }
+    busy.add(Thread.currentThread());
+    return scope.seeds.get(startedRuns++);
   }
 
   private synchronized void onEnded(boolean shouldContinue) {
+    busy.remove(Thread.currentThread());
+    boolean _ = Thread.interrupted(); // An interrupt concerns only the seed that it hit.
     stopped |= !shouldContinue;
     finishedRuns++;
     if (showsProgress) {
@@ -115,7 +131,7 @@ public final class SeedRunner {
 
   public synchronized void onFailure(long seed, String why, String replay) {
     stopped |= scope.failFast;
-    if (!scope.isSingleSeed()) {
+    if (!scope.isSingleSeed() && !hasDeadWorker) {
       failures.onFailure(seed, why, replay);
     }
   }

@@ -3,15 +3,13 @@ package dev.dcore.sim.campaign.seeds;
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/// Sizes and runs the thread pool that executes seeds in parallel.
+/// Sizes and runs the threads that execute seeds in parallel.
 public final class Workers {
   /// The memory budget per worker. A worker that runs a large framework needs about 400 MB outside
   /// the heap for classes and compiled code. The budget is more than twice that, because in a
@@ -42,35 +40,62 @@ public final class Workers {
     return run(workers, numbers, run, () -> {});
   }
 
+  /// The caller waits for threads, and not for futures, which a dead worker would never complete.
+  ///
   /// @param onInterrupt runs if the caller is interrupted, before the workers are
   static <T> List<T> run(
       int workers, List<Long> numbers, LongFunction<T> run, Runnable onInterrupt) {
-    List<Future<T>> futures = new ArrayList<>();
-    try (ExecutorService executor = Executors.newFixedThreadPool(workers)) {
-      for (long number : numbers) {
-        futures.add(executor.submit(() -> run.apply(number)));
+    List<T> results = new ArrayList<>(Collections.nCopies(numbers.size(), null));
+    Throwable[] thrown = new Throwable[numbers.size()];
+    AtomicInteger next = new AtomicInteger();
+    Runnable work =
+        () -> {
+          for (int i = next.getAndIncrement(); i < thrown.length; i = next.getAndIncrement()) {
+            try {
+              results.set(i, run.apply(numbers.get(i)));
+            } catch (Throwable e) {
+              thrown[i] = e;
+            }
+            boolean _ = Thread.interrupted(); // An interrupt concerns only the call that it hit.
+          }
+        };
+    Thread.Builder builder = Thread.ofPlatform().daemon(false).name("dcore-worker-", 1);
+    awaitAll(
+        Stream.generate(() -> builder.start(work)).limit(Math.min(workers, thrown.length)).toList(),
+        () -> {
+          next.set(thrown.length);
+          onInterrupt.run();
+        });
+    for (Throwable each : thrown) {
+      switch (each) {
+        case null -> {}
+        case RuntimeException failure -> throw failure;
+        case Error error -> throw error;
+        default -> throw new IllegalStateException(each);
       }
-      return futures.stream()
-          .map(each -> join(each, onInterrupt))
-          .collect(Collectors.toCollection(ArrayList::new));
     }
+    if (next.get() < thrown.length) {
+      throw new IllegalStateException("the workers died before they had run all seeds");
+    }
+    return results;
   }
 
-  private static <T> T join(Future<T> future, Runnable onInterrupt) {
-    try {
-      return future.get();
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof RuntimeException failure) {
-        throw failure;
+  private static void awaitAll(List<Thread> threads, Runnable onInterrupt) {
+    InterruptedException interrupt = null;
+    for (Thread each : threads) {
+      while (each.isAlive()) {
+        try {
+          each.join();
+        } catch (InterruptedException e) {
+          interrupt = e;
+          onInterrupt.run();
+          threads.forEach(Thread::interrupt);
+        }
       }
-      if (e.getCause() instanceof Error error) {
-        throw error;
-      }
-      throw new IllegalStateException(e);
-    } catch (InterruptedException e) {
-      onInterrupt.run();
+    }
+    if (interrupt != null) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while running seeds", e);
+      throw new IllegalStateException("interrupted while running seeds", interrupt);
     }
   }
 }

@@ -6,9 +6,11 @@ import static java.time.Duration.ZERO;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +31,40 @@ class RunLimitTest {
   @Test
   void aRunThatWaitsInNativeCodeIsStoppedAfterAMinute() {
     assertTrue(RunLimit.isStuck(RunLimit.STALL_TIMEOUT, ofSeconds(61), ZERO, RUNNABLE));
+  }
+
+  @Test
+  void aDeadWatchdogFailsTheRunThatItCanNoLongerStop() {
+    Error death = new StackOverflowError();
+    Target.Running endless =
+        new Target.Running() {
+          @Override
+          public RunResult run() {
+            assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+            return null;
+          }
+
+          @Override
+          public long virtualNanos() {
+            throw death;
+          }
+
+          @Override
+          public boolean isSimulatorBusy() {
+            return false;
+          }
+
+          @Override
+          public Thread worker() {
+            return Thread.currentThread();
+          }
+        };
+
+    var thrown =
+        assertThrows(
+            IllegalStateException.class, () -> RunLimit.once(_ -> "", endless, ZERO, ZERO));
+
+    assertEquals(death, thrown.getCause());
   }
 
   @Test

@@ -29,4 +29,21 @@ class SeedRunnerTest {
     assertTrue(Thread.interrupted());
     assertEquals(1, runner.finishedRuns());
   }
+
+  @Test
+  void aDeadWorkerEndsTheCampaignWithoutWaitingForAnEndlessSeed() {
+    SeedRunner runner =
+        new SeedRunner(new SeedRunner.Scope(List.of(1L, 2L, 3L), Shard.ALL, null, 2, false));
+    LongPredicate run =
+        seed -> {
+          if (seed == 1) {
+            assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+            throw new IllegalStateException("only a consequence");
+          }
+          throw new StackOverflowError("seed " + seed);
+        };
+
+    assertEquals(
+        "seed 2", assertThrows(StackOverflowError.class, () -> runner.run(run)).getMessage());
+  }
 }
