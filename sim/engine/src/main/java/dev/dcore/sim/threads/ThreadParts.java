@@ -23,6 +23,7 @@ public final class ThreadParts {
         JdkMonitors.class,
         ProcessMonitors.class,
         WakeUpHooks.class,
+        RealMocks.class,
         Deadlocks.class);
   }
 

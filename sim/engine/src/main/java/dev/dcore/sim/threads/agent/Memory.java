@@ -47,6 +47,9 @@ public abstract class Memory {
 
   public abstract void putReference(Object owner, long offset, @Nullable Object value);
 
+  public abstract boolean compareAndSetReference(
+      Object owner, long offset, @Nullable Object expected, @Nullable Object value);
+
   /// Creates an object without calling a constructor.
   public abstract Object allocateInstance(Class<?> type);
 

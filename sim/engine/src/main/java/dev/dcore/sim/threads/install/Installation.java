@@ -23,6 +23,7 @@ import dev.dcore.sim.threads.patching.CopiedClasses;
 import dev.dcore.sim.threads.patching.Exemption;
 import dev.dcore.sim.threads.patching.JdkAccesses;
 import dev.dcore.sim.threads.patching.JdkPatches;
+import dev.dcore.sim.threads.patching.MockLookups;
 import dev.dcore.sim.threads.patching.Patch;
 import dev.dcore.sim.threads.patching.Prefixes;
 import dev.dcore.sim.threads.patching.Redirected;
@@ -44,6 +45,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.Timer;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +87,10 @@ public final class Installation implements ClassFileTransformer {
   /// @throws UnsupportedJvm if this JVM cannot be patched
   public static synchronized Object require(List<Class<?>> extraHooks) {
     if (!attempted) {
-      failure = tryInstall(extraHooks);
+      // A new thread has none of the caller's mocks of static methods and constructors.
+      failure =
+          CompletableFuture.supplyAsync(() -> tryInstall(extraHooks), Thread.ofPlatform()::start)
+              .join();
       attempted = true;
     }
     if (failure != null) {
@@ -176,6 +181,7 @@ public final class Installation implements ClassFileTransformer {
     needed.addAll(JvmParts.preloaded());
     needed.addAll(List.of(Patch.class, Prefixes.class, CopiedClasses.class, Descriptors.class));
     needed.addAll(List.of(Locking.class, Privates.class, ClassFiles.class, Exemption.class));
+    needed.add(MockLookups.class);
     for (Class<?> type : needed) {
       Class.forName(type.getName(), true, type.getClassLoader());
     }
@@ -229,7 +235,9 @@ public final class Installation implements ClassFileTransformer {
     List<Redirects.Call> calls = DefinitionHooks.redirectsOf(nameOf(type), type.getClassLoader());
     boolean accesses = JdkAccesses.concerns(nameOf(type), type.getClassLoader());
     boolean ofTest = isOfTest(nameOf(type), type.getClassLoader(), type.getProtectionDomain());
-    if (calls.isEmpty() && !accesses && !ofTest) {
+    if (looksUpRealMocks(nameOf(type), type.getClassLoader())) {
+      return true;
+    } else if (calls.isEmpty() && !accesses && !ofTest) {
       return false;
     }
     try {
@@ -251,6 +259,10 @@ public final class Installation implements ClassFileTransformer {
     return loader != null && StoredThrows.concerns(name, domain) && !OwnLoader.covers(loader);
   }
 
+  private static boolean looksUpRealMocks(String name, @Nullable ClassLoader loader) {
+    return MockLookups.concerns(name) && !OwnLoader.covers(loader);
+  }
+
   private static String nameOf(Class<?> type) {
     return type.getName().replace('.', '/');
   }
@@ -270,6 +282,10 @@ public final class Installation implements ClassFileTransformer {
     if (isOfTest(name, loader, domain)) {
       byte[] patched = bytes;
       bytes = Carrier.outside(() -> StoredThrows.apply(patched));
+    }
+    if (looksUpRealMocks(name, loader)) {
+      byte[] patched = bytes;
+      bytes = Carrier.outside(() -> MockLookups.apply(name, patched));
     }
     bytes = Redirected.apply(bytes, DefinitionHooks.redirectsOf(name, loader));
     return bytes == original ? null : bytes;

@@ -4,6 +4,7 @@ import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Internals;
 import dev.dcore.sim.threads.NativeThread;
 import dev.dcore.sim.threads.OwnLoader;
+import dev.dcore.sim.threads.RealMocks;
 import dev.dcore.sim.threads.agent.Memory;
 import dev.dcore.sim.threads.classes.RewritingLoader;
 import dev.dcore.sim.threads.patching.Patch;
@@ -131,7 +132,8 @@ public final class IdentityHashes {
     } else if (run != null && object instanceof String text) {
       key = text.hashCode(); // A literal may outlive the run, so hash its content.
     } else if (run != null) {
-      key = ~nameHash(object.getClass());
+      // Only an earlier mock causes lookups, so they must not advance the program's counters.
+      key = ~nameHash(object.getClass()) * (RealMocks.isLookingUp() ? 31 : 1);
       counters = outlivesRun(object) ? null : run.hashCounters;
     } else {
       return callHash(object, identity);
