@@ -1,5 +1,6 @@
 import static org.junit.jupiter.api.Assertions.*;
 
+import com.github.dockerjava.api.command.InspectContainerResponse;
 import java.sql.*;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,19 +26,26 @@ class DatabaseTest {
   class Shared {
     @Container
     static final PostgreSQLContainer<?> DB =
-        new PostgreSQLContainer<>("postgres:16")
+        new PostgreSQLContainer<>("postgres:18")
             .withDatabaseName("my shop")
             .withUsername("clerk")
-            .withCommand("postgres", "-c", "work_mem=7MB")
+            .withCommand("postgres", "-c", "search_path=app,public", "--full-page-writes=false")
+            .withEnv("TZ", "Asia/Tokyo")
             .withCopyFileToContainer(
                 MountableFile.forClasspathResource("stock.sql"), "/docker-entrypoint-initdb.d/");
 
     @ParameterizedTest
-    @ValueSource(strings = {"current_database() = 'my shop'", "current_setting('work_mem') = '7MB'"})
+    @ValueSource(
+        strings = {
+          "current_database() = 'my shop' and current_setting('is_superuser') = 'on'",
+          "current_setting('search_path') = 'app,public' and made = 'clerk in Asia/Tokyo'"
+        })
     void isSetUp(String condition) throws SQLException {
       try (Connection connection = DB.createConnection("")) {
         assertEquals("t", query(connection, "select " + condition + " from stock"));
       }
+      assertThrows(
+          SQLException.class, () -> DriverManager.getConnection(DB.getJdbcUrl(), "clerk", "wrong"));
     }
 
     @Test
@@ -62,7 +70,13 @@ class DatabaseTest {
   class Optional {
     @Container
     final PostgreSQLContainer<?> db =
-        new PostgreSQLContainer<>("postgres:16").withInitScript("stock.sql");
+        new PostgreSQLContainer("postgres:18-alpine") {
+          @Override
+          protected void containerIsStarted(InspectContainerResponse info, boolean reused) {
+            withInitScript("stock.sql");
+            super.containerIsStarted(info, reused);
+          }
+        };
 
     @Test
     void runsItsScript() throws SQLException {
@@ -83,6 +97,15 @@ class DatabaseTest {
     }
 
     @Test
+    void needsOtherSettings() {
+      new PostgreSQLContainer<>("postgres:18")
+          .withEnv("LANG", "de_DE.utf8")
+          .withCommand("postgres -c wal_level=logical")
+          .withPrivilegedMode(true)
+          .start();
+    }
+
+    @Test
     void needsAnotherContainer() {
       new GenericContainer<>("redis:7").start();
     }
@@ -91,7 +114,7 @@ class DatabaseTest {
   @Test
   void hasOnlyAUrl() throws SQLException {
     try (Connection connection =
-        DriverManager.getConnection("jdbc:tc:postgresql:16:///orders?TC_INITSCRIPT=stock.sql")) {
+        DriverManager.getConnection("jdbc:tc:postgresql:18:///orders?TC_INITSCRIPT=stock.sql")) {
       assertEquals("10", query(connection, "select count from stock"));
     }
   }

@@ -116,10 +116,11 @@ class WholeSuiteIT {
             + library("io.mockk:mockk-jvm:1.14.6")
             + library("org.jetbrains.kotlin:kotlin-reflect:2.3.0"));
     copy("main/java/module-info.java", "main/java/shop/Till.java", "test/java/shop/Libraries.java");
+    copy("test/java/shop/RealMocksTest.java");
 
-    String said = project.shell("mvn -B test '-Dtest=Libraries$*Test'", 0);
+    String said = project.shell("mvn -B test '-Dtest=Libraries$*Test,RealMocksTest'", 0);
 
-    var _ = find("Tests run: 16, Failures: 0, Errors: 0, Skipped: 0", said);
+    var _ = find("Tests run: 17, Failures: 0, Errors: 0, Skipped: 0", said);
     assertEquals(
         List.of("dcore: warning: a mock runs the real final methods of shop.Libraries$Basket"),
         said.lines().filter(line -> line.startsWith("dcore: warning")).toList());
@@ -160,15 +161,18 @@ class WholeSuiteIT {
             + library("org.postgresql:postgresql:42.7.15"));
     project.write(
         "src/test/java/DatabaseTest.java", Files.readString(SOURCES.resolve("DatabaseTest.java")));
-    project.write("src/test/resources/stock.sql", "create table stock as select 10 as count;");
+    project.write(
+        "src/test/resources/stock.sql",
+        "create table stock as select 10 as count, user || ' in ' || current_setting('timezone') as made;");
 
     String said = project.shell("mvn -B test -Ddcore.simulate=1 -Ddcore.seeds.shrink=0", 1);
 
-    var _ = find("Tests run: \\d+, Failures: 2, Errors: 0, Skipped: [12]", said);
+    var _ = find("Tests run: \\d+, Failures: 2, Errors: 0, Skipped: [23]", said);
     var _ = find("losesAnUpdate, seed \\d+: fail", said);
     var _ = find("expected: <another> but was: <test>", said);
-    var _ = find("7 tests: .* 1 ran only outside", said);
+    var _ = find("8 tests: .* 2 ran only outside", said);
     Path index = project.directory().resolve("target/dcore-reports/index.html");
     var _ = find("needsAnotherContainer: .*a container of redis:7", Files.readString(index));
+    var _ = find("be simulated: LANG, privilegedMode, wal_level", Files.readString(index));
   }
 }

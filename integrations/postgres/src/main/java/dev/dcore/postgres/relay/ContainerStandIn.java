@@ -1,33 +1,40 @@
 package dev.dcore.postgres.relay;
 
+import dev.dcore.postgres.server.Cluster;
+import dev.dcore.postgres.server.Image;
+import dev.dcore.postgres.server.Release;
 import dev.dcore.postgres.server.Script;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.program.SimulatedMachine;
-import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Implements the methods of Testcontainers' `PostgreSQLContainer` that would call Docker. The
 /// container's ID is the name of the machine that runs its [Database].
 ///
-/// Each run has its own copy of the library, in any version, so this class uses reflection.
+/// Invariant: each setting of the container is applied, or the start is refused with its name.
 public final class ContainerStandIn {
-  private static final String INIT_DIRECTORY = "/docker-entrypoint-initdb.d";
+  private static final String ID = "containerId";
+  private static final String INIT_DIRECTORY = "/docker-entrypoint-initdb.d/";
 
-  private final Object container;
+  private final Reflected container;
+
+  /// The names of the settings that cannot be applied.
+  private final Set<String> refused = new TreeSet<>();
 
   private ContainerStandIn(Object container) {
-    this.container = container;
+    this.container = new Reflected(container);
   }
 
   /// The simulator calls this in place of a container's method.
@@ -35,12 +42,11 @@ public final class ContainerStandIn {
   /// @throws UnsupportedOperationException to refuse the run
   public static @Nullable Object call(Object container, String method) throws Throwable {
     ContainerStandIn standIn = new ContainerStandIn(container);
-    Field id = field(container, "containerId");
-    String machine = (String) id.get(container);
+    String machine = (String) standIn.container.get(ID);
     try {
       return switch (method) {
-        case "start" -> machine == null ? standIn.start(id) : null;
-        case "stop" -> machine == null ? null : standIn.stop(id, machine);
+        case "start" -> machine == null ? standIn.start() : null;
+        case "stop" -> machine == null ? null : standIn.stop(machine);
         case "isCreated", "isRunning" -> machine != null;
         case "getHost" -> Objects.requireNonNullElse(machine, "localhost");
         case "getMappedPort" -> mappedPort(machine);
@@ -59,14 +65,25 @@ public final class ContainerStandIn {
   }
 
   private String imageName() throws Exception {
-    Object image = field(container, "image").get(container);
-    return ((Future<?>) field(image, "imageNameFuture").get(image)).get().toString();
+    var image = new Reflected(Objects.requireNonNull(container.get("image")));
+    return ((Future<?>) Objects.requireNonNull(image.get("imageNameFuture"))).get().toString();
   }
 
-  private SimulatedMachine start(Field id) throws Exception {
-    if (types(container).noneMatch(it -> it.getSimpleName().equals("PostgreSQLContainer"))) {
+  private SimulatedMachine start() throws Exception {
+    Class<?> postgres =
+        container
+            .types()
+            .filter(Reflected::isOfLibrary)
+            .filter(it -> it.getSimpleName().equals("PostgreSQLContainer"))
+            .findFirst()
+            .orElse(null);
+    if (postgres == null) {
       throw new UnsupportedOperationException(
           "starts a container of " + imageName() + ", but only PostgreSQLContainer is simulated");
+    }
+    ClassLoader loader = postgres.getClassLoader();
+    for (Object each : (Collection<?>) Objects.requireNonNull(container.get("dependencies"))) {
+      loader.loadClass("org.testcontainers.lifecycle.Startable").getMethod("start").invoke(each);
     }
     World world = World.current();
     // A test that was written for Docker expects no faults.
@@ -74,104 +91,75 @@ public final class ContainerStandIn {
     int number = world.shared(ContainerStandIn.class, AtomicInteger::new).incrementAndGet();
     SimulatedMachine machine = Simulated.machine("postgres-container-" + number);
     Database database = Database.on(machine.name());
-    var _ = invoke(container, "configure");
-    String setUp = setUp();
-    String connect = "\\connect " + quoted('"', "" + invoke(container, "getDatabaseName")) + "\n";
-    database.add(() -> new Script(null, setUp));
-    for (String path : initFiles()) {
-      database.add(() -> new Script(null, connect + Script.read(path).text()));
+    var _ = container.call("configure");
+    configure(database, postgres.getConstructor(String.class).newInstance("postgres"));
+    container.field(ID).set(container.object(), machine.name());
+    try {
+      var _ = container.call("containerIsCreated", machine.name());
+      var _ = container.call("containerIsStarting", null, /* reused */ false);
+      database.start(machine);
+      var _ = container.call("containerIsStarted", null, /* reused */ false);
+    } catch (Exception e) {
+      var _ = stop(machine.name());
+      throw e;
     }
-    database.start(machine);
-    id.set(container, machine.name());
-    var _ = invoke(container, "containerIsStarted", (Object) null);
     return machine;
   }
 
-  /// Returns the SQL for the container's user, its database, and its command's settings.
-  private String setUp() throws Exception {
-    String user = String.valueOf(invoke(container, "getUsername"));
-    String name = String.valueOf(invoke(container, "getDatabaseName"));
-    List<String> statements = new ArrayList<>();
-    String verb = List.of("test", "postgres").contains(user) ? "ALTER" : "CREATE";
-    statements.add(verb + " ROLE " + quoted('"', user) + " LOGIN SUPERUSER;");
-    if (!List.of("test", "postgres").contains(name)) {
-      statements.add("CREATE DATABASE " + quoted('"', name) + " OWNER " + quoted('"', user) + ";");
+  private void configure(Database database, Object freshContainer) throws Exception {
+    DockerOptions.compare(container, freshContainer, refused::add);
+    Image image =
+        Entrypoint.read(
+            (Map<?, ?>) Objects.requireNonNull(container.call("getEnvMap")),
+            List.of((String[]) Objects.requireNonNull(container.call("getCommandParts"))),
+            refused::add);
+    Collection<String> scripts = initFiles();
+    refused.addAll(database.realServer.call(() -> Cluster.refused(image.settings())));
+    if (!refused.isEmpty()) {
+      throw new UnsupportedOperationException(
+          "starts a container with settings that cannot be simulated: "
+              + String.join(", ", refused));
     }
-    for (String word : (String[]) Objects.requireNonNull(invoke(container, "getCommandParts"))) {
-      String[] setting = word.replaceFirst("^(--|-c)", "").split("=", 2);
-      if (setting.length == 2 && !setting[0].equals("fsync")) {
-        statements.add(
-            "ALTER SYSTEM SET %s = %s;"
-                .formatted(quoted('"', setting[0].replace('-', '_')), quoted('\'', setting[1])));
-      }
+    String name = imageName();
+    Release release = database.realServer.call(Cluster::release);
+    Optional<String> objection = release.objection(name);
+    if (objection.isPresent()) {
+      throw new UnsupportedOperationException(objection.get());
     }
-    return String.join("\n", statements);
-  }
-
-  private static String quoted(char quote, String text) {
-    return quote + text.replace("" + quote, "" + quote + quote) + quote;
+    release.difference(name).ifPresent(database.realServer::warn);
+    database.imitate(image);
+    scripts.forEach(path -> database.add(() -> Script.read(path)));
   }
 
   /// Returns the real paths of the scripts that the image would run, in their order.
-  private List<String> initFiles() throws Exception {
+  private Collection<String> initFiles() throws Exception {
     Map<String, String> byTarget = new TreeMap<>();
     for (String copies :
         List.of("copyToFileContainerPathMap", "copyToTransferableContainerPathMap")) {
-      for (var copy : ((Map<?, ?>) field(container, copies).get(container)).entrySet()) {
-        String target = String.valueOf(copy.getValue());
+      for (var copy : ((Map<?, ?>) Objects.requireNonNull(container.get(copies))).entrySet()) {
         boolean isFile = copy.getKey().getClass().getSimpleName().equals("MountableFile");
-        String path = isFile ? String.valueOf(invoke(copy.getKey(), "getResolvedPath")) : "";
-        if (!target.startsWith(INIT_DIRECTORY) || !path.endsWith(".sql")) {
-          throw new UnsupportedOperationException(
-              "copies %s into a container, but only SQL files in %s are simulated"
-                  .formatted(target, INIT_DIRECTORY));
+        String path = isFile ? "" + new Reflected(copy.getKey()).call("getResolvedPath") : "";
+        String target = String.valueOf(copy.getValue());
+        target += target.endsWith("/") ? path.substring(path.lastIndexOf('/') + 1) : "";
+        if (isFile && target.matches(INIT_DIRECTORY + "[^/.][^/]*\\.sql")) {
+          byTarget.put(target, path);
+        } else {
+          refused.add("the copy to " + target);
         }
-        String file = path.substring(path.lastIndexOf('/'));
-        byTarget.put(target.endsWith(".sql") ? target : INIT_DIRECTORY + file, path);
       }
     }
-    if (!((List<?>) Objects.requireNonNull(invoke(container, "getBinds"))).isEmpty()) {
-      throw new UnsupportedOperationException("mounts files in a container: copy them instead");
-    }
-    return List.copyOf(byTarget.values());
+    return byTarget.values();
   }
 
-  private SimulatedMachine stop(Field id, String name) throws IllegalAccessException {
+  private SimulatedMachine stop(String name) throws ReflectiveOperationException {
     SimulatedMachine machine = Simulated.machine(name);
-    machine.kill();
-    id.set(container, null);
+    try {
+      var _ = container.call("containerIsStopping", (Object) null);
+      machine.kill();
+      var _ = container.call("containerIsStopped", (Object) null);
+    } finally {
+      container.field(ID).set(container.object(), null);
+    }
     return machine;
-  }
-
-  private static Stream<Class<?>> types(Object owner) {
-    return Stream.iterate(owner.getClass(), Objects::nonNull, Class::getSuperclass);
-  }
-
-  private static Field field(Object owner, String name) {
-    Field field =
-        types(owner)
-            .flatMap(type -> Stream.of(type.getDeclaredFields()))
-            .filter(each -> each.getName().equals(name))
-            .findFirst()
-            .orElseThrow(() -> unsupported(name));
-    field.setAccessible(true);
-    return field;
-  }
-
-  private static @Nullable Object invoke(Object owner, String name, @Nullable Object... arguments)
-      throws ReflectiveOperationException {
-    Method method =
-        types(owner)
-            .flatMap(type -> Stream.of(type.getDeclaredMethods()))
-            .filter(it -> it.getName().equals(name) && it.getParameterCount() == arguments.length)
-            .findFirst()
-            .orElseThrow(() -> unsupported(name));
-    method.setAccessible(true);
-    return method.invoke(owner, arguments);
-  }
-
-  private static UnsupportedOperationException unsupported(String member) {
-    return new UnsupportedOperationException(
-        "uses a container or a version of Testcontainers that has no " + member);
   }
 }

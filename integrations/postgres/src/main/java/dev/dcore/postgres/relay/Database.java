@@ -2,6 +2,7 @@ package dev.dcore.postgres.relay;
 
 import dev.dcore.kernel.base.Choice;
 import dev.dcore.postgres.server.Cluster;
+import dev.dcore.postgres.server.Image;
 import dev.dcore.postgres.server.Script;
 import dev.dcore.sim.machines.RealServer;
 import dev.dcore.sim.program.Simulated;
@@ -45,6 +46,9 @@ public final class Database {
   /// The data directory, which PostgreSQL calls a cluster. Null until the first start.
   private @Nullable Cluster cluster;
 
+  /// Null unless the server stands in for a container.
+  private @Nullable Image image;
+
   private int sessionCount;
   private boolean hasRun;
 
@@ -85,13 +89,18 @@ public final class Database {
     scripts.add(realServer.call(script));
   }
 
+  /// Has the first start create what the image would, instead of the user and database `test`.
+  void imitate(Image container) {
+    image = container;
+  }
+
   public void start(SimulatedMachine machine) throws InterruptedException {
     if (cluster == null) {
       Instant now = Instant.now();
       cluster =
           realServer.call(
               () -> {
-                Cluster newCluster = Cluster.of(scripts, now);
+                Cluster newCluster = Cluster.of(image, scripts, now);
                 realServer.atEnd(newCluster::discard);
                 return newCluster;
               });
@@ -153,7 +162,7 @@ public final class Database {
               + " describes the real PostgreSQL server, so a run that reads it may not be repeatable");
     }
     if (commandTag.equals("PREPARE TRANSACTION")
-        && !realServer.call(() -> cluster().isSetByScript("max_prepared_transactions"))) {
+        && !realServer.call(() -> cluster().isSetByTest("max_prepared_transactions"))) {
       realServer.warn(
           "PREPARE TRANSACTION fails on a PostgreSQL server with default settings: set max_prepared_transactions in production, and with ALTER SYSTEM in a script");
     }

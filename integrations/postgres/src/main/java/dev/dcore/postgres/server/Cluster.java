@@ -7,11 +7,11 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +22,7 @@ public final class Cluster {
   private final List<Backend> backends = new ArrayList<>();
   private final Templates templates;
   private final Path data;
+  private final Map<String, String> settings;
   private final Selector selector = Selector.open();
 
   /// Each new backend connects to this socket. The simulation uses that connection to control when
@@ -30,7 +31,8 @@ public final class Cluster {
 
   private @Nullable Postmaster server;
 
-  private Cluster(Templates templates, Path data) throws IOException {
+  private Cluster(Templates templates, Path data, Map<String, String> settings) throws IOException {
+    this.settings = settings;
     this.templates = templates;
     this.data = data;
     gate.bind(UnixDomainSocketAddress.of(data.resolve("gate")));
@@ -41,11 +43,30 @@ public final class Cluster {
   /// Creates a data directory that has been initialized with these scripts. Does not start the
   /// server.
   ///
+  /// @param image null for the user and database `test`
   /// @throws IllegalStateException if a program is missing or a script fails
-  public static Cluster of(List<Script> scripts, Instant now) throws InterruptedException {
+  public static Cluster of(@Nullable Image image, List<Script> scripts, Instant now)
+      throws InterruptedException {
+    return withTemplates(
+        all -> new Cluster(all, all.copy(image, scripts, now), Templates.settingsOf(image)));
+  }
+
+  /// Returns the names of the settings that a simulated server cannot have with these values.
+  public static List<String> refused(Map<String, String> settings) throws InterruptedException {
+    return withTemplates(all -> all.refused(settings));
+  }
+
+  public static Release release() throws InterruptedException {
+    return withTemplates(all -> all.release);
+  }
+
+  private interface Use<T> {
+    T of(Templates templates) throws IOException, InterruptedException;
+  }
+
+  private static <T> T withTemplates(Use<T> use) throws InterruptedException {
     try {
-      Templates templates = Templates.ofJvm();
-      return new Cluster(templates, templates.copy(scripts, now));
+      return use.of(Templates.ofJvm());
     } catch (IOException e) {
       throw new IllegalStateException("PostgreSQL cannot start: " + e.getMessage(), e);
     }
@@ -54,7 +75,7 @@ public final class Cluster {
   /// Starts the server. A running server is crashed first, so the new one recovers from the WAL.
   public void restart(Instant now) throws IOException, InterruptedException {
     crash();
-    server = Postmaster.start(templates.programs, templates.workspace, data, now, true);
+    server = Postmaster.start(templates.programs, templates.workspace, data, settings, now, true);
   }
 
   /// Stops the server with a checkpoint. All backends must have exited.
@@ -62,9 +83,9 @@ public final class Cluster {
     Objects.requireNonNull(server).shutDown();
   }
 
-  /// Whether a script has chosen a value for this setting, with `ALTER SYSTEM`.
-  public boolean isSetByScript(String setting) throws IOException {
-    return Files.readString(data.resolve("postgresql.auto.conf")).contains(setting + " =");
+  /// Whether a container or a script has chosen a value for this setting.
+  public boolean isSetByTest(String setting) throws IOException {
+    return settings.containsKey(setting) || Settings.altered(data).containsKey(setting);
   }
 
   /// Opens a connection, and returns the backend (the server process) that handles it. The backend

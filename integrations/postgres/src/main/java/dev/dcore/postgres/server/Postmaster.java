@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -41,7 +42,12 @@ final class Postmaster {
   ///
   /// @param gated whether each backend runs only when the simulation lets it; see [Backend]
   static Postmaster start(
-      Programs programs, Workspace workspace, Path data, Instant now, boolean gated)
+      Programs programs,
+      Workspace workspace,
+      Path data,
+      Map<String, String> settings,
+      Instant now,
+      boolean gated)
       throws IOException, InterruptedException {
     ProcessBuilder command =
         workspace.asServer(
@@ -52,6 +58,7 @@ final class Postmaster {
             "-D",
             // A superuser can read this path, so it must be the same in every run.
             "/proc/self/cwd");
+    settings.forEach((name, value) -> command.command().add("--" + name + "=" + value));
     command
         .environment()
         .put("DCORE_TIME", Long.toString(ChronoUnit.MICROS.between(Instant.EPOCH, now)));

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 /// Locates the installed PostgreSQL and C compiler.
 ///
 /// @param bin the directory of PostgreSQL's programs
-record Programs(Path bin, Path compiler) {
+/// @param isChosen whether the user has named that directory
+record Programs(Path bin, Path compiler, boolean isChosen) {
   /// The environment variable that names the directory of PostgreSQL's programs.
   static final String VARIABLE = "DCORE_POSTGRES_BIN";
 
@@ -63,7 +64,8 @@ record Programs(Path bin, Path compiler) {
                 () ->
                     new IllegalStateException(
                         "a simulated PostgreSQL needs a C compiler: install Debian's packages gcc and libc6-dev, or conda-forge's gcc"));
-    return new Programs(bin.toAbsolutePath(), compiler.toAbsolutePath());
+    return new Programs(
+        bin.toAbsolutePath(), compiler.toAbsolutePath(), configuredDirectory != null);
   }
 
   private static Stream<Path> newestFirst(Path releasesDirectory) {

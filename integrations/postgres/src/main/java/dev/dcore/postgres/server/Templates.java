@@ -31,12 +31,20 @@ final class Templates {
   private static final int TEMPLATES_MAX = 16;
 
   /// What a template is made from.
-  private record Recipe(List<Script> scripts, Instant time) {}
+  private record Recipe(@Nullable Image image, List<Script> scripts, Instant time) {}
 
   /// Creates the user and database `test`. The user also gets the role `postgres`, because most
   /// dumps name that role as the owner of their objects. `rights.c` relies on the order.
   private static final String SETUP =
       "create user test superuser; create user postgres superuser role test; create database test owner test";
+
+  /// Grants and row security must apply to the user `test`, but migrations need these rights.
+  private static final String LIMIT_TEST =
+      """
+      alter role test nosuperuser createrole;
+      select 'grant set on parameter session_replication_role to test'
+      where current_setting('server_version_num')::int >= 150000 \\gexec
+      """;
 
   /// Fails if a script has left a transaction open, which `psql` would silently roll back. It runs
   /// after each script.
@@ -52,7 +60,11 @@ final class Templates {
 
   final Programs programs;
   final Workspace workspace;
+  final Release release;
   private final Path emptyTemplate;
+
+  /// Null until a test changes a setting.
+  private @Nullable Settings settings;
 
   /// The templates, least recently used first.
   private final Map<Recipe, Path> templates = new LinkedHashMap<>(TEMPLATES_MAX, 1, true);
@@ -101,12 +113,13 @@ final class Templates {
                 "--lc-ctype=C.UTF-8",
                 "--encoding=UTF8",
                 "--wal-segsize=1"));
-    double release = Double.parseDouble(Files.readString(emptyTemplate.resolve("PG_VERSION")));
-    if (release < RELEASE_MIN) {
+    int major = (int) Double.parseDouble(Files.readString(emptyTemplate.resolve("PG_VERSION")));
+    release = new Release(major, programs.isChosen());
+    if (major < RELEASE_MIN) {
       throw new IOException(
           "the release in " + programs.bin() + " is too old: install " + RELEASE_MIN + " or later");
     }
-    String extraSettings = release >= RELEASE_WITH_IO_WORKERS ? "io_method = sync\n" : "";
+    String extraSettings = major >= RELEASE_WITH_IO_WORKERS ? "io_method = sync\n" : "";
     Files.writeString(
         emptyTemplate.resolve("postgresql.conf"), resource("postgresql.conf") + extraSettings);
   }
@@ -133,11 +146,13 @@ final class Templates {
 
   /// Returns a new data directory with the result of these scripts. They run at midnight on the day
   /// before `now`, so that the seeds of a test share a template.
-  synchronized Path copy(List<Script> scripts, Instant now)
+  synchronized Path copy(@Nullable Image image, List<Script> scripts, Instant now)
       throws IOException, InterruptedException {
     Recipe recipe =
         new Recipe(
-            List.copyOf(scripts), now.truncatedTo(ChronoUnit.DAYS).minus(1, ChronoUnit.DAYS));
+            image,
+            List.copyOf(scripts),
+            now.truncatedTo(ChronoUnit.DAYS).minus(1, ChronoUnit.DAYS));
     Path template = templates.get(recipe);
     if (template == null) {
       template = workspace.copy(emptyTemplate);
@@ -157,41 +172,90 @@ final class Templates {
     return workspace.copy(template);
   }
 
-  private void prepare(Path data, Recipe recipe) throws IOException, InterruptedException {
-    Postmaster server =
-        Postmaster.start(programs, workspace, data, recipe.time, /* gated= */ false);
-    try {
-      psql(data, "dcore", "postgres", new Script(null, SETUP));
-      for (Script each : recipe.scripts) {
-        psql(data, "test", "test", each);
+  static Map<String, String> settingsOf(@Nullable Image image) {
+    return image == null ? Map.of() : image.settings();
+  }
+
+  /// See [Settings#refused].
+  synchronized List<String> refused(Map<String, String> wanted)
+      throws IOException, InterruptedException {
+    if (wanted.isEmpty()) {
+      return List.of();
+    } else if (settings == null) {
+      Path data = workspace.copy(emptyTemplate);
+      Postmaster server =
+          Postmaster.start(programs, workspace, data, Map.of(), Instant.now(), /* gated= */ false);
+      try {
+        ProcessBuilder query = psql(data, "dcore", "postgres");
+        query.command().addAll(List.of("--no-align", "--tuples-only", "-c", Settings.QUERY));
+        settings = new Settings(workspace.run(query).lines().toList());
+      } finally {
+        server.crash();
+        Workspace.delete(data);
       }
-      psql(data, "dcore", "test", new Script(null, resource("seal.sql")));
+    }
+    return settings.refused(wanted);
+  }
+
+  private void prepare(Path data, Recipe recipe) throws IOException, InterruptedException {
+    Image image = recipe.image;
+    Postmaster server =
+        Postmaster.start(
+            programs, workspace, data, settingsOf(image), recipe.time, /* gated= */ false);
+    try {
+      String database = image == null ? "test" : image.database();
+      run(psql(data, "dcore", "postgres"), new Script(null, image == null ? SETUP : image.setUp()));
+      for (Script each : recipe.scripts) {
+        ProcessBuilder psql = psql(data, image == null ? "test" : image.user(), database);
+        if (image != null && image.scriptZone() != null) {
+          psql.environment().put("PGTZ", image.scriptZone());
+        }
+        run(psql, each);
+      }
+      List<String> refused = refused(Settings.altered(data));
+      if (!refused.isEmpty()) {
+        throw new IOException(
+            "the simulation needs its own value of %s: remove that ALTER SYSTEM from the scripts"
+                .formatted(String.join(", ", refused)));
+      }
+      String seal = (image == null ? LIMIT_TEST : "") + resource("seal.sql");
+      run(psql(data, "dcore", database), new Script(null, seal));
       server.shutDown();
     } finally {
       server.crash();
     }
+    if (image != null && image.password() != null) {
+      // Unlike SCRAM, this method does not have the simulated client compute thousands of hashes.
+      Files.writeString(data.resolve("pg_hba.conf"), "local all all password\n");
+    }
   }
 
-  private void psql(Path data, String user, String database, Script script)
-      throws IOException, InterruptedException {
-    Path file =
-        script.file() != null
-            ? script.file()
-            : Files.writeString(workspace.resolve("sql"), script.text());
+  private ProcessBuilder psql(Path data, String user, String database) {
     ProcessBuilder psql =
         Workspace.command(
             programs.path("psql"),
             "--no-psqlrc",
             "--quiet",
             "--set=ON_ERROR_STOP=1",
-            "--output=/dev/null",
             "--host=" + data,
-            "--file=" + file,
-            "--command=\\set VERBOSITY terse",
-            "--command=" + REQUIRE_COMMIT,
-            database,
-            user);
+            "--username=" + user);
+    psql.environment().put("PGDATABASE", database);
     psql.environment().put("PGOPTIONS", "-c client_min_messages=error");
+    return psql;
+  }
+
+  private void run(ProcessBuilder psql, Script script) throws IOException, InterruptedException {
+    Path file =
+        script.file() != null
+            ? script.file()
+            : Files.writeString(workspace.resolve("sql"), script.text());
+    psql.command()
+        .addAll(
+            List.of(
+                "--output=/dev/null",
+                "--file=" + file,
+                "--command=\\set VERBOSITY terse",
+                "--command=" + REQUIRE_COMMIT));
     try {
       var _ = workspace.run(psql);
     } catch (IOException e) {

@@ -16,6 +16,7 @@ extern char *get_func_name(uint32_t);
 extern void get_share_path(const char *, char *);
 extern void GetUserIdAndSecContext(uint32_t *, int *), SetUserIdAndSecContext(uint32_t, int);
 extern void pfree(void *);
+extern bool superuser(void);
 enum { ERROR = 21, SQLSTATE_42501 = 16797828, LOCAL_USER_CHANGE = 1 };
 enum { DROP = 1, FUNCTION_EXECUTE = 4, PG_DATABASE = 1262, PG_TABLESPACE = 1213, PG_SUBSCRIPTION = 6100 };
 
@@ -93,7 +94,7 @@ FILE *popen(const char *command, const char *mode) {
 
 /* -------------------------------------------------------------------------------- the user test */
 
-/* This user is no superuser, so that grants and row security apply to it. */
+/* This user is no superuser, so that grants and row security apply to it. A container's user is one. */
 static bool is_test(void) {
   uint32_t user;
   int context;
@@ -103,7 +104,7 @@ static bool is_test(void) {
 
 /* No grant allows all extensions. After an error, the rollback restores the user. */
 bool borrow_superuser(const char *command) {
-  if (!MATCHES(command, "CREATE EXTENSION|ALTER EXTENSION") || !is_test()) return false;
+  if (!MATCHES(command, "CREATE EXTENSION|ALTER EXTENSION") || !is_test() || superuser()) return false;
   SetUserIdAndSecContext(POSTGRES, LOCAL_USER_CHANGE);
   return true;
 }

@@ -23,7 +23,7 @@ final class KilledJvmTest {
   /// Has one backend that waits for its turn, and one that computes forever.
   static final class Victim {
     public static void main(String[] arguments) throws Exception {
-      Cluster cluster = Cluster.of(List.of(), Instant.now());
+      Cluster cluster = Cluster.of(null, List.of(), Instant.now());
       cluster.restart(Instant.now());
       var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
       var _ = cluster.connect(new Backend.Identity(Backend.PID_BASE + 1, 1, address, address));

@@ -20,7 +20,7 @@ final class TemplatesTest {
     Workspace workspace = new Workspace(54_321);
     try {
       Programs programs = Programs.find("Linux", System.getenv(), Programs.DEBIAN);
-      Path data = new Templates(programs, workspace).copy(List.of(), Instant.EPOCH);
+      Path data = new Templates(programs, workspace).copy(null, List.of(), Instant.EPOCH);
       assertEquals("54321", Files.getOwner(data.resolve("PG_VERSION")).getName());
     } finally {
       workspace.discard();
