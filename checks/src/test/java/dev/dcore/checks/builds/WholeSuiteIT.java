@@ -137,14 +137,11 @@ class WholeSuiteIT {
 
     String said =
         project.shell(
-            "mvn -B test -Ddcore.simulate -Dmaven.compiler.source=11 -Dmaven.compiler.target=11"
-                + " -Djvm="
-                + older,
+            "mvn -B test -Dmaven.compiler.source=11 -Dmaven.compiler.target=11" + " -Djvm=" + older,
             1);
 
     var _ = find("Tests run: 2, Failures: 0, Errors: 1", said);
     var _ = find("@SimulatedTest needs JDK 25", said);
-    var _ = find("dcore.simulate needs JDK 25", said);
   }
 
   @Test
