@@ -116,7 +116,7 @@ class ServiceBuildsIT {
     String seed = "(seed \\d+), at \\S+ s, and before that";
     assertEquals(find(seed, found), find(seed, replay(found, "again: ", build)));
     String excerpt = "(seed \\d+, at \\S+ s), and before that";
-    assertEquals(find(excerpt, found), find(excerpt, replay(found, "again with: ", build)));
+    assertEquals(find(excerpt, found), find(excerpt, replay(found, "again, shrunk: ", build)));
   }
 
   private String replay(String found, String label, String build) throws Exception {

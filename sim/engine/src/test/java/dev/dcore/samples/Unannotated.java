@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.dcore.sim.junit.SimulatedTest;
+import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;
 import java.util.ArrayList;
 import java.util.List;
@@ -343,6 +344,40 @@ public final class Unannotated {
       if (count.get() < 2) {
         new ProcessBuilder("true").start().waitFor();
       }
+    }
+  }
+
+  public static class Swallowed {
+    @RepeatedTest(2)
+    void ignoresItsFuture() {
+      try (var pool = Executors.newSingleThreadExecutor()) {
+        var _ = pool.submit(() -> assertTrue(isPlain));
+      }
+    }
+  }
+
+  public static class Polling {
+    @Test
+    void waitsForALostUpdate() throws InterruptedException {
+      AtomicInteger count = new AtomicInteger();
+      Runnable add = () -> count.set(count.get() + 1);
+      together(add, add);
+      if (!isPlain) {
+        World.current().turnLimit(10_000); // The default takes minutes to reach.
+      }
+      while (count.get() < 2) {
+        Thread.sleep(1_000);
+      }
+    }
+  }
+
+  public static class BrokenTeardown {
+    @Test
+    void passes() {}
+
+    @AfterAll
+    static void close() {
+      assertTrue(!isPlain, "in the teardown");
     }
   }
 

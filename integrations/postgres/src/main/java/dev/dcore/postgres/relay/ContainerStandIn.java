@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// Implements the methods of Testcontainers' `PostgreSQLContainer` that would call Docker. The
@@ -88,8 +87,7 @@ public final class ContainerStandIn {
     World world = World.current();
     // A test that was written for Docker expects no faults.
     world.programFaults().skipDefaults();
-    int number = world.shared(ContainerStandIn.class, AtomicInteger::new).incrementAndGet();
-    SimulatedMachine machine = Simulated.machine("postgres-container-" + number);
+    SimulatedMachine machine = Simulated.machine("postgres-container-" + world.addContainer());
     Database database = Database.on(machine.name());
     var _ = container.call("configure");
     configure(database, postgres.getConstructor(String.class).newInstance("postgres"));

@@ -31,6 +31,7 @@ public final class RaceReports {
 
   private final Set<String> warned = new LinkedHashSet<>();
   private Predicate<Race> fails = _ -> RaceOptions.ofJvm().fails();
+  private boolean isPlain;
 
   RaceReports(World world) {
     this.world = world;
@@ -65,6 +66,11 @@ public final class RaceReports {
     seen.clear();
   }
 
+  /// From now on, races are described [for an ordinary test][Race#plainDetails].
+  public void describePlainly() {
+    isPlain = true;
+  }
+
   public void accept(String name) {
     if (!Race.isName(name)) {
       throw new IllegalArgumentException(
@@ -85,7 +91,8 @@ public final class RaceReports {
         || isOfTest(race)) {
       return;
     }
-    String details = ShownText.lines(race.details(world.simulation().seed()));
+    long seed = world.simulation().seed();
+    String details = ShownText.lines(isPlain ? race.plainDetails(seed) : race.details(seed));
     if (world.carrier().really(() -> fails.test(race))) {
       List<String> sites = List.of(race.earlier().site(), race.later().site());
       boolean _ = world.carrier().really(() -> RACY_SITES.addAll(sites));

@@ -149,6 +149,8 @@ public final class World {
   /// The number of turns that do not count towards the limit.
   private long grantedTurns;
 
+  private int containers;
+
   /// Must be called on the carrier thread.
   public World(Simulation simulation, FaultChoice faults, Diary diary) {
     this.simulation = simulation;
@@ -357,6 +359,15 @@ public final class World {
         carrier.threads().stream()
             .filter(each -> !each.isFrozen() && each.home().jvm() != null)
             .toList());
+  }
+
+  /// Counts a machine that stands in for a container of Docker, and returns its number.
+  public int addContainer() {
+    return ++containers;
+  }
+
+  public boolean hasContainer() {
+    return containers > 0;
   }
 
   /// Sets the maximum total number of thread turns in the run.

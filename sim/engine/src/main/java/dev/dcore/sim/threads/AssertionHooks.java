@@ -4,6 +4,8 @@ import dev.dcore.sim.threads.patching.Exemption;
 import dev.dcore.sim.threads.patching.Patch;
 import java.lang.StackWalker.StackFrame;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Hooks in JDK methods (see [Patch]) that fail a simulated run as soon as an `AssertionError` is
@@ -47,14 +49,19 @@ final class AssertionHooks {
   /// Fails the run with this error, unless the error is to be ignored. `raised` is false if the
   /// error is only being constructed. In that case `ErrorFlow` predicts whether it will be thrown.
   private static void failRunIfNeeded(Carrier carrier, Throwable error, boolean raised) {
+    Consumer<Throwable> allowed = carrier.onAllowedAssertion;
     // `really` runs the check outside the simulation, because it reads real class files.
     if (carrier.where().isInProcess()
-        && !carrier.allowsCaughtAssertions
+        && (!carrier.allowsCaughtAssertions || allowed != null)
         && !carrier.isOver()
         && carrier.failure() == null
         && carrier.really(() -> isFailure(carrier, error, raised))) {
-      carrier.home().failed(error);
-      carrier.mayBeCaught = error;
+      if (carrier.allowsCaughtAssertions) {
+        Objects.requireNonNull(allowed).accept(error);
+      } else {
+        carrier.home().failed(error);
+        carrier.mayBeCaught = error;
+      }
     }
   }
 

@@ -140,6 +140,9 @@ public final class Carrier extends Thread {
   /// Receives the [SimThread#creator] of each new thread that has one.
   public Consumer<StackWalker.StackFrame> onNewThread = _ -> {};
 
+  /// Receives each assertion that would fail the run but for [#allowCaughtAssertions].
+  public @Nullable Consumer<Throwable> onAllowedAssertion;
+
   /// The thread on which JUnit executes the test; null if the program is no JUnit test.
   public @Nullable SimThread testThread;
 

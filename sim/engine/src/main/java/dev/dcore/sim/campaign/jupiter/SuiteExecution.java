@@ -117,7 +117,11 @@ final class SuiteExecution {
     } else if (failure != null && lacksDocker && hasOnlyUnstartedChildren(node)) {
       simulateChildren(node, failure);
       result = TestExecutionResult.successful();
-    } else if (failure == null && lastPassed != null && isClassOf(node, lastPassed)) {
+    } else if (failure != null) {
+      TestNode container = TestNode.of(node);
+      suite.onContainerFailed(
+          container.className() + (container.isMethod() ? "." + container.methodName() : ""));
+    } else if (lastPassed != null && isClassOf(node, lastPassed)) {
       SuiteTest last = lastPassed;
       simulated.execute(() -> suite.onTornDown(last));
     }

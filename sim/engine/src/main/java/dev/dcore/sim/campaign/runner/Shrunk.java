@@ -143,12 +143,16 @@ public record Shrunk<P extends Plan<P>>(
             : draws.size() > DRAWS_MAX
                 ? "; it also has small delays"
                 : "; besides, " + String.join(", and ", draws);
-    return "  shrunk to %s, with %d of its %d surprises%s\n"
-            .formatted(
-                faults == 0 ? "no fault" : Plural.of(faults, "fault"),
-                smallest.surprises().size(),
-                originalSurprises,
-                others)
+    String left = smallest.surprises().size() + " of its " + originalSurprises;
+    String size =
+        faults == 0 && plan.dialect() == Dialect.JUNIT
+            ? left + " preemptions and other random events"
+            : "%s, with %s surprises"
+                .formatted(faults == 0 ? "no fault" : Plural.of(faults, "fault"), left);
+    return "  shrunk to "
+        + size
+        + others
+        + "\n"
         + (timedOut
             ? "  shrinking was cut short, so the run may not need all that is shown\n"
             : "");
@@ -177,7 +181,7 @@ public record Shrunk<P extends Plan<P>>(
   }
 
   String replay() {
-    return "  again with: " + plan.replay(seed) + "\n";
+    return plan.dialect().either("  again with: ", "  again, shrunk: ") + plan.replay(seed) + "\n";
   }
 
   /// Formats at most [#LINES_MAX] events. If there are too many, individual random choices are

@@ -156,6 +156,17 @@ public record Summary(
         + (findings.isIncomplete() ? FinalReport.INTERRUPTED : "");
   }
 
+  /// Formats the failure of a single seed. The failure comes first, since a build may show only one
+  /// line.
+  String failureText() {
+    ShownRun shown = detailedRuns.getFirst();
+    FindingsText overview = new FindingsText(findings);
+    return describe(shown).stripLeading()
+        + Reasons.headline(overview.head(plan.subject(), wallSeconds)).indent(2)
+        + ("  again: " + plan.replay(shown.run().seed()) + "\n")
+        + overview.inconclusiveReasons();
+  }
+
   private String describe(ShownRun original) {
     if (reduced == null || !showsShrunk(original)) {
       return original.text(messageCount);

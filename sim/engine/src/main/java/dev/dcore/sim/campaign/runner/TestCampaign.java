@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +81,7 @@ public final class TestCampaign {
     Campaign campaign = new Campaign(plan, properties.scope(seeds), Origin::ofThisJvm);
     Summary summary = campaign.run(timeout(), properties.isReplay() ? REPLAY_MESSAGES : 0, false);
     summary.findings().printWarnings();
-    String report = report(summary, shrinkBudget);
+    String report = report(summary, shrinkBudget, it -> it.text(true));
     if (!summary.passed()) {
       throw new AssertionError((report + delayAdvice(summary)).stripTrailing());
     }
@@ -102,7 +103,7 @@ public final class TestCampaign {
     Duration budget = shrinks ? shrinkBudget(SAMPLE_SHRINK_TIME) : Duration.ZERO;
     return summary.findings().failed() == 0
         ? Optional.empty()
-        : Optional.of(report(summary, budget).stripTrailing());
+        : Optional.of(report(summary, budget, Summary::failureText).stripTrailing());
   }
 
   /// The properties have already selected these seeds, so no shard applies.
@@ -126,12 +127,13 @@ public final class TestCampaign {
     return properties.timeout().orElse(TIMEOUT_DEFAULT);
   }
 
-  private String report(Summary summary, @Nullable Duration shrinkBudget) {
+  private String report(
+      Summary summary, @Nullable Duration shrinkBudget, Function<Summary, String> format) {
     Shrunk<TargetPlan> shrunk =
         Duration.ZERO.equals(shrinkBudget) ? null : summary.shrink(timeout(), shrinkBudget);
     Summary explained = summary.with(shrunk, timeout());
     return ShownText.lines(
-        explained.text(true)
+        format.apply(explained)
             + (shrunk == null ? "" : describe(shrunk, explained))
             + save(explained));
   }

@@ -7,8 +7,8 @@ import dev.dcore.sim.campaign.runner.TestCampaign;
 import dev.dcore.sim.campaign.seeds.SeedProperties;
 import dev.dcore.sim.machines.TestProcess;
 import dev.dcore.sim.machines.World;
-import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.races.Race;
 import java.time.Duration;
 import java.util.Collections;
@@ -23,7 +23,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,13 +38,19 @@ final class Exploration {
 
   private static final int WARNINGS_MAX = 3;
 
-  /// Begins the name of each machine that stands in for a container of Testcontainers.
-  private static final String CONTAINER_PREFIX = "postgres-container-";
+  /// A stopped run counts as endless if it has taken this much virtual time, and [#ENDLESS_FACTOR]
+  /// times as much as any run that has passed. A slow simulator cannot explain that.
+  private static final Duration ENDLESS_MIN = Duration.ofMinutes(10);
+
+  private static final int ENDLESS_FACTOR = 1_000;
+
+  /// Begins the warning about an assertion that has not reached JUnit.
+  private static final String CAUGHT_PREFIX = "an assertion has failed, but was caught: ";
 
   /// The first run that shows something.
   ///
   /// @param stacks see [Code#of]
-  record Suspicion(String title, String stacks, long seed, boolean isControl) {
+  record Suspicion(String title, String stacks, long seed, boolean isControl, boolean isEndless) {
     Finding.Kind kind() {
       return Finding.kindOf(title);
     }
@@ -63,21 +68,30 @@ final class Exploration {
       return obstacle == null && !result.passed();
     }
 
+    boolean isUnfinished() {
+      return obstacle != null && !result.skipped();
+    }
+
+    boolean isLongUnfinished() {
+      return isUnfinished() && result.nanos() >= ENDLESS_MIN.toNanos();
+    }
+
+    /// In a run that has failed, an assertion may be that very failure.
+    Stream<String> warnings() {
+      return result.warnings().stream().filter(it -> hasPassed() || !it.startsWith(CAUGHT_PREFIX));
+    }
+
     /// Ignores the message if there is a line, since it may contain random data.
     String ending() {
       return Finding.locationIn(result.violation()).orElse(Reasons.of(result.violation()));
     }
 
     Suspicion suspicion(String title, String stacks) {
-      return new Suspicion(title, stacks, result.seed(), isControl);
+      return new Suspicion(title, stacks, result.seed(), isControl, false);
     }
   }
 
-  private record Watched(Carrier carrier, Simulation simulation) {
-    boolean hasContainer() {
-      return simulation.processes().stream().anyMatch(it -> it.name().startsWith(CONTAINER_PREFIX));
-    }
-  }
+  private record Watched(Carrier carrier, World world) {}
 
   private final SuiteTest test;
   private final List<String> accepted;
@@ -109,7 +123,7 @@ final class Exploration {
     campaign.sample(seeds.subList(0, 1), time, run -> record(run, false));
     if (isReplay) {
       return;
-    } else if (!hasPassed() && !hasTimedOut()) {
+    } else if (!hasPassed() && (!hasTimedOut() || isAny(Run::isLongUnfinished))) {
       control(test.name(), this::watch, seeds.getFirst())
           .sample(seeds.subList(0, 1), time, run -> record(run, true));
     }
@@ -140,9 +154,12 @@ final class Exploration {
   /// Runs inside the simulation.
   private void watch() {
     prepare(_ -> false);
+    World world = World.current();
     Carrier carrier = Objects.requireNonNull(Carrier.current());
-    Simulation simulation = World.current().simulation();
-    var _ = carrier.really(() -> watched.put(simulation.seed(), new Watched(carrier, simulation)));
+    var _ =
+        carrier.really(() -> watched.put(world.simulation().seed(), new Watched(carrier, world)));
+    carrier.onAllowedAssertion =
+        error -> world.warn(CAUGHT_PREFIX + carrier.really(() -> lineOf(error)));
     // JUnit has a thread of its own for timeouts.
     carrier.onNewThread =
         creator -> {
@@ -152,6 +169,12 @@ final class Exploration {
         };
   }
 
+  /// An error that is still being constructed has no stack trace.
+  private static String lineOf(Throwable error) {
+    StackTraceElement[] stack = error.getStackTrace();
+    return Stacks.line(stack.length > 0 ? stack : Thread.currentThread().getStackTrace());
+  }
+
   /// Makes the calling run as lenient as a plain one, apart from the races that should fail it.
   private void prepare(Predicate<Race> fails) {
     World world = World.current();
@@ -159,6 +182,7 @@ final class Exploration {
     world.allowCaughtAssertions();
     world.leftovers().allowPendingTasks();
     TestProcess.allowThreadsToThrow(world);
+    world.races().describePlainly();
     world.races().failOn(fails);
     accepted.forEach(world.races()::accept);
   }
@@ -179,7 +203,7 @@ final class Exploration {
       obstacle = Reasons.headline(run.failure());
     }
     runs.add(new Run(run, isControl, obstacle, failure != null && failure.isDeadlock()));
-    hasContainer |= ended != null && ended.hasContainer();
+    hasContainer |= ended != null && ended.world.hasContainer();
     return isWorthwhile();
   }
 
@@ -187,20 +211,33 @@ final class Exploration {
     return hasThreads && !hasTimedOut() && (hasPassed() || failure().isPresent());
   }
 
-  private synchronized boolean hasTimedOut() {
-    return runs.stream().anyMatch(run -> run.result.timedOut());
+  private synchronized boolean isAny(Predicate<Run> condition) {
+    return runs.stream().anyMatch(condition);
   }
 
-  synchronized boolean hasPassed() {
-    return runs.stream().anyMatch(Run::hasPassed);
+  private boolean hasTimedOut() {
+    return isAny(run -> run.result.timedOut());
+  }
+
+  boolean hasPassed() {
+    return isAny(Run::hasPassed);
+  }
+
+  boolean isInconclusive() {
+    return isAny(
+        run -> run.isUnfinished() || run.warnings().anyMatch(it -> it.startsWith(CAUGHT_PREFIX)));
+  }
+
+  private boolean isEndless(Run run) {
+    return run.isLongUnfinished()
+        && hasPassed()
+        && !isAny(it -> it.hasPassed() && it.result.nanos() > run.result.nanos() / ENDLESS_FACTOR);
   }
 
   /// Whether the runs show that the schedule decides, and not something that the simulator lacks.
   synchronized boolean failuresCount() {
     Stream<Run> ended = runs.stream().filter(it -> !it.result.passed() && !it.result.timedOut());
-    return hasPassed()
-        || runs.stream().anyMatch(Run::hasLockCycle)
-        || ended.map(Run::ending).distinct().count() > 1;
+    return hasPassed() || isAny(Run::hasLockCycle) || ended.map(Run::ending).distinct().count() > 1;
   }
 
   boolean hasThreads() {
@@ -230,17 +267,20 @@ final class Exploration {
   }
 
   /// Returns the first few things that could have hidden a bug, such as a seed that never ended.
-  synchronized String warnings() {
+  synchronized List<String> warnings() {
     return Stream.concat(
             runs.stream()
                 .filter(run -> run.obstacle != null)
                 .limit(1)
                 .map(run -> "seed " + run.result.seed() + " is unfinished: " + run.obstacle),
-            runs.stream().flatMap(run -> run.result.warnings().stream()).map(Warnings::subject))
+            runs.stream()
+                .flatMap(Run::warnings)
+                .map(Warnings::subject)
+                .sorted(Comparator.comparing(each -> !each.startsWith(CAUGHT_PREFIX))))
         .filter(each -> !each.startsWith(Race.TITLE_PREFIX))
         .distinct()
         .limit(WARNINGS_MAX)
-        .collect(Collectors.joining("; "));
+        .toList();
   }
 
   /// Returns each distinct race and failure.
@@ -250,6 +290,13 @@ final class Exploration {
       if (run.hasFailed()) {
         String title = Finding.titleOf(run.result.failure());
         found.putIfAbsent(Finding.keyOf(title), run.suspicion(title, run.result.details()));
+      } else if (isEndless(run)) {
+        String title =
+            "%s does not end in some schedules, although others end over %d times sooner"
+                .formatted(test.name(), ENDLESS_FACTOR);
+        found.putIfAbsent(
+            Finding.keyOf(title),
+            new Suspicion(title, run.result.details(), run.result.seed(), run.isControl, true));
       }
       for (String warning : run.result.warnings()) {
         String title = Warnings.subject(warning);

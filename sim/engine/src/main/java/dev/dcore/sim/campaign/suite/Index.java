@@ -21,6 +21,8 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Writes the page that lists a module's findings. Surefire, Failsafe and their forks each run a
@@ -49,6 +51,14 @@ final class Index {
     try (FileChannel file = FileChannel.open(directory.resolve("outcomes"), CREATE, READ, WRITE);
         FileLock _ = file.lock()) {
       Map<String, Outcome> outcomes = read(file);
+      // A class or a method has an outcome of its own only until its tests run again.
+      Outcome failed = Outcome.of(Treatment.FAILED_PLAINLY);
+      for (String test : latest.keySet()) {
+        Pattern.compile("[.$\\[]")
+            .matcher(test)
+            .results()
+            .forEach(end -> outcomes.remove(test.substring(0, end.start()), failed));
+      }
       outcomes.putAll(latest);
       Properties encoded = new Properties();
       outcomes.forEach((test, outcome) -> encoded.setProperty(test, outcome.encode()));
@@ -83,7 +93,12 @@ final class Index {
     }
     acceptances.remove("");
     if (!acceptances.isEmpty()) {
-      page.append(element("p", "To accept findings, copy their lines to " + Accepted.FILE + ":"));
+      page.append(
+          element(
+              "p",
+              "To accept a finding, copy its line to "
+                  + Accepted.FILE
+                  + ". A line with \"flaky:\" hides all simulated failures of its test, so use it only if the test is at fault."));
       page.append(element("pre", String.join("\n", acceptances) + "\n"));
     }
     page.append(
@@ -102,8 +117,21 @@ final class Index {
     page.append(section("Left out", named, overview.with(Treatment.SKIPPED)));
     page.append(
         section("Got no seed", "Other shards have their seeds.", overview.with(Treatment.NO_SEED)));
-    page.append(section("Warnings", "These could hide a bug.", overview.withWarnings()));
-    return page.append("</html>\n").toString();
+    return page.append(warnings(overview.withWarnings())).append("</html>\n").toString();
+  }
+
+  /// Lists each warning once, with its tests.
+  private static String warnings(Map<String, Outcome> outcomes) {
+    Map<String, Set<String>> tests = new TreeMap<>();
+    outcomes.forEach(
+        (test, outcome) ->
+            outcome
+                .notes()
+                .forEach(it -> tests.computeIfAbsent(it, _ -> new TreeSet<>()).add(test)));
+    StringBuilder section =
+        new StringBuilder(element("h2", "Warnings") + element("p", "These could hide a bug."));
+    tests.forEach((warning, names) -> section.append(element("h3", warning)).append(list(names)));
+    return tests.isEmpty() ? "" : section.toString();
   }
 
   private static Finding reported(Map<String, Finding> byTest) {

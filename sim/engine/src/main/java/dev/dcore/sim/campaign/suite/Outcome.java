@@ -6,8 +6,14 @@ import java.util.List;
 /// What has become of one test.
 ///
 /// @param seeds how many seeds have run
-/// @param note the failure that does not count, if there is one, or else the warnings of its runs
-record Outcome(Treatment treatment, int seeds, String note, List<Finding> findings) {
+/// @param notes the failure that does not count, if there is one, or else the warnings of its runs
+/// @param isInconclusive whether a run has not ended, or has passed in spite of a failed assertion
+record Outcome(
+    Treatment treatment,
+    int seeds,
+    List<String> notes,
+    boolean isInconclusive,
+    List<Finding> findings) {
   enum Treatment {
     ONE_THREAD,
     SIMULATED,
@@ -24,14 +30,25 @@ record Outcome(Treatment treatment, int seeds, String note, List<Finding> findin
   }
 
   private static final String SEPARATOR = "\0";
+  private static final int OWN_FIELDS = 4;
   private static final int FINDING_FIELDS = 5;
 
   static Outcome of(Treatment treatment) {
-    return new Outcome(treatment, 0, "", List.of());
+    return new Outcome(treatment, 0, List.of(), false, List.of());
+  }
+
+  static Outcome outside(String why, List<Finding> findings) {
+    return new Outcome(Treatment.OUTSIDE, 0, List.of(why), true, findings);
+  }
+
+  String note() {
+    return String.join("; ", notes);
   }
 
   String encode() {
-    List<String> fields = new ArrayList<>(List.of(treatment.name(), "" + seeds, note));
+    List<String> fields =
+        new ArrayList<>(
+            List.of(treatment.name(), "" + seeds, String.join("\n", notes), "" + isInconclusive));
     for (Finding it : findings) {
       fields.addAll(
           List.of(it.title(), it.code().name(), it.replay(), it.report(), it.acceptance()));
@@ -42,16 +59,20 @@ record Outcome(Treatment treatment, int seeds, String note, List<Finding> findin
   /// @throws IllegalArgumentException if [#encode] has not made the text
   static Outcome decode(String text) {
     String[] fields = text.split(SEPARATOR, -1);
-    if (fields.length % FINDING_FIELDS != 3) {
+    if (fields.length % FINDING_FIELDS != OWN_FIELDS) {
       throw new IllegalArgumentException("a field is missing");
     }
     List<Finding> findings = new ArrayList<>();
-    for (int i = 3; i < fields.length; i += FINDING_FIELDS) {
+    for (int i = OWN_FIELDS; i < fields.length; i += FINDING_FIELDS) {
       findings.add(
           new Finding(
               fields[i], Code.valueOf(fields[i + 1]), fields[i + 2], fields[i + 3], fields[i + 4]));
     }
     return new Outcome(
-        Treatment.valueOf(fields[0]), Integer.parseInt(fields[1]), fields[2], findings);
+        Treatment.valueOf(fields[0]),
+        Integer.parseInt(fields[1]),
+        fields[2].lines().toList(),
+        Boolean.parseBoolean(fields[3]),
+        findings);
   }
 }

@@ -41,7 +41,7 @@ record Overview(Map<String, Outcome> outcomes) {
       case SKIPPED -> (isOne ? "is" : "are") + " left out";
       case OUTSIDE -> "ran only outside the simulator";
       case NO_SEED -> (isOne ? "has" : "have") + " threads but got no seed";
-      case FAILED_PLAINLY -> "failed without the simulator";
+      case FAILED_PLAINLY -> "failed before the simulator ran";
     };
   }
 
@@ -56,7 +56,10 @@ record Overview(Map<String, Outcome> outcomes) {
     if (flaky > 0) {
       parts.add(Plural.of(flaky, "test") + " failed as accepted");
     }
-    if (parts.isEmpty()) {
+    long inconclusive = outcomes.values().stream().filter(Outcome::isInconclusive).count();
+    if (parts.isEmpty() && inconclusive > 0) {
+      parts.add("no findings, but no verdict for " + Plural.of(inconclusive, "test"));
+    } else if (parts.isEmpty()) {
       boolean havePassed = with(Treatment.FAILED_PLAINLY).isEmpty();
       parts.add(havePassed ? "nothing found" : "no findings in the tests that passed");
     }

@@ -95,6 +95,14 @@ public final class Suite implements AutoCloseable {
     record(test, Outcome.of(Treatment.FAILED_PLAINLY));
   }
 
+  /// Records a failure outside any test, as in the setup or the teardown of a class.
+  ///
+  /// @param name the qualified name of the class or the method
+  public void onContainerFailed(String name) {
+    boolean _ = progress.watch.haveOthersRun();
+    progress.outcomes.put(name, Outcome.of(Treatment.FAILED_PLAINLY));
+  }
+
   /// Simulates a test that has just passed its plain run, if that has used threads.
   ///
   /// @param isLate whether other tests may have run since, which hides whose threads were whose
@@ -128,8 +136,9 @@ public final class Suite implements AutoCloseable {
   }
 
   private Outcome simulate(SuiteTest test, boolean needsContainer) {
-    if (hasReported(test)) {
-      throw new AssertionError(progress.reports.get(test.qualifiedName()));
+    String earlier = progress.reports.get(test.qualifiedName());
+    if (earlier != null) {
+      throw verdict(earlier);
     }
     long startNanos = System.nanoTime();
     List<String> reports = new ArrayList<>();
@@ -144,9 +153,16 @@ public final class Suite implements AutoCloseable {
     }
     if (!reports.isEmpty()) {
       progress.reports.put(test.qualifiedName(), String.join("\n\n", reports));
-      throw new AssertionError(progress.reports.get(test.qualifiedName()));
+      throw verdict(progress.reports.get(test.qualifiedName()));
     }
     return outcome;
+  }
+
+  /// Has no stack trace, which would show only the simulator and the build.
+  private static AssertionError verdict(String report) {
+    AssertionError error = new AssertionError(report);
+    error.setStackTrace(new StackTraceElement[0]);
+    return error;
   }
 
   private boolean hasReported(SuiteTest test) {
@@ -185,7 +201,7 @@ public final class Suite implements AutoCloseable {
         Warnings.print(
             test.name() + " needs Docker, because its simulation failed: " + whyOutside.get());
       }
-      return new Outcome(Treatment.OUTSIDE, 0, whyOutside.get(), List.of());
+      return Outcome.outside(whyOutside.get(), List.of());
     } else if (needsContainer && !exploration.hasContainer()) {
       return Outcome.of(Treatment.FAILED_PLAINLY);
     }
@@ -198,24 +214,25 @@ public final class Suite implements AutoCloseable {
       SuiteTest test, Exploration exploration, boolean mustPass, List<String> reports) {
     boolean mayPass = !mustPass || exploration.hasPassed();
     Treatment treatment = exploration.hasThreads() ? Treatment.SIMULATED : Treatment.ONE_THREAD;
-    String note = exploration.warnings();
+    List<String> notes = exploration.warnings();
     List<Finding> findings = new ArrayList<>();
     for (Exploration.Suspicion each : exploration.suspicions()) {
       // A race counts even if the test cannot be simulated to its end.
       if (each.kind() != Finding.Kind.RACE && !mustPass && !exploration.failuresCount()) {
         treatment = Treatment.ALWAYS_FAILS;
-        note = each.title();
+        notes = List.of(each.title());
       } else if (each.kind() == Finding.Kind.FAILURE && mayPass && accepted.isFlaky(test)) {
         treatment = Treatment.FLAKY;
-        note = each.title();
+        notes = List.of(each.title());
       } else {
         findings.add(confirm(test, exploration, each, mayPass, reports));
       }
     }
     Optional<String> whyOutside = exploration.whyOutside();
     return whyOutside.isPresent()
-        ? new Outcome(Treatment.OUTSIDE, 0, whyOutside.get(), findings)
-        : new Outcome(treatment, exploration.seeds(), note, findings);
+        ? Outcome.outside(whyOutside.get(), findings)
+        : new Outcome(
+            treatment, exploration.seeds(), notes, exploration.isInconclusive(), findings);
   }
 
   /// With equal seeds, two tests would generate different classes under the same random name, and
@@ -241,7 +258,7 @@ public final class Suite implements AutoCloseable {
       Exploration.Suspicion found,
       boolean mayPass,
       List<String> reports) {
-    String name = test.name() + (reports.isEmpty() ? "" : "." + (reports.size() + 1));
+    String name = test.name() + (reports.isEmpty() ? "" : ", finding " + (reports.size() + 1));
     TestCampaign campaign = exploration.reproduction(found, name);
     String replay = campaign.replay(found.seed());
     Code code = Code.of(found.kind(), found.stacks(), test);
@@ -254,16 +271,24 @@ public final class Suite implements AutoCloseable {
     if (!progress.reported.add(Finding.keyOf(found.title())) && mayPass) {
       return new Finding(found.title(), code, replay, "", acceptance);
     }
-    Optional<String> report = campaign.explain(found.seed(), found.kind() != Finding.Kind.RACE);
-    String unrepeated =
-        "%s\n%s  seed %d has not repeated this, so the test also depends on something else\n  again: %s"
-            .formatted(found.title(), found.stacks().indent(2), found.seed(), replay);
-    reports.add(
-        report.orElse(ShownText.lines(unrepeated))
-            + (acceptance.isEmpty()
-                ? ""
-                : "\n  to accept it, add \"%s\" to %s"
-                    .formatted(ShownText.of(acceptance), Accepted.FILE)));
+    boolean isRace = found.kind() == Finding.Kind.RACE;
+    // Each repetition of an endless run would take until its timeout.
+    Optional<String> report =
+        found.isEndless() ? Optional.empty() : campaign.explain(found.seed(), !isRace);
+    String remark =
+        found.isEndless()
+            ? "was stopped"
+            : "has not repeated this, so the test also depends on something else";
+    String brief =
+        "%s\n%s  seed %d %s\n  again: %s"
+            .formatted(found.title(), found.stacks().indent(2), found.seed(), remark, replay);
+    String advice =
+        "\n  if %s, add \"%s\" to %s"
+            .formatted(
+                isRace ? "the race is harmless" : "the test is at fault",
+                ShownText.of(acceptance),
+                Accepted.FILE);
+    reports.add(report.orElse(ShownText.lines(brief)) + (acceptance.isEmpty() ? "" : advice));
     String page = report.isPresent() ? campaign.pageName() : "";
     return new Finding(found.title(), code, replay, page, acceptance);
   }
@@ -280,7 +305,7 @@ public final class Suite implements AutoCloseable {
       return;
     }
     String first = outside.keySet().iterator().next();
-    throw new AssertionError(
+    throw verdict(
         "%s could simulate none of the tests with threads, such as %s: %s\n  to leave tests out, add \"skip: CLASS\" to %s"
             .formatted(
                 SuiteFlag.NAME,

@@ -66,9 +66,12 @@ public record Access(Epoch epoch, String site, int flags, String callers) {
 
   @Override
   public String toString() {
-    return "%s: \"%s\" %s it at %s, holding %s%s"
+    return epoch.machine + ": " + withoutMachine();
+  }
+
+  String withoutMachine() {
+    return "\"%s\" %s it at %s, holding %s%s"
         .formatted(
-            epoch.machine,
             epoch.thread,
             has(WRITE) ? "writes" : "reads",
             site,

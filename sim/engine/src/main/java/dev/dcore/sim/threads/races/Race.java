@@ -34,6 +34,12 @@ public record Race(Object owner, String variable, boolean isField, Access earlie
         .formatted(earlier, later, seed, unnumbered(name()));
   }
 
+  /// Describes both accesses for an ordinary test, which knows neither machines nor `Simulated`.
+  public String plainDetails(long seed) {
+    return "  the thread %s\n  the thread %s\n  Nothing orders them in seed %s. Synchronize both."
+        .formatted(earlier.withoutMachine(), later.withoutMachine(), seed);
+  }
+
   /// The field, or else a method that writes.
   private String name() {
     return isField

@@ -87,7 +87,7 @@ final class SuiteEngineTest {
     assertHas(
         printed.toString(UTF_8),
         "7 tests: 1 has one thread and ran once; 3 ran 20 seeds; 1 passes only outside the"
-            + " simulator; 1 ran only outside the simulator; 1 failed without the simulator\\R"
+            + " simulator; 1 ran only outside the simulator; 1 failed before the simulator ran\\R"
             + "dcore: 1 test failed in every simulated run.*: see .*index.html");
     assertHas(index(), "needs an earlier one.*bNeedsTheEarlierTest: expected: ");
     assertHas(index(), "startsAProcess: .*Unannotated.java:\\d+ starts");
@@ -97,7 +97,7 @@ final class SuiteEngineTest {
   void aRaceFailsOnlyTheFirstTestThatShowsIt() throws IOException {
     expect(
         run(selectClass(Unannotated.Racy.class)),
-        "a.. FAILED .*data race on \\S+hits[^\\n]*\\s+main: .*called from .*together.*-Ddcore.simulate -Ddcore.seed=",
+        "a.. FAILED (?!.*(acceptRace|faults:))data race on \\S+hits[^\\n]*\\s+the thread .*called from .*together.*-Ddcore.simulate -Ddcore.seed=",
         "b.. SUCCESSFUL",
         "c.. FAILED (?!.*data race on \\S+hits).*data race on \\S+misses");
 
@@ -248,7 +248,36 @@ final class SuiteEngineTest {
   void anInterruptIsHarmlessAndAnUnfinishedSeedIsListed() throws IOException {
     expect(run(selectClass(Unannotated.Awkward.class)), ".* SUCCESSFUL", ".* SUCCESSFUL");
 
-    assertHas(index(), "warnings in 1 test.*sometimesCallsOut: seed \\d+ is unfinished");
+    assertHas(
+        index(), "no verdict for 1 test; warnings in 1 test.*seed \\d+ is unfinished.*CallsOut");
+  }
+
+  @Test
+  void aSwallowedAssertionIsListedOnceWithItsTests() throws IOException {
+    expect(run(selectClass(Unannotated.Swallowed.class)), ".* SUCCESSFUL", ".* SUCCESSFUL");
+
+    assertHas(
+        index(),
+        "<h1>no findings, but no verdict for 2 tests(?!.*of the JDK).*"
+            + "was caught: Unannotated.java:\\d+</h3>\\s*<ul>(\\s*<li>\\S+</li>){2}");
+  }
+
+  @Test
+  void aTestThatPollsForeverInSomeSchedulesFails() {
+    expect(
+        run(selectClass(Unannotated.Polling.class)),
+        "waits.* FAILED \\S+ does not end in some.*if the test is at fault, add");
+  }
+
+  @Test
+  void aFailedTeardownIsInTheIndexUntilItPasses() throws IOException {
+    List<String> _ = run(selectClass(Unannotated.BrokenTeardown.class));
+    assertHas(index(), "<h1>no findings in the tests that passed");
+
+    Unannotated.isPlain = false;
+    System.setProperty("dcore.simulate", "1"); // As in a new JVM, nothing is remembered.
+    List<String> _ = run(selectClass(Unannotated.BrokenTeardown.class));
+    assertHas(index(), "<h1>nothing found");
   }
 
   @Test

@@ -45,7 +45,7 @@ class TestCampaignTest {
     String failure = failure();
     Matcher replay =
         Pattern.compile(
-                "again with: mvn test -Dtest=StockTest#sells -Ddcore.seed=(\\d+) -Ddcore.seeds.only=(\\S+)")
+                "again, shrunk: mvn test -Dtest=StockTest#sells -Ddcore.seed=(\\d+) -Ddcore.seeds.only=(\\S+)")
             .matcher(failure);
     assertTrue(replay.find(), failure);
     assertFalse(failure.contains(" --"), failure);
