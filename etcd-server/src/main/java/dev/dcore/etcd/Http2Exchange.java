@@ -91,6 +91,7 @@ final class Http2Exchange implements Exchange {
     boolean hasDeadline = timeoutNanos != CallOptions.NO_TIMEOUT;
     if ((hasDeadline && !backlog.admits(startNanos, timeoutNanos))
         || !routes().storeBacklog().admits(startNanos, timeoutNanos)) {
+      routes().storeBacklog().onShed(startNanos);
       return false;
     }
     long waitNanos = backlog.waitNanos(startNanos);
@@ -152,7 +153,7 @@ final class Http2Exchange implements Exchange {
   public void onStoreOverloaded() {
     if (counted) {
       counted = false;
-      routes().storeBacklog().onRefused(System.nanoTime(), timeoutNanos);
+      routes().storeBacklog().onFailed(System.nanoTime(), startNanos, timeoutNanos);
     }
   }
 
@@ -163,13 +164,14 @@ final class Http2Exchange implements Exchange {
   void onClosed() {
     if (leftNanos != Long.MAX_VALUE && System.nanoTime() - startNanos > leftNanos) {
       backlog.onMissed(System.nanoTime(), timeoutNanos);
+      onStoreOverloaded();
     }
     if (awaitsBody != null) {
       stopAwaitingBody();
     }
     if (counted) {
       counted = false;
-      routes().storeBacklog().onAnswered();
+      routes().storeBacklog().onAnswered(System.nanoTime() - startNanos, timeoutNanos);
     }
     closed = true;
     if (call != null) {

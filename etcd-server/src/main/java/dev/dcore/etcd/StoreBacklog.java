@@ -2,47 +2,70 @@ package dev.dcore.etcd;
 
 import java.time.Duration;
 
-/// Lets the port refuse the calls that the store would refuse. The store's own refusal costs almost
-/// as much as a success, because the call is first decoded, authorized, queued and audited.
+/// Limits the open calls under overload, so that the port refuses the excess. The store's own
+/// refusal costs almost as much as a success, and a call that misses its deadline costs more.
 ///
-/// When the store refuses a call, the number of open calls becomes a limit. That limit grows slowly
-/// until the store refuses again, and lapses if it does not. Confined to the event loop.
+/// The limit works like TCP's congestion window. A failure halves it, once for all the calls that
+/// were open together. It grows quickly while answers are prompt, and slowly otherwise. It lapses
+/// only when the port has stopped shedding, or the same overload would fill the queues again.
+/// Confined to the event loop.
 final class StoreBacklog {
   /// So few calls are never a backlog.
   static final int LIMIT_MIN = 32;
 
-  /// Under a steady overload, the store still refuses one call for this many answers.
-  private static final int ANSWERS_PER_STEP = 16;
+  /// An answer is prompt if it takes at most this share of the timeout.
+  private static final double PROMPT = 0.25;
 
+  private static final double STEP_PER_PROMPT_ANSWER = 1.0 / 2;
+  private static final double STEP_PER_ANSWER = 1.0 / 32;
   private static final long LAPSE_NANOS = Duration.ofSeconds(2).toNanos();
 
   private int open;
-  private int openAtRefusal;
-  private long answersSinceRefusal;
-  private long refusedNanos;
+  private double limit;
+  private long halvedNanos;
+  private long shedNanos;
 
-  /// The timeout of the last refused call, or 0. Much more patient calls are not limited.
-  private long refusedTimeoutNanos;
+  /// The timeout of the last call that failed, or 0 without a limit. Much more patient calls are
+  /// not limited.
+  private long failedTimeoutNanos;
 
   boolean admits(long nowNanos, long timeoutNanos) {
-    return open < Math.max(LIMIT_MIN, openAtRefusal) + answersSinceRefusal / ANSWERS_PER_STEP
-        || timeoutNanos / 2 >= refusedTimeoutNanos
-        || nowNanos - refusedNanos > LAPSE_NANOS;
+    return !limits(nowNanos) || open < limit || timeoutNanos / 2 >= failedTimeoutNanos;
+  }
+
+  private boolean limits(long nowNanos) {
+    return failedTimeoutNanos > 0 && nowNanos - shedNanos <= LAPSE_NANOS;
+  }
+
+  /// Called when the port has refused a call, for any reason.
+  void onShed(long nowNanos) {
+    if (limits(nowNanos)) {
+      shedNanos = nowNanos;
+    }
   }
 
   void onBegun() {
     open++;
   }
 
-  void onAnswered() {
-    open--;
-    answersSinceRefusal++;
+  /// @param tookNanos the time since the call began
+  void onAnswered(long tookNanos, long timeoutNanos) {
+    // A limit that is far from binding has not been tested.
+    if (open-- >= limit / 2) {
+      boolean prompt = tookNanos <= PROMPT * Math.min(timeoutNanos, LAPSE_NANOS);
+      limit += prompt ? STEP_PER_PROMPT_ANSWER : STEP_PER_ANSWER;
+    }
   }
 
-  void onRefused(long nowNanos, long timeoutNanos) {
-    openAtRefusal = --open;
-    answersSinceRefusal = 0;
-    refusedNanos = nowNanos;
-    refusedTimeoutNanos = timeoutNanos;
+  /// Called instead of [#onAnswered] if the store has refused the call, or a backlog has made it
+  /// miss its deadline.
+  void onFailed(long nowNanos, long beganNanos, long timeoutNanos) {
+    open--;
+    if (!limits(nowNanos) || beganNanos - halvedNanos > 0) {
+      limit = Math.max(LIMIT_MIN, (limits(nowNanos) ? Math.max(open, limit) : open) / 2.0);
+      halvedNanos = nowNanos;
+    }
+    shedNanos = nowNanos;
+    failedTimeoutNanos = timeoutNanos;
   }
 }

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.junit.jupiter.api.Test;
 
 class StoreBacklogTest {
@@ -12,32 +14,66 @@ class StoreBacklogTest {
 
   private final StoreBacklog backlog = new StoreBacklog();
 
+  /// When each of the store's calls began.
+  private final Deque<Long> queue = new ArrayDeque<>();
+
   /// The store queues 1,000 calls, and answers one in the time in which two arrive.
   @Test
   void atTwiceTheCapacityThePortRefusesNearlyAllOfTheExcess() {
-    int queued = 0;
     int refusedByStore = 0;
     for (long now = 0; now < 20_000 * MILLISECOND; now += MILLISECOND) {
-      for (int i = 0; i < 2 && backlog.admits(now, TIMEOUT); i++) {
-        backlog.onBegun();
-        if (queued < 1_000) {
-          queued++;
-        } else {
+      for (int i = 0; i < 2 && offer(now); i++) {
+        if (queue.size() > 1_000) {
           refusedByStore++;
-          backlog.onRefused(now, TIMEOUT);
+          backlog.onFailed(now, queue.removeLast(), TIMEOUT);
         }
       }
-      queued--;
-      backlog.onAnswered();
+      // This throws if the store is ever idle.
+      backlog.onAnswered(now - queue.remove(), TIMEOUT);
     }
 
-    assertEquals(999, queued);
-    assertTrue(refusedByStore < 2_000, refusedByStore + " of 19,000 refusals were the store's");
+    assertTrue(refusedByStore < 20, refusedByStore + " of 19,000 refusals were the store's");
+  }
+
+  @Test
+  void theLimitHoldsWhileThePortShedsForAnotherReason() {
+    failBehind(100);
+    for (long now = 0; now <= 10_000 * MILLISECOND; now += 1_000 * MILLISECOND) {
+      backlog.onShed(now);
+    }
+
+    assertFalse(backlog.admits(10_000 * MILLISECOND, TIMEOUT));
+  }
+
+  @Test
+  void callsThatFailTogetherHalveTheLimitOnce() {
+    failBehind(400);
+    for (int i = 0; i < 400; i++) {
+      backlog.onFailed(MILLISECOND, 0, TIMEOUT);
+    }
+    while (offer(MILLISECOND)) {}
+
+    assertEquals(200, queue.size());
+  }
+
+  /// A store that takes 300 ms needs 300 open calls for this load.
+  @Test
+  void aLoadThatTheStoreCanCarryIsSoonServedAgain() {
+    failBehind(0);
+    long lastShed = 0;
+    for (long now = 0; now < 20_000 * MILLISECOND; now += MILLISECOND) {
+      while (!queue.isEmpty() && now - queue.element() >= 300 * MILLISECOND) {
+        backlog.onAnswered(now - queue.remove(), TIMEOUT);
+      }
+      lastShed = offer(now) ? lastShed : now;
+    }
+
+    assertTrue(lastShed < 2_500 * MILLISECOND, "shed until " + lastShed / MILLISECOND + " ms");
   }
 
   @Test
   void theLimitSparesPatientCallsAndLapses() {
-    refuseBehind(100);
+    failBehind(100);
 
     assertFalse(backlog.admits(0, TIMEOUT));
     assertTrue(backlog.admits(0, 2 * TIMEOUT));
@@ -46,15 +82,24 @@ class StoreBacklogTest {
 
   @Test
   void aFewOpenCallsAreNoBacklog() {
-    refuseBehind(StoreBacklog.LIMIT_MIN - 1);
+    failBehind(StoreBacklog.LIMIT_MIN - 1);
 
     assertTrue(backlog.admits(0, TIMEOUT));
   }
 
-  private void refuseBehind(int calls) {
+  private boolean offer(long now) {
+    if (!backlog.admits(now, TIMEOUT)) {
+      backlog.onShed(now);
+      return false;
+    }
+    backlog.onBegun();
+    return queue.add(now);
+  }
+
+  private void failBehind(int calls) {
     for (int i = 0; i <= calls; i++) {
       backlog.onBegun();
     }
-    backlog.onRefused(0, TIMEOUT);
+    backlog.onFailed(0, 0, TIMEOUT);
   }
 }
