@@ -55,13 +55,17 @@ final class KvOverload {
     return overload.rows;
   }
 
-  /// Includes an overload. The first refusals and timeouts make a JVM discard compiled code, and a
-  /// throttled one would still be recompiling it when the flood ends.
+  /// Includes a flood. The first refusals and timeouts make a JVM discard compiled code: a
+  /// throttled server would still be recompiling it when the flood ends, and the client would fall
+  /// behind.
   private void warmUp(KvLoader loader) throws TestbedFailed, InterruptedException {
     loader.setTimeout(Flood.TIMEOUT);
-    double unthrottled = loader.write(WARM_IN_FLIGHT, extent.time(WARM_UP)).perSecond();
+    var _ = loader.write(WARM_IN_FLIGHT, extent.time(WARM_UP));
     try (Child _ = throttle(loader)) {
-      var _ = loader.writePaced((int) Math.max(1, unthrottled * 2 / 3), extent.time(REHEARSAL));
+      KvMeasured capacity =
+          loader.write(extent.size(CAPACITY_IN_FLIGHT), extent.time(REHEARSAL.dividedBy(2)));
+      // While the servers still compile, they have about half of their capacity.
+      var _ = loader.flood(2 * (int) capacity.perSecond(), seconds(REHEARSAL));
     }
     var _ = Child.run(RESUME_TIMEOUT, shell("kill -CONT $0 $@", loader));
     var _ = loader.write(WARM_IN_FLIGHT, extent.time(WARM_UP));
@@ -93,7 +97,7 @@ final class KvOverload {
   }
 
   private void flood(KvLoader loader, double capacity) throws TestbedFailed, InterruptedException {
-    int seconds = (int) Math.max(1, extent.time(PHASE).toSeconds());
+    int seconds = seconds(PHASE);
     Flood.Result flood = loader.flood((int) capacity, seconds);
     add("successes", "%", Samples.of(100 * flood.perSecond() / Math.max(1, capacity)));
     add(
@@ -107,6 +111,10 @@ final class KvOverload {
     if (extent == Extent.FULL && flood.lagSeconds() > LAG_SECONDS_MAX) {
       add("schedule", "-", Samples.NONE.withErrors("the load generator fell behind its schedule"));
     }
+  }
+
+  private int seconds(Duration phase) {
+    return (int) Math.max(1, extent.time(phase).toSeconds());
   }
 
   private void add(String what, String unit, Samples samples) {
