@@ -6,22 +6,28 @@ import java.time.Duration;
 /// refusal costs almost as much as a success, and a call that misses its deadline costs more.
 ///
 /// The limit works like TCP's congestion window. A failure halves it, once for all the calls that
-/// were open together. It grows quickly while answers are prompt, and slowly otherwise. It lapses
-/// only when the port has stopped shedding, or the same overload would fill the queues again.
-/// Confined to the event loop.
+/// were open together. It grows quickly while answers are prompt, and slowly otherwise. Late
+/// answers take that growth back, but no more, since a slow store answers late at any limit. It
+/// lapses only when the port has stopped shedding, or the same overload would fill the queues
+/// again. Confined to the event loop.
 final class StoreBacklog {
   /// So few calls are never a backlog.
   static final int LIMIT_MIN = 32;
 
-  /// An answer is prompt if it takes at most this share of the timeout.
-  private static final double PROMPT = 0.25;
+  // Shares of the timeout. Calls without one are judged as if they had PATIENCE_NANOS.
+  private static final double PROMPT = 0.2;
+  private static final double LATE = 0.4;
+  private static final long PATIENCE_NANOS = Duration.ofSeconds(5).toNanos();
 
-  private static final double STEP_PER_PROMPT_ANSWER = 1.0 / 2;
-  private static final double STEP_PER_ANSWER = 1.0 / 32;
+  // What one answer adds to the limit, or takes from it.
+  private static final double LARGE_STEP = 1.0 / 3;
+  private static final double SMALL_STEP = 1.0 / 32;
+
   private static final long LAPSE_NANOS = Duration.ofSeconds(2).toNanos();
 
   private int open;
   private double limit;
+  private double halvedLimit;
   private long halvedNanos;
   private long shedNanos;
 
@@ -50,11 +56,13 @@ final class StoreBacklog {
 
   /// @param tookNanos the time since the call began
   void onAnswered(long tookNanos, long timeoutNanos) {
-    // A limit that is far from binding has not been tested.
-    if (open-- >= limit / 2) {
-      boolean prompt = tookNanos <= PROMPT * Math.min(timeoutNanos, LAPSE_NANOS);
-      limit += prompt ? STEP_PER_PROMPT_ANSWER : STEP_PER_ANSWER;
+    double took = (double) tookNanos / Math.min(timeoutNanos, PATIENCE_NANOS);
+    if (took > LATE) {
+      limit = Math.max(halvedLimit, limit - LARGE_STEP);
+    } else if (open >= limit / 2) { // Otherwise the limit is far from binding, and untested.
+      limit += took <= PROMPT ? LARGE_STEP : SMALL_STEP;
     }
+    open--;
   }
 
   /// Called instead of [#onAnswered] if the store has refused the call, or a backlog has made it
@@ -63,6 +71,7 @@ final class StoreBacklog {
     open--;
     if (!limits(nowNanos) || beganNanos - halvedNanos > 0) {
       limit = Math.max(LIMIT_MIN, (limits(nowNanos) ? Math.max(open, limit) : open) / 2.0);
+      halvedLimit = limit;
       halvedNanos = nowNanos;
     }
     shedNanos = nowNanos;

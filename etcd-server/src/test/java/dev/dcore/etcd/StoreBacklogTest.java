@@ -32,7 +32,7 @@ class StoreBacklogTest {
       backlog.onAnswered(now - queue.remove(), TIMEOUT);
     }
 
-    assertTrue(refusedByStore < 20, refusedByStore + " of 19,000 refusals were the store's");
+    assertEquals(1, refusedByStore, "of 19,000 refusals");
   }
 
   @Test
@@ -68,7 +68,18 @@ class StoreBacklogTest {
       lastShed = offer(now) ? lastShed : now;
     }
 
-    assertTrue(lastShed < 2_500 * MILLISECOND, "shed until " + lastShed / MILLISECOND + " ms");
+    assertTrue(lastShed < 3_000 * MILLISECOND, "shed until " + lastShed / MILLISECOND + " ms");
+  }
+
+  @Test
+  void aStoreThatAlwaysAnswersLateKeepsHalfOfItsCalls() {
+    failBehind(400);
+    for (int i = 0; i < 400; i++) {
+      backlog.onAnswered(TIMEOUT / 2, TIMEOUT);
+    }
+    while (offer(0)) {}
+
+    assertEquals(200, queue.size());
   }
 
   @Test
