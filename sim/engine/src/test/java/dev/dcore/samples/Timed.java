@@ -231,6 +231,23 @@ final class Timed {
     }
   }
 
+  /// Correct. Its task needs a lock that `cancel` holds, and a late `cancel` has no effect.
+  static final class Alarm {
+    final AtomicInteger rings = new AtomicInteger();
+    private final AtomicInteger cancels = new AtomicInteger();
+    private final Future<?> task =
+        Executors.newScheduledThreadPool(1).schedule(this::ring, 1, SECONDS);
+
+    private synchronized void ring() {
+      rings.incrementAndGet();
+    }
+
+    synchronized void cancel() {
+      cancels.incrementAndGet();
+      task.cancel(false);
+    }
+  }
+
   /// Correct. It gives up after a second, and cancels the work.
   static <T> T callBriefly(Callable<T> work) throws Exception {
     Future<T> result = Executors.newCachedThreadPool().submit(work);

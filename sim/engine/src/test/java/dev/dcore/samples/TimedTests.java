@@ -125,6 +125,13 @@ public final class TimedTests {
     }
 
     @Test
+    void cancelsInTime() {
+      var alarm = new Timed.Alarm();
+      alarm.cancel();
+      assertEquals(0, alarm.rings.get());
+    }
+
+    @Test
     void looksBetweenTicks() throws Exception {
       var ticker = new Timed.Ticker();
       Thread.sleep(100);

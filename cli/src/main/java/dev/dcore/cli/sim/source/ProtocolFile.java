@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -201,7 +202,11 @@ public record ProtocolFile(CompiledSource source, Method simulate, Map<String, S
   }
 
   @Override
-  public Running prepare(Trial trial, Preemption preemption) {
+  public RunResult run(Trial trial, Preemption preemption, Function<Running, RunResult> limit) {
+    return limit.apply(prepare(trial));
+  }
+
+  private Running prepare(Trial trial) {
     Thread caller = Thread.currentThread();
     return new Running() {
       @Override

@@ -91,6 +91,7 @@ public final class MeetingRun {
   private int expiryPoints;
   private int walks;
   private boolean hasEndedTimeout;
+  private boolean hasBlockedExpiry;
 
   /// @param meeting null for a run that only lists its chances
   public MeetingRun(@Nullable Meeting meeting, Order order) {
@@ -148,6 +149,12 @@ public final class MeetingRun {
   /// Whether the work has ended the timeout within the call in which it was held.
   public boolean hasEndedTimeout() {
     return hasEndedTimeout;
+  }
+
+  /// Whether a thread was waiting for one of the work's locks when the hold ended. The expiry may
+  /// then not have come first.
+  public boolean hasBlockedExpiry() {
+    return hasBlockedExpiry;
   }
 
   public boolean hasGivenUp() {
@@ -210,6 +217,9 @@ public final class MeetingRun {
   private long beforeTurn(SimThread thread) {
     timerNanos = 0;
     pointsInTurn = 0;
+    if (phase == Phase.HELD && thread.equals(Objects.requireNonNull(hold).work)) {
+      hasBlockedExpiry |= thread.blocksOthers();
+    }
     if (hasBegun() || thread.isPreempted()) {
       return 0;
     }
@@ -247,7 +257,7 @@ public final class MeetingRun {
 
   /// @param thread the thread that has run since the last poll, if any
   private void poll(@Nullable SimThread thread) {
-    if (!isSearchable()) {
+    if (run().timeouts.isIdle() || !isSearchable()) {
       return;
     }
     for (Timeout ended : carrier().really(run().timeouts::poll)) {

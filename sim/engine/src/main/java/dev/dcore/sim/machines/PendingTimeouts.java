@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// be called outside the simulation, so that it cannot change a run.
 final class PendingTimeouts {
   /// Each timeout costs a stack walk, so only a run's first ones are examined.
-  static final int EXAMINED_MAX = 200;
+  private static final int EXAMINED_MAX = 200;
 
   /// A long run is not slowed down for longer than this many reads of a timeout's state.
   private static final int POLLS_MAX = 200_000;
@@ -65,11 +65,21 @@ final class PendingTimeouts {
     }
   }
 
+  /// Whether a poll would find nothing. It is cheap enough for every preemption point.
+  boolean isIdle() {
+    return pending.isEmpty() && !hasNewTask();
+  }
+
+  @SuppressWarnings("ReferenceEquality") // A record's equality would compare stack frames.
+  private boolean hasNewTask() {
+    List<ScheduledTask> tasks = process.world.carrier().scheduledTasks;
+    return !tasks.isEmpty() && tasks.getLast() != lastTask;
+  }
+
   /// Returns the timeouts that were cancelled or cut short since the last call.
   List<Timeout> poll() {
-    List<ScheduledTask> tasks = process.world.carrier().scheduledTasks;
-    if (!tasks.isEmpty() && !tasks.getLast().equals(lastTask)) {
-      lastTask = tasks.getLast();
+    if (hasNewTask()) {
+      lastTask = process.world.carrier().scheduledTasks.getLast();
       onTask(lastTask);
     }
     polls += pending.size();

@@ -95,6 +95,19 @@ final class Deadlocks {
     return ownerOf(lock, thread.carrier);
   }
 
+  /// Whether another thread waits for a monitor or a lock of this one.
+  static boolean isAwaited(SimThread owner) {
+    for (SimThread other : owner.carrier.threads()) {
+      Object monitor = other.blocked == null ? null : monitorOf(other);
+      if (monitor != null
+          ? owner.locking().holds(monitor)
+          : other != owner && ownerOf(lockOf(other), owner.carrier) == owner) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /// Returns the object that a parked thread waits for, which is normally its `LockSupport`
   /// blocker. If the blocker is a condition that has already been signalled, returns the lock that
   /// the thread must reacquire.

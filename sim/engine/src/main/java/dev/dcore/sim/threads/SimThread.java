@@ -343,6 +343,10 @@ public final class SimThread implements Executor {
     return initializing != null;
   }
 
+  public boolean blocksOthers() {
+    return carrier.really(() -> Deadlocks.isAwaited(this));
+  }
+
   public boolean isPreempted() {
     return carrier.preempted.contains(this);
   }

@@ -7,10 +7,9 @@ import dev.dcore.sim.machines.MeetingRun;
 import dev.dcore.sim.machines.World;
 import dev.dcore.sim.program.Simulated;
 import dev.dcore.sim.runtime.Preemption;
-import dev.dcore.sim.runtime.RunChoices;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.service.Trial;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -72,8 +71,10 @@ public record ProgramTarget(String name, Factory factory, boolean reusesClasses)
   }
 
   @Override
-  public Running prepare(Trial trial, Preemption preemption) {
-    return new Launch(trial, preemption);
+  public RunResult run(Trial trial, Preemption preemption, Function<Running, RunResult> limit) {
+    return new TimeoutSearch(
+            trial, (each, meeting) -> limit.apply(new Launch(each, preemption, meeting)))
+        .run();
   }
 
   @Override
@@ -104,14 +105,14 @@ public record ProgramTarget(String name, Factory factory, boolean reusesClasses)
             + USUAL_CAUSES;
   }
 
-  /// One seed of the program. When the run ends, the `finished` flag stops any loops that the
+  /// One run of the program. When the run ends, the `finished` flag stops any loops that the
   /// program is still executing. An interrupt would not do, because the program may use interrupts
   /// for its own purposes.
   private final class Launch implements Running {
     private final Trial trial;
     private final Preemption preemption;
-    private volatile RunNotes notes = new RunNotes();
-    private @Nullable RunResult last;
+    private final MeetingRun meeting;
+    private final RunNotes notes = new RunNotes();
     private volatile Thread worker = Thread.currentThread();
     private volatile boolean finished;
     private long checks;
@@ -121,36 +122,33 @@ public record ProgramTarget(String name, Factory factory, boolean reusesClasses)
     /// of a stalled run.
     private volatile boolean userCodeRan;
 
-    Launch(Trial trial, Preemption preemption) {
+    Launch(Trial trial, Preemption preemption, MeetingRun meeting) {
       this.trial = trial;
       this.preemption = preemption;
+      this.meeting = meeting;
     }
 
     @Override
     public RunResult run() {
+      Trial watched =
+          new Trial(
+              trial.seed(),
+              trial.nodes(),
+              trial.faults(),
+              trial.choices(),
+              trial.watch().andThen(this::begin));
       try {
-        return new TimeoutSearch(trial.choices(), this::runOnce).run();
+        Supplier<Simulated.Outcome> attempt = () -> Simulated.attempt(watched, program());
+        Simulated.Outcome outcome = reusesClasses ? attempt.get() : Reuse.onFreshClasses(attempt);
+        return notes.result(trial.seed(), outcome);
       } finally {
         finished = true;
       }
     }
 
-    private RunResult runOnce(RunChoices choices, MeetingRun meeting, boolean isShown) {
-      if (Thread.currentThread().isInterrupted() && last != null) {
-        return last; // The watchdog has stopped an earlier run.
-      }
-      notes = new RunNotes();
-      Consumer<Simulation> watch = isShown ? trial.watch().andThen(this::begin) : this::begin;
-      Trial watched = new Trial(trial.seed(), trial.nodes(), trial.faults(), choices, watch);
-      Supplier<Simulated.Outcome> attempt =
-          () -> {
-            Simulated.Program main = factory.program(trial.seed(), preemption, this::check);
-            Runnable attach = () -> meeting.attach(() -> Delegating.originOf(main));
-            return Simulated.attempt(watched, new Prepared(attach, main));
-          };
-      Simulated.Outcome outcome = reusesClasses ? attempt.get() : Reuse.onFreshClasses(attempt);
-      last = notes.result(trial.seed(), outcome);
-      return last;
+    private Simulated.Program program() {
+      Simulated.Program main = factory.program(trial.seed(), preemption, this::check);
+      return new Prepared(() -> meeting.attach(() -> Delegating.originOf(main)), main);
     }
 
     private void begin(Simulation simulation) {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,7 +38,7 @@ public final class RunLimit implements AutoCloseable {
 
   private final Function<StackTraceElement[], String> lineOf;
   private final Dialect dialect;
-  private final Function<Trial, Target.Running> prepare;
+  private final BiFunction<Trial, Function<Target.Running, RunResult>, RunResult> runSeed;
   private final Duration timeout;
   private final Duration stallTimeout;
   private final List<WatchedRun> running = new ArrayList<>();
@@ -61,7 +62,7 @@ public final class RunLimit implements AutoCloseable {
     this(
         plan.target()::line,
         plan.dialect(),
-        trial -> plan.target().prepare(trial, plan.preemption()),
+        (trial, limit) -> plan.target().run(trial, plan.preemption(), limit),
         timeout,
         stallTimeout);
   }
@@ -69,12 +70,12 @@ public final class RunLimit implements AutoCloseable {
   private RunLimit(
       Function<StackTraceElement[], String> lineOf,
       Dialect dialect,
-      Function<Trial, Target.Running> prepare,
+      BiFunction<Trial, Function<Target.Running, RunResult>, RunResult> runSeed,
       Duration timeout,
       Duration stallTimeout) {
     this.lineOf = lineOf;
     this.dialect = dialect;
-    this.prepare = prepare;
+    this.runSeed = runSeed;
     this.stallTimeout = stallTimeout;
     this.timeout = timeout;
     thread.start();
@@ -130,7 +131,7 @@ public final class RunLimit implements AutoCloseable {
   ///
   /// @throws IllegalStateException if the watchdog has died
   public RunResult run(Trial trial) {
-    return watch("seed " + trial.seed(), prepare.apply(trial));
+    return runSeed.apply(trial, run -> watch("seed " + trial.seed(), run));
   }
 
   /// Like [#run], for a single run that is already prepared.
@@ -141,7 +142,8 @@ public final class RunLimit implements AutoCloseable {
       Target.Running run,
       Duration timeout,
       Duration stallTimeout) {
-    try (RunLimit limit = new RunLimit(lineOf, Dialect.COMMAND, _ -> run, timeout, stallTimeout)) {
+    try (RunLimit limit =
+        new RunLimit(lineOf, Dialect.COMMAND, (_, it) -> it.apply(run), timeout, stallTimeout)) {
       return limit.watch("a run", run);
     }
   }

@@ -2,6 +2,7 @@ package dev.dcore.sim.campaign.runner;
 
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.service.Trial;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The code that a campaign tests: a *protocol*, whose nodes the simulator starts, or a *program*,
@@ -36,11 +37,12 @@ public interface Target {
     return this;
   }
 
-  /// Prepares a run. Call this on the thread that will execute the run.
+  /// Runs one seed on the calling thread.
   ///
   /// @param preemption how a program's threads are preempted. A protocol has no threads, and
   ///   ignores this
-  Running prepare(Trial trial, Preemption preemption);
+  /// @param limit executes each of the seed's runs under a time limit of its own
+  RunResult run(Trial trial, Preemption preemption, Function<Running, RunResult> limit);
 
   /// Whether the code uses a known source of nondeterminism.
   boolean mayBeNondeterministic();

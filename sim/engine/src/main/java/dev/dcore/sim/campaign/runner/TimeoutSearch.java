@@ -4,8 +4,12 @@ import dev.dcore.sim.machines.Meeting;
 import dev.dcore.sim.machines.MeetingRun;
 import dev.dcore.sim.machines.MeetingRun.Order;
 import dev.dcore.sim.runtime.RunChoices;
+import dev.dcore.sim.runtime.Simulation;
+import dev.dcore.sim.service.Trial;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Runs one seed. If it passes, and the code under test had timeouts that did not expire, the seed
@@ -19,17 +23,13 @@ final class TimeoutSearch {
   /// A seed holds the work at one place, and preempts the expiry at up to this many.
   private static final int VARIANTS_MAX = 3;
 
-  @FunctionalInterface
-  interface Runner {
-    /// @param isShown whether the caller's observers see the run. They keep the last one
-    RunResult run(RunChoices choices, MeetingRun meeting, boolean isShown);
-  }
-
+  private final Trial trial;
   private final RunChoices choices;
-  private final Runner runner;
+  private final BiFunction<Trial, MeetingRun, RunResult> runner;
 
-  TimeoutSearch(RunChoices choices, Runner runner) {
-    this.choices = choices;
+  TimeoutSearch(Trial trial, BiFunction<Trial, MeetingRun, RunResult> runner) {
+    this.trial = trial;
+    this.choices = trial.choices();
     this.runner = runner;
   }
 
@@ -39,7 +39,7 @@ final class TimeoutSearch {
       return replay(Meeting.of(saved.getAsLong()));
     }
     MeetingRun survey = new MeetingRun(null, Order.TOGETHER);
-    RunResult plain = runner.run(choices, survey, true);
+    RunResult plain = runner.apply(trial, survey);
     if (!passes(plain) || choices.isRestricted()) {
       return plain;
     }
@@ -49,10 +49,14 @@ final class TimeoutSearch {
   /// Returns the result of the first variant whose failure counts.
   private Optional<RunResult> search(Meeting picked) {
     Attempt late = attempt(picked, Order.TIMEOUT_FIRST);
+    if (late.result.timedOut()) {
+      return Optional.empty();
+    }
     for (Meeting meeting : late.run.variants(VARIANTS_MAX)) {
-      Optional<String> finding = judge(meeting, attempt(meeting, Order.TOGETHER), late);
-      if (finding.isPresent()) {
-        return Optional.of(show(meeting, choices.again()).withNote(finding.get()));
+      Attempt together = attempt(meeting, Order.TOGETHER);
+      Optional<String> finding = judge(meeting, together, late);
+      if (finding.isPresent() || together.result.timedOut()) {
+        return finding.map(it -> show(meeting, choices.again()).withNote(it));
       }
     }
     return Optional.empty();
@@ -65,21 +69,22 @@ final class TimeoutSearch {
     }
     return judge(meeting, together, attempt(meeting, Order.TIMEOUT_FIRST))
         .map(finding -> show(meeting, choices).withNote(finding))
-        .orElseGet(() -> runner.run(choices, new MeetingRun(null, Order.TOGETHER), true));
+        .orElseGet(() -> runner.apply(trial, new MeetingRun(null, Order.TOGETHER)));
   }
 
   /// Returns what was done and why the failure counts, or nothing if there is none that does.
   private Optional<String> judge(Meeting meeting, Attempt together, Attempt late) {
     MeetingRun run = together.run;
     Optional<String> done = run.description();
-    if (together.result.passed() || done.isEmpty() || run.hasGivenUp()) {
+    if (!together.hasFailed() || done.isEmpty()) {
       return Optional.empty();
     } else if (run.isDeadlocked()) {
       return done;
     }
     boolean hasCrashed = run.hasCrashed();
-    Predicate<Attempt> isSpared = it -> hasCrashed ? !it.run.hasCrashed() : passes(it.result);
-    if (!isSpared.test(late)) {
+    Predicate<Attempt> isSpared =
+        it -> passes(it.result) || (hasCrashed && !it.result.timedOut() && !it.run.hasCrashed());
+    if (!isSpared.test(late) || (!hasCrashed && late.run.hasBlockedExpiry())) {
       return Optional.empty();
     }
     Attempt early = attempt(meeting, Order.WORK_FIRST);
@@ -88,15 +93,25 @@ final class TimeoutSearch {
         .map(it -> it + " " + verdict + " if either of them runs first.");
   }
 
-  private record Attempt(MeetingRun run, RunResult result) {}
+  private record Attempt(MeetingRun run, RunResult result) {
+    /// A run that had to be stopped has no verdict.
+    boolean hasFailed() {
+      return !result.passed() && !result.timedOut() && !run.hasGivenUp();
+    }
+  }
 
   private Attempt attempt(Meeting meeting, Order order) {
     MeetingRun run = new MeetingRun(meeting, order);
-    return new Attempt(run, runner.run(choices.again(), run, false));
+    return new Attempt(run, runner.apply(trial(choices.again(), _ -> {}), run));
   }
 
+  /// Repeats a meeting for the caller's observers, which keep the last run that they see.
   private RunResult show(Meeting meeting, RunChoices log) {
-    return runner.run(log, new MeetingRun(meeting, Order.TOGETHER), true);
+    return runner.apply(trial(log, trial.watch()), new MeetingRun(meeting, Order.TOGETHER));
+  }
+
+  private Trial trial(RunChoices log, Consumer<Simulation> watch) {
+    return new Trial(trial.seed(), trial.nodes(), trial.faults(), log, watch);
   }
 
   private static boolean passes(RunResult result) {

@@ -69,7 +69,7 @@ final class TimeoutSearchTest {
 
   @Test
   void aTestMayRelyOnItsTimeouts() {
-    expectPasses(TimedTests.Reasonable.class, 4);
+    expectPasses(TimedTests.Reasonable.class, 5);
   }
 
   private static void expectPasses(Class<?> tests, int count) {
