@@ -131,4 +131,18 @@ class OtherEnginesIT {
     var _ = find("2 tests completed, 2 failed", said);
     var _ = find("race on NgTest", project.shell(find("(?<=again: )gradle .*NgTest.*", said), 1));
   }
+
+  @Test
+  @Needs("gradle")
+  void gradleSaysWhyItCannotSimulate() throws Exception {
+    project.write("settings.gradle", "rootProject.name = 'shop'");
+    project.write(
+        "build.gradle",
+        ManualSection.of(PAGE, "Gradle")
+            .block("groovy")
+            .replaceFirst("(?<=junit-jupiter:)[^\"]*", "5.9.0"));
+    writeRace("OldTest", "org.junit.jupiter.api");
+
+    var _ = find("needs JUnit 5.10", project.shell("gradle test -Ddcore.simulate", 1));
+  }
 }

@@ -1,6 +1,7 @@
 package dev.dcore.sim.campaign.jupiter;
 
 import dev.dcore.sim.base.Jdk;
+import dev.dcore.sim.base.SuiteFlag;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.Set;
@@ -27,11 +28,23 @@ public final class Takeover implements PostDiscoveryFilter {
 
   @Override
   public FilterResult apply(TestDescriptor node) {
+    try {
+      takeOver(node);
+      return FilterResult.included(null);
+    } catch (IllegalStateException objection) {
+      if (SuiteFlag.IS_UNDER_GRADLE) { // It fails the build, but hides the exception.
+        SuiteFlag.console().println("dcore: " + objection.getMessage());
+      }
+      throw objection;
+    }
+  }
+
+  private static void takeOver(TestDescriptor node) {
     Optional<String> obstacle = new SuiteEngine().obstacle();
     if (obstacle.isPresent()) {
       throw new IllegalStateException(obstacle.get());
     } else if (!Jdk.isSupported()) {
-      return FilterResult.included(null);
+      return;
     }
     // A filter can exclude only single tests, which not all of JUnit 4's runners support.
     for (TestDescriptor child : new ArrayList<>(node.getChildren())) {
@@ -41,7 +54,6 @@ public final class Takeover implements PostDiscoveryFilter {
       }
     }
     Discovery.checkUnclaimed(node);
-    return FilterResult.included(null);
   }
 
   private static boolean release(TestDescriptor node) {

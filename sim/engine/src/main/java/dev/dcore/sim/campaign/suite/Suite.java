@@ -8,11 +8,7 @@ import dev.dcore.sim.campaign.runner.TestCampaign;
 import dev.dcore.sim.campaign.seeds.SeedProperties;
 import dev.dcore.sim.campaign.suite.Outcome.Treatment;
 import dev.dcore.sim.threads.races.Race;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,7 +58,6 @@ public final class Suite implements AutoCloseable {
   private final SuiteOptions options;
   private final Accepted accepted;
   private final Path directory;
-  private final boolean isGradleWorker;
   private final Progress progress;
   private final long methodCount;
 
@@ -80,7 +75,6 @@ public final class Suite implements AutoCloseable {
     this.options = SuiteOptions.of(properties);
     this.accepted = Accepted.around(build.module());
     this.directory = build.reportDirectory();
-    this.isGradleWorker = properties.containsKey("org.gradle.test.worker");
     this.progress =
         MODULES.computeIfAbsent(
             List.of(directory, options, accepted, seedProperties.seeds(1, 1)).toString(),
@@ -324,14 +318,9 @@ public final class Suite implements AutoCloseable {
     } catch (IOException e) {
       where = "; the index cannot be written to " + directory + " (" + e + ")";
     }
-    // Gradle replaces System.err and hides its text, but shows what the process itself writes.
-    PrintStream console =
-        isGradleWorker
-            ? new PrintStream(
-                new FileOutputStream(FileDescriptor.err), true, Charset.defaultCharset())
-            : System.err;
-    console.print(
-        "dcore: %s%ndcore: %s%s%n"
-            .formatted(overview.tests(), overview.findings(), ShownText.of(where)));
+    SuiteFlag.console()
+        .print(
+            "dcore: %s%ndcore: %s%s%n"
+                .formatted(overview.tests(), overview.findings(), ShownText.of(where)));
   }
 }
