@@ -15,7 +15,23 @@
   <name>sim-core</name>
   <description>The simulator as a test dependency that brings no third-party library.</description>
 
+  <properties>
+    <dcore.portable>**/PlatformCheck.java</dcore.portable>
+    <dcore.portable.phase>compile</dcore.portable.phase>
+  </properties>
+
   <dependencies>
+    <dependency>
+      <groupId>org.testng</groupId>
+      <artifactId>testng</artifactId>
+      <version>7.11.0</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>dev.dcore</groupId>
       <artifactId>dcore-sim</artifactId>

@@ -94,6 +94,14 @@ class OtherEnginesIT {
   }
 
   @Test
+  void testNgWithoutThePlatformFailsAndSaysWhy() throws Exception {
+    writePom("3.2.5", library(TESTNG));
+    writeRace("NgTest", "org.testng.annotations");
+
+    var _ = find("use Surefire 3.6", project.shell("mvn -B test -Ddcore.simulate", 1));
+  }
+
+  @Test
   void anOlderJdkCompilesButDoesNotSimulate() throws Exception {
     Path older = Path.of("/usr/lib/jvm/default-java");
     Path newer = Path.of(System.getProperty("java.home"));

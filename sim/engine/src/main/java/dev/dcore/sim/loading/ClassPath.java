@@ -41,9 +41,9 @@ public final class ClassPath {
   /// Maximum number of cached class paths. A test that upgrades a program uses several.
   private static final int CACHED_MAX = 8;
 
-  /// Matches the names of dcore's own classes.
+  /// Matches the names of dcore's own classes, except those that need a run's copy of TestNG.
   private static final Pattern DCORE_CLASS =
-      Pattern.compile("dev\\.dcore\\.(kernel|io|node|sim|cli|postgres)\\.");
+      Pattern.compile("dev\\.dcore\\.(kernel|io|node|sim|cli|postgres)\\.(?!testng)");
 
   /// Matches the classes of JUnit that all runs share, because initializing them would cost more
   /// than a small test. Assertions are not among them, because they read clocks and start threads.
