@@ -7,6 +7,7 @@ import dev.dcore.sim.campaign.runner.ReplayCommand;
 import dev.dcore.sim.campaign.runner.TestCampaign;
 import dev.dcore.sim.campaign.seeds.SeedProperties;
 import dev.dcore.sim.campaign.suite.Outcome.Treatment;
+import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.races.Race;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -175,6 +176,10 @@ public final class Suite implements AutoCloseable {
   private Outcome explore(SuiteTest test, boolean needsContainer, List<String> reports) {
     if (accepted.skips(test)) {
       return Outcome.of(Treatment.SKIPPED);
+    } else if (!Stacks.isUsers(test.type())) {
+      // Its threads would be taken for the simulator's own, and would not be explored.
+      return Outcome.outside(
+          "its package is that of a library which the simulator uses", List.of());
     }
     // The nth invocation of a method gets an nth of the seeds, and other ones than the rest.
     Invocations earlier = methods.getOrDefault(methodOf(test), new Invocations(0, 0));

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
@@ -114,6 +115,21 @@ final class SuiteEngineTest {
     expect(run(selectClass(Unannotated.RacyThenRefused.class)), "races.. FAILED .*data race");
 
     assertHas(index(), "<h1>1 data race.*ran only outside the simulator");
+  }
+
+  @Test
+  void aTestInTheSimulatorsLibrariesIsRefused() {
+    var refusal = assertThrows(AssertionError.class, () -> run(selectClass(InsideALibrary.class)));
+
+    assertHas(refusal.getMessage(), "could simulate none.*its package is that of a library");
+  }
+
+  /// Reports skip this package, as they do those of Netty and Logback.
+  static class InsideALibrary {
+    @Test
+    void hasThreads() throws InterruptedException {
+      Thread.ofPlatform().start(() -> {}).join();
+    }
   }
 
   @Test
