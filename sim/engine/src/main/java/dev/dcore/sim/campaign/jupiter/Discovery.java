@@ -76,7 +76,7 @@ final class Discovery {
 
   /// Objects to a test that the user expects to be simulated, but that would run on real threads.
   static void checkUnclaimed(TestDescriptor test) {
-    String engine = TestNode.engineOf(test.getUniqueId()).getLastSegment().getValue();
+    String engine = TestNode.engineIdOf(test);
     if (engine.equals(SimulatorEngine.ID)) {
       return;
     } else if (!engine.equals(Engines.JUPITER)

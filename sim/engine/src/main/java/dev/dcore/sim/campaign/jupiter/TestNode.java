@@ -49,10 +49,7 @@ final class TestNode extends AbstractTestDescriptor {
     TestSource source = original.getSource().orElse(null);
     if (!(source instanceof ClassSource type)
         || System.getProperty("surefire.test.class.path") == null
-        || !engineOf(original.getUniqueId())
-            .getLastSegment()
-            .getValue()
-            .equals(SimulatorEngine.ID)) {
+        || !engineIdOf(original).equals(SimulatorEngine.ID)) {
       return source;
     } else if (original.getDescendants().stream()
         .filter(TestNode::hasMethodSource)
@@ -143,9 +140,14 @@ final class TestNode extends AbstractTestDescriptor {
         : getLegacyReportingName().replaceFirst("(?s)(?<=\\S)\\s*[(\\[].*", "");
   }
 
+  /// Returns the ID of the engine that has discovered a test, such as `junit-jupiter`.
+  static String engineIdOf(TestDescriptor test) {
+    return engineOf(test.getUniqueId()).getLastSegment().getValue();
+  }
+
   /// The sources of other engines need not name real methods, and Jupiter may then be missing.
   static boolean isOfJupiter(TestDescriptor test) {
-    String engine = engineOf(test.getUniqueId()).getLastSegment().getValue();
+    String engine = engineIdOf(test);
     return engine.equals(Engines.JUPITER) || engine.equals(SimulatorEngine.ID);
   }
 
@@ -226,7 +228,7 @@ final class TestNode extends AbstractTestDescriptor {
   /// ones.
   boolean isOfSuite() {
     return getUniqueId().hasPrefix(UniqueId.forEngine(SuiteEngine.ID))
-        && !engineOf(getUniqueId()).getLastSegment().getValue().equals(SimulatorEngine.ID);
+        && !engineIdOf(this).equals(SimulatorEngine.ID);
   }
 
   /// Adds one of this method's [invocations][TestProgram#invocations], and returns it.

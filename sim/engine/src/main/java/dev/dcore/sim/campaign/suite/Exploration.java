@@ -208,7 +208,7 @@ final class Exploration {
   }
 
   private boolean isWorthwhile() {
-    return hasThreads && !hasTimedOut() && (hasPassed() || failure().isPresent());
+    return hasThreads && !hasTimedOut() && (hasPassed() || isAny(Run::hasFailed));
   }
 
   private synchronized boolean isAny(Predicate<Run> condition) {
@@ -250,14 +250,6 @@ final class Exploration {
 
   synchronized int seeds() {
     return (int) runs.stream().filter(run -> !run.isControl).count();
-  }
-
-  /// Returns the title of the first failure that is the test's own.
-  synchronized Optional<String> failure() {
-    return runs.stream()
-        .filter(Run::hasFailed)
-        .findFirst()
-        .map(run -> Finding.titleOf(run.result.failure()));
   }
 
   /// Returns why the test cannot be simulated, if no run has reached a verdict.
