@@ -1,9 +1,9 @@
 package dev.dcore.checks.builds;
 
+import static dev.dcore.checks.builds.Projects.find;
 import static dev.dcore.checks.builds.Projects.forTests;
 import static dev.dcore.checks.builds.Projects.library;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dcore.kernel.testing.Needs;
@@ -12,7 +12,6 @@ import dev.dcore.testbed.maven.OutsideProject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -65,12 +64,6 @@ class OtherEnginesIT {
             .replace("3.6.1", surefire)
             .replace(">25<", ">11<")
             .replace("<argLine>", "<argLine>-XX:TieredStopAtLevel=1 "));
-  }
-
-  private static String find(String regex, String text) {
-    Matcher match = Pattern.compile(regex).matcher(text);
-    assertTrue(match.find(), () -> "no " + regex + " in: " + text);
-    return match.group();
   }
 
   @Test

@@ -1,5 +1,7 @@
 package dev.dcore.checks.builds;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.dcore.checks.released.Javac;
 import dev.dcore.testbed.maven.ManualSection;
 import dev.dcore.testbed.maven.OutsideProject;
@@ -9,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Small Maven projects whose class paths one run of Maven resolves together.
@@ -51,6 +55,13 @@ public final class Projects {
 
   public static String forTests(String dependencies) {
     return dependencies.replace("</dependency>", "<scope>test</scope></dependency>");
+  }
+
+  /// Returns the first match in a build's output, and fails the test if there is none.
+  static String find(String regex, String text) {
+    Matcher match = Pattern.compile(regex).matcher(text);
+    assertTrue(match.find(), () -> "no " + regex + " in: " + text);
+    return match.group();
   }
 
   public void add(String name, String dependencies) throws IOException {

@@ -1,5 +1,6 @@
 package dev.dcore.checks.builds;
 
+import static dev.dcore.checks.builds.Projects.find;
 import static dev.dcore.checks.builds.Projects.forTests;
 import static dev.dcore.checks.builds.Projects.library;
 import static dev.dcore.checks.builds.Projects.ours;
@@ -15,8 +16,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -51,12 +50,6 @@ class WholeSuiteIT {
     for (String file : files) {
       project.write("src/" + file, Files.readString(SOURCES.resolve(file)));
     }
-  }
-
-  private static String find(String regex, String text) {
-    Matcher match = Pattern.compile(regex).matcher(text);
-    assertTrue(match.find(), () -> "no " + regex + " in: " + text);
-    return match.group();
   }
 
   @Test
