@@ -1,6 +1,7 @@
 package dev.dcore.kernel.consensus;
 
 import dev.dcore.kernel.base.BuggifyPoint;
+import dev.dcore.kernel.base.Choice;
 import dev.dcore.kernel.base.Choices;
 import dev.dcore.kernel.identity.NodeId;
 import java.util.LinkedHashMap;
@@ -24,16 +25,22 @@ import java.util.Set;
 /// Saving the votes can take longer than any timeout, so a slow election is kept alive. A node
 /// neither campaigns nor grants a pre-vote while it is saving its ballot. A candidate that has
 /// timed out resumes its candidacy when a late vote arrives, and grants no pre-vote for another
-/// timeout.
+/// timeout. If a node's saves are slow, it also backs off after each: it starts no new term for a
+/// random multiple of their duration. That leaves the other voters the time to save their votes,
+/// and separates rivals whose timeouts are too close for such disks.
 ///
 /// Invariants: a node grants at most one vote per term, and only to a candidate whose log is at
 /// least as up to date as its own. A candidate's own vote counts only once it is durable.
 final class Election {
+  /// The longest backoff after a save of the ballot, as a multiple of the save's duration.
+  private static final int BACKOFF_SAVES_MAX = 4;
+
   private record DeniedPreVote(RaftMessage.PreVote request, long nanos) {}
 
   private final RaftState replica;
   private final LogLossRecovery lossRecovery;
   private final BuggifyPoint skipPreVote;
+  private final Choice backoffJitter;
 
   /// The nodes that have granted the current pre-vote or vote. Cleared for each campaign.
   private final Set<NodeId> votesGranted = new LinkedHashSet<>();
@@ -53,11 +60,21 @@ final class Election {
   /// The term in which this node's candidacy has outlasted a timeout and may still win, or -1.
   private long overdueTerm = -1;
 
+  /// How long the last save of the ballot took.
+  private long lastSaveNanos;
+
+  /// The shorter of the last two saves, so that a single stall causes no backoff; 0 if it is fast.
+  private long slowSaveNanos;
+
+  /// This node requests no pre-votes before this time.
+  private long backoffUntilNanos = Long.MIN_VALUE;
+
   Election(RaftState replica, LogLossRecovery lossRecovery, Choices choices, Runnable onElected) {
     this.replica = replica;
     this.lossRecovery = lossRecovery;
     // Lets simulations occasionally skip the pre-vote, to test elections without it.
     this.skipPreVote = choices.buggify("no-question-before-election", 0.3);
+    this.backoffJitter = choices.choice("election-backoff");
     this.onElected = onElected;
   }
 
@@ -172,11 +189,11 @@ final class Election {
     votesGranted.add(replica.self);
     if (hasQuorum() || skipPreVote.fires()) {
       campaign(false);
-      return;
+    } else if (replica.now() >= backoffUntilNanos) {
+      broadcast(
+          new RaftMessage.PreVote(
+              replica.term() + 1, replica.log.lastIndex(), replica.log.lastTerm()));
     }
-    broadcast(
-        new RaftMessage.PreVote(
-            replica.term() + 1, replica.log.lastIndex(), replica.log.lastTerm()));
   }
 
   /// Starts a new term and requests votes.
@@ -215,10 +232,30 @@ final class Election {
   /// A term and vote are durable. If they are this candidate's, its own vote now counts.
   void onBallotSaved(Ballot saved) {
     replica.onBallotSaved(saved);
-    if (replica.role() == Role.CANDIDATE && replica.isBallotDurable()) {
+    if (!replica.isBallotDurable()) {
+      return;
+    }
+    backOffAfterSave();
+    if (replica.role() == Role.CANDIDATE) {
       votesGranted.add(replica.self);
       becomeLeaderIfElected();
     }
+  }
+
+  private void backOffAfterSave() {
+    long saveNanos = replica.now() - replica.ballotChangedNanos();
+    long nanos = Math.min(saveNanos, lastSaveNanos);
+    lastSaveNanos = saveNanos;
+    slowSaveNanos = nanos > replica.config.heartbeatNanos() ? nanos : 0;
+    backOff(1, BACKOFF_SAVES_MAX);
+  }
+
+  private void backOff(int savesMin, int savesMax) {
+    backoffUntilNanos =
+        slowSaveNanos == 0
+            ? Long.MIN_VALUE
+            : replica.now()
+                + backoffJitter.between(savesMin * slowSaveNanos, savesMax * slowSaveNanos);
   }
 
   void onPreVote(NodeId from, RaftMessage.PreVote message) {
@@ -318,6 +355,8 @@ final class Election {
   private void becomeLeaderIfElected() {
     if (hasQuorum()) {
       overdueTerm = -1;
+      // A distant voter can win with late votes, but steps down at once. Its rivals then go first.
+      backOff(BACKOFF_SAVES_MAX + 1, BACKOFF_SAVES_MAX + 1);
       replica.become(Role.LEADER, replica.self);
       replica.emit(new RaftEffect.CancelTimer(RaftTimer.ELECTION));
       onElected.run();

@@ -48,6 +48,9 @@ final class RaftState {
 
   private boolean ballotDurable = true;
 
+  /// When the latest save of the ballot began.
+  private long ballotChangedNanos;
+
   private Role role = Role.FOLLOWER;
 
   /// The leader of the current term, or [NodeId#NONE] if unknown.
@@ -142,6 +145,10 @@ final class RaftState {
     return ballotDurable;
   }
 
+  long ballotChangedNanos() {
+    return ballotChangedNanos;
+  }
+
   void onBallotSaved(Ballot saved) {
     ballotDurable |= saved.equals(ballot);
   }
@@ -229,6 +236,7 @@ final class RaftState {
   private void save(Ballot next) {
     ballot = next;
     ballotDurable = false;
+    ballotChangedNanos = nowNanos;
     effects.add(new RaftEffect.SaveBallot(ballot));
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.dcore.kernel.base.Bytes;
 import dev.dcore.kernel.consensus.RaftConfig;
 import dev.dcore.kernel.consensus.RaftStatus;
+import dev.dcore.kernel.consensus.Role;
 import dev.dcore.kernel.runtime.GroupConfig;
 import dev.dcore.kernel.runtime.GroupRequest;
 import dev.dcore.kernel.store.KvMachine;
@@ -77,6 +78,23 @@ final class SlowDisksTest {
     assertTrue(elected);
     long terms = raft(group, group.leader()).term() - term;
     assertTrue(terms <= 5, () -> "the election took " + terms + " terms");
+  }
+
+  /// The other voters time out together, and the distant one decides between them, but late.
+  @Seeds(6)
+  void aDistantVoterDoesNotPreventAnElectionOnSlowDisks(long seed) {
+    SimulatedGroup group = started(seed, seed % 2 == 0 ? 5 : 3, false);
+    SimProcess distant = group.leader();
+    long term = raft(group, distant).term();
+    group.voters().forEach(each -> each.disk().slowDown(1_000 * MILLISECOND));
+    group.simulation.network().slowDown(distant.index(), 600 * MILLISECOND);
+
+    group.runFor(200);
+
+    RaftStatus last = raft(group, group.leader());
+    assertEquals(Role.LEADER, last.role());
+    assertEquals(last.lastIndex(), last.commit());
+    assertTrue(last.term() - term <= 10, () -> "it took " + (last.term() - term) + " terms");
   }
 
   /// The client is slowed down, and none of its writes fails.
