@@ -7,6 +7,7 @@ import dev.dcore.kernel.base.Invariant;
 import dev.dcore.kernel.base.Mix;
 import dev.dcore.kernel.cluster.Member;
 import dev.dcore.kernel.cluster.Phase;
+import dev.dcore.kernel.identity.NodeId;
 import dev.dcore.kernel.messaging.Outcome;
 import dev.dcore.kernel.monitoring.TraceEvent;
 import dev.dcore.kernel.monitoring.Tracer;
@@ -399,10 +400,18 @@ public final class SimProcess {
   /// @hidden
   @Internal
   public void delivered(Delivery delivery) {
-    if (delivery instanceof Delivery.PhaseChanged(Phase next, String _)) {
-      current().phase = next;
+    if (incarnation != null) {
+      incarnation.learnFrom(delivery);
     }
     simulation.observer().delivered(this, delivery);
+  }
+
+  /// Returns whether the process runs the node with this id. Its name outlives a replaced disk.
+  ///
+  /// @hidden
+  @Internal
+  public boolean runs(NodeId id) {
+    return incarnation != null && id.equals(incarnation.id);
   }
 
   /// Sets the time that the node needs to apply each Raft log entry, during which inputs queue up.
@@ -494,6 +503,15 @@ public final class SimProcess {
   private abstract static class Incarnation {
     Phase phase = Phase.STARTING;
     boolean paused;
+    @Nullable NodeId id;
+
+    void learnFrom(Delivery delivery) {
+      if (delivery instanceof Delivery.PhaseChanged(Phase next, String _)) {
+        phase = next;
+      } else if (id == null && delivery instanceof Delivery.MemberChanged(var event)) {
+        id = event.member().id(); // A node's first event is about itself.
+      }
+    }
 
     abstract void begin();
 
@@ -748,11 +766,8 @@ public final class SimProcess {
     }
 
     private void onDelivery(Delivery delivery) {
-      if (delivery instanceof Delivery.PhaseChanged(Phase next, String _)) {
-        phase = next;
-        stopping |= next == Phase.DOWN;
-      }
-      stopping |= delivery instanceof Delivery.Failed;
+      learnFrom(delivery);
+      stopping |= phase == Phase.DOWN || delivery instanceof Delivery.Failed;
       if (delivery instanceof Delivery.Completed(long ticket, Outcome.Rejected(String reason))
           && ticket == QUESTION_TICKET) {
         throw new IllegalStateException(reason);

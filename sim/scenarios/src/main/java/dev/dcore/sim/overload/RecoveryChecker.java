@@ -1,9 +1,11 @@
 package dev.dcore.sim.overload;
 
-import dev.dcore.kernel.cluster.swim.SwimTrace;
+import dev.dcore.kernel.cluster.Member;
+import dev.dcore.kernel.cluster.MemberEvent;
 import dev.dcore.kernel.consensus.RaftTrace;
 import dev.dcore.kernel.consensus.Role;
 import dev.dcore.kernel.monitoring.TraceEvent;
+import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
@@ -152,15 +154,20 @@ public final class RecoveryChecker implements Observer {
   public void traced(SimProcess process, TraceEvent event) {
     if (event instanceof RaftTrace.RoleChanged change && change.role() == Role.LEADER) {
       elections++;
-    } else if (event instanceof SwimTrace.ViewChanged change
-        && change.kind().equals("died")
-        && shouldAnswer(change.member())) {
-      falseVerdicts.add(change.member() + "#" + change.incarnation());
     }
   }
 
-  private boolean shouldAnswer(String name) {
-    return simulation.queue().nowNanos() >= excusedUntilNanos.getOrDefault(name, 0L)
-        && simulation.processes().stream().anyMatch(it -> it.running() && it.name().equals(name));
+  @Override
+  public void delivered(SimProcess process, Delivery delivery) {
+    if (delivery instanceof Delivery.MemberChanged(MemberEvent(var kind, Member member, _))
+        && kind == MemberEvent.Kind.DIED
+        && shouldAnswer(member)) {
+      falseVerdicts.add(member.name() + "#" + member.incarnation());
+    }
+  }
+
+  private boolean shouldAnswer(Member member) {
+    return simulation.queue().nowNanos() >= excusedUntilNanos.getOrDefault(member.name(), 0L)
+        && simulation.processes().stream().anyMatch(it -> it.runs(member.id()));
   }
 }

@@ -60,6 +60,8 @@ class ProductScenarioTest {
         960_000_033, // A node changes a setting before it votes on the key.
         960_000_067, // A worker is closed between taking a job and calling its handler.
         20_270_113, // A compare-and-set arrives before a new store has raised its command version.
+        760_156, // A paused member declares a replaced one dead long after its successor has
+        // joined.
       })
   void aSeedThatHasFailedPasses(long seed) {
     ScenarioResult result = swarm(seed).run();
