@@ -31,10 +31,12 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +66,9 @@ final class Exchange implements Runnable {
   private final Room.Share requestMemory;
   private final ResponseBudget.Holder responseMemory;
   private boolean bodyRead;
+
+  /// Makes the writer of the stream repeat its last event, or null if it cannot.
+  private @Nullable Runnable rewind;
 
   /// A connection of at least this age is closed after this response.
   private volatile long ageNanosMax = Long.MAX_VALUE;
@@ -281,6 +286,10 @@ final class Exchange implements Runnable {
     }
   }
 
+  void onEventDropped(Runnable action) {
+    rewind = action;
+  }
+
   /// Sends the response, or an error if there is not enough memory for it.
   ///
   /// @return whether to keep the connection alive
@@ -484,9 +493,15 @@ final class Exchange implements Runnable {
     private int count;
     private boolean headSent;
 
-    /// A large event that the next write or flush sends. By then, the writer can have dropped its
-    /// own copy, which no budget would cover while the client stalls.
-    private byte @Nullable [] event;
+    /// The size of a large event that the next write or flush sends, or 0. By then, the writer can
+    /// have dropped its own copy, which no budget would cover while the client stalls.
+    private int eventBytes;
+
+    private long eventChecksum;
+
+    /// How much of the event has been sent. Between two writes it is 0, unless the event was
+    /// dropped and the writer must repeat it.
+    private int sentBytes;
 
     Output(HttpResponse response, boolean endless) {
       this.endless = endless;
@@ -495,38 +510,59 @@ final class Exchange implements Runnable {
 
     @Override
     public void write(int oneByte) throws IOException {
-      collectEvent();
-      buffer[count++] = (byte) oneByte;
-      makeRoom();
+      write(new byte[] {(byte) oneByte}, 0, 1);
     }
 
     @Override
     public void write(byte[] from, int offset, int length) throws IOException {
       collectEvent();
-      if (!requestMemory.isHeld()) {
+      boolean isLarge = requestMemory.isHeld() && length > Room.SMALL_BYTES;
+      long checksum = isLarge ? checksum(from, offset, length) : -1;
+      if (sentBytes > 0 && checksum != eventChecksum) {
+        throw new IOException("an event that was partly sent is no longer available");
+      }
+      if (!isLarge) {
+        requestMemory.close();
         collect(from, offset, length);
         return;
       }
       // Charge these bytes to the response budget instead of the request's reservation. That budget
-      // disconnects a stalled client when other clients need the memory.
-      try {
-        event = responseMemory.takeEvent(from, offset, offset + length);
+      // takes them from a stalled client when other clients need the memory.
+      try (requestMemory) {
+        if (!responseMemory.takeEvent(from, offset, offset + length, rewind != null)) {
+          throw new IOException("there is no memory for the next event");
+        }
       } catch (InterruptedException e) {
         throw clientGoneError(e);
       }
-      requestMemory.close();
-      if (event == null) {
-        throw new IOException("there is no memory for the next event");
-      }
+      eventBytes = length;
+      eventChecksum = checksum;
+    }
+
+    private static long checksum(byte[] bytes, int offset, int length) {
+      CRC32C checksum = new CRC32C();
+      checksum.update(bytes, offset, length);
+      return checksum.getValue();
     }
 
     private void collectEvent() throws IOException {
-      byte[] bytes = event;
-      if (bytes != null) {
-        event = null;
-        try (responseMemory) {
-          collect(bytes, 0, bytes.length);
+      int length = eventBytes;
+      if (length == 0) {
+        return;
+      }
+      eventBytes = 0;
+      try (responseMemory) {
+        while (sentBytes < length) {
+          int taken = Math.min(length - sentBytes, buffer.length - count);
+          if (!responseMemory.copyEvent(sentBytes, buffer, count, taken)) {
+            Objects.requireNonNull(rewind).run();
+            return;
+          }
+          sentBytes += taken;
+          count += taken;
+          makeRoom();
         }
+        sentBytes = 0;
       }
     }
 
@@ -583,6 +619,9 @@ final class Exchange implements Runnable {
 
     void finish() throws IOException, InterruptedException {
       flush();
+      if (sentBytes > 0) {
+        throw new IOException("the stream ended inside an event");
+      }
       Exchange.this.write(LastHttpContent.EMPTY_LAST_CONTENT);
     }
   }

@@ -103,6 +103,16 @@ public final class Request {
     exchange.reserveMemory(bytesMax);
   }
 
+  /// Lets the server drop the rest of a large event while the client is not reading. Once the
+  /// client reads again, `rewind` runs on the writer's thread. The writer's next write must then
+  /// repeat the whole event, or else the stream fails.
+  ///
+  /// @hidden
+  @Internal
+  public void onEventDropped(Runnable rewind) {
+    exchange.onEventDropped(rewind);
+  }
+
   /// Registers an action that runs once if the response cannot be delivered. The action might
   /// cancel a wait, or release a resource that was acquired for the client. Once it has run, the
   /// response is never sent.

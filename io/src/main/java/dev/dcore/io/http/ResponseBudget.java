@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// client that has stalled longest is disconnected, so that it cannot starve the others.
 ///
 /// Streams that send the same event share one copy of it. Otherwise a large event would fill the
-/// budget once for each stalled watcher, and those that read would wait for all the evictions.
-/// Thread-safe.
+/// budget once for each stalled watcher, and those that read would wait for all the evictions. A
+/// stream that can repeat its event gives up that memory instead of its connection, and much
+/// sooner. Thread-safe.
 final class ResponseBudget {
   /// Maximum size of a response that may use the *reserve*. The reserve is a separate memory pool,
   /// so medium responses such as metrics need not wait when large ones have used up the main
@@ -72,12 +72,14 @@ final class ResponseBudget {
     }
   }
 
-  /// What one response has reserved. Confined to the thread that sends the response.
+  /// What one response has reserved. Used by the thread that sends the response, and by those that
+  /// need its memory.
   final class Holder implements AutoCloseable {
     private final Runnable disconnect;
     private volatile @Nullable Reservation held;
     private volatile long lastReadNanos;
     private volatile boolean evicted;
+    private volatile boolean repeatable;
 
     Holder(Runnable disconnect) {
       this.disconnect = disconnect;
@@ -91,25 +93,32 @@ final class ResponseBudget {
       return bytes <= Room.SMALL_BYTES || take(new Reservation(), bytes, () -> false);
     }
 
-    /// Like [#take(int)], for an event of a stream.
+    /// Like [#take(int)], and keeps a copy of a stream's event, which other streams may share.
     ///
-    /// @return a copy of the event, which other streams may share, or null if there is no memory
-    byte @Nullable [] takeEvent(byte[] from, int start, int end) throws InterruptedException {
-      if (end - start <= Room.SMALL_BYTES) {
-        return Arrays.copyOfRange(from, start, end);
-      }
+    /// @param canRepeat whether the event may be dropped while the client is not reading
+    boolean takeEvent(byte[] from, int start, int end, boolean canRepeat)
+        throws InterruptedException {
       Reservation own = new Reservation();
       if (!take(own, end - start, () -> join(from, start, end))) {
-        return null;
+        return false;
       }
-      Reservation taken = Objects.requireNonNull(held);
-      if (taken == own) {
+      if (held == own) {
         own.event = Arrays.copyOfRange(from, start, end);
         synchronized (ResponseBudget.this) {
           events.add(own);
         }
       }
-      return taken.event;
+      repeatable = canRepeat;
+      return true;
+    }
+
+    /// Copies a part of the event, and returns false if the event was dropped.
+    boolean copyEvent(int from, byte[] to, int offset, int length) {
+      Reservation reservation = held;
+      if (reservation != null) {
+        System.arraycopy(reservation.event, from, to, offset, length);
+      }
+      return reservation != null;
     }
 
     private boolean take(Reservation own, int bytes, BooleanSupplier joined)
@@ -125,6 +134,7 @@ final class ResponseBudget {
           return false;
         }
         long now = System.nanoTime();
+        dropEventsUnreadSince(now - POLL_INTERVAL.toNanos());
         // After the deadline, keep waiting only while an eviction is about to free memory.
         // Otherwise make one last attempt.
         lastAttempt =
@@ -155,17 +165,25 @@ final class ResponseBudget {
 
     @Override
     public void close() {
-      Reservation reservation = held;
-      if (reservation != null) {
-        holders.remove(this);
-        held = null;
-        release(reservation);
+      if (held != null) {
+        release(this);
       }
     }
   }
 
-  private synchronized void release(Reservation reservation) {
-    if (--reservation.users == 0) {
+  private synchronized void dropEventsUnreadSince(long nanos) {
+    holders.stream()
+        .filter(each -> each.repeatable && each.lastReadNanos - nanos < 0)
+        .toList()
+        .forEach(this::release);
+  }
+
+  private synchronized void release(Holder holder) {
+    Reservation reservation = holder.held;
+    holders.remove(holder);
+    holder.held = null;
+    holder.repeatable = false;
+    if (reservation != null && --reservation.users == 0) {
       events.remove(reservation);
       reservation.mainShare.close();
       reservation.reserveShare.close();

@@ -14,7 +14,9 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -123,6 +125,7 @@ class HttpPortTest {
                 out.write(new byte[HUGE_BYTES]);
                 out.write('!');
               });
+      case "/repeatable" -> repeatableEvent(request);
       case "/broken" ->
           Answer.written(
               "text/plain",
@@ -418,6 +421,64 @@ class HttpPortTest {
       assertEquals(HUGE_BYTES, memory.heldBytes(ClientMemory.Use.RESPONSES));
     }
     assertStatus(200, "GET /huge" + HEAD + LAST); // The last of them has released the memory.
+  }
+
+  /// No client is ever evicted here, and the budget has room for one event.
+  @Test
+  void aStalledWatcherGivesUpItsEventForAnotherAndResumesInsideIt() throws Exception {
+    start(limits(8, NEVER, HUGE_BYTES));
+    try (RawClient stalled = stallInRepeatableEvent("first=a&again=a")) {
+      assertWholeEvent('b', RawClient.ask(port.address(), repeatable("first=b&again=b")));
+
+      assertWholeEvent('a', stalled.rest());
+    }
+  }
+
+  @Test
+  void anEventThatIsRepeatedDifferentlyEndsTheStream() throws Exception {
+    start(limits(8, NEVER, HUGE_BYTES));
+    try (RawClient stalled = stallInRepeatableEvent("first=a&again=c")) {
+      assertWholeEvent('b', RawClient.ask(port.address(), repeatable("first=b&again=b")));
+
+      String rest = stalled.rest();
+      assertTrue(rest.length() < HUGE_BYTES && rest.indexOf('c') < 0);
+    }
+  }
+
+  private RawClient stallInRepeatableEvent(String query) throws IOException {
+    RawClient client = RawClient.connect(port.address(), 4 << 10);
+    client.send(repeatable(query)).until("\r\n\r\n");
+    return client;
+  }
+
+  private static String repeatable(String query) {
+    return "GET /repeatable?" + query + " HTTP/1.0\r\n\r\n";
+  }
+
+  private static void assertWholeEvent(char letter, String received) {
+    String body = received.substring(received.lastIndexOf('\n') + 1);
+    assertEquals(HUGE_BYTES, body.length());
+    assertTrue(body.chars().allMatch(each -> each == letter));
+  }
+
+  /// Streams one event that is filled with the letter `first`, and with `again` if it is repeated.
+  private static Answer repeatableEvent(Request request) throws RequestRefused {
+    Deque<String> letters = new ArrayDeque<>(List.of(request.text("first")));
+    String again = request.text("again");
+    request.onEventDropped(() -> letters.add(again));
+    return Answer.events(
+        "text/plain",
+        out -> {
+          while (!letters.isEmpty()) {
+            try {
+              request.expectAnswer(HUGE_BYTES);
+            } catch (RequestRefused e) {
+              throw new IOException(e);
+            }
+            out.write(letters.remove().repeat(HUGE_BYTES).getBytes(StandardCharsets.UTF_8));
+            out.flush();
+          }
+        });
   }
 
   @Test

@@ -168,9 +168,10 @@ public final class RemoteFeature implements Feature, Served {
     AuditEntry.CURRENT.get().operation("kv.watch").name(watch.range());
     Server.require(calls.rights().listRefusal(watch.range()));
     AllowedKeys allowed = calls.allowedKeys();
+    var options = params.reports().options();
     UpdateWatch opened =
-        await(store.clientKeys().watch(allowed.narrowed(watch), params.reports().options()));
-    return allowed.filtered(store.paced(opened, request), context.scheduler());
+        await(store.pacedWatch(store.clientKeys(), allowed.narrowed(watch), options, request));
+    return allowed.filtered(opened, context.scheduler());
   }
 
   private static RequestRefused badRequest(String message) {

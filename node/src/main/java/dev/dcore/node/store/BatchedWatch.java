@@ -60,6 +60,11 @@ public final class BatchedWatch extends UpdateWatch {
     return poll(timeout, Long.MAX_VALUE);
   }
 
+  /// Whether the updates come from this node's history, and so can be read again.
+  boolean isOnReplica() {
+    return updates instanceof ReplicaUpdates;
+  }
+
   long neededBytes() {
     return neededBytes;
   }

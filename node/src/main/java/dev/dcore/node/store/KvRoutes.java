@@ -215,8 +215,9 @@ record KvRoutes(StoreFeature store) {
     KvWatch asked = new KvWatch(KvApi.range(params.prefix()), params.from());
     // Narrowing a range that surrounds the product's own keys might leave only those.
     KvWatch watch = UserKeys.parts(asked.range()).size() > 1 ? asked : allowed.narrowed(asked);
-    UpdateWatch opened = await(keys().watch(watch, params.reports().options()));
-    return allowed.filtered(store.paced(opened, request), keys().scheduler());
+    UpdateWatch opened =
+        await(store.pacedWatch(keys(), watch, params.reports().options(), request));
+    return allowed.filtered(opened, keys().scheduler());
   }
 
   private List<Notice> initialNotices(UpdateWatch updates) {

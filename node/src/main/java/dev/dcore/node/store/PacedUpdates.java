@@ -12,15 +12,19 @@ import dev.dcore.kernel.store.KvUpdate;
 import dev.dcore.node.UpdateWatch;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Applies backpressure to a watch that is streamed over HTTP as JSON. Thousands of watchers may
 /// receive the same update at once, or each a different one from the history. So a poll reserves
 /// server memory before it encodes an update, and before it takes a large one from the replica. If
 /// the reservation times out, the watch is closed rather than skipping the update, and the client
-/// resumes it. Confined to the request's thread, except for [#close].
+/// resumes it. If the server drops an update that the client is not reading, the watch reads it
+/// again from the history. Confined to the request's thread, except for [#close].
 public final class PacedUpdates extends UpdateWatch {
   /// The estimated peak memory for encoding an update as JSON, as a multiple of the update's size.
   private static final int ENCODING_FACTOR = 4;
@@ -45,19 +49,50 @@ public final class PacedUpdates extends UpdateWatch {
     }
   }
 
-  private final BatchedWatch watch;
   private final Request request;
   private final Shared shared;
+  private final LongFunction<CompletableFuture<UpdateWatch>> openFrom;
   private final AtomicBoolean readsAhead = new AtomicBoolean();
+
+  /// Replaced only while holding this object's lock, so that [#close] cannot miss the successor.
+  private volatile BatchedWatch watch;
+
+  private long lastRevision;
 
   /// The size of the updates that have been returned from the current batch.
   private long batchBytes;
 
-  /// @param watch a watch of [StoredKeyValues]
-  PacedUpdates(UpdateWatch watch, Request request, Shared shared) {
+  /// @param openFrom opens the same watch of [StoredKeyValues] from another revision
+  PacedUpdates(
+      UpdateWatch watch,
+      LongFunction<CompletableFuture<UpdateWatch>> openFrom,
+      Request request,
+      Shared shared) {
     this.watch = (BatchedWatch) watch;
+    this.openFrom = openFrom;
     this.request = request;
     this.shared = shared;
+    if (this.watch.isOnReplica()) {
+      request.onEventDropped(this::rewind);
+    }
+  }
+
+  private void rewind() {
+    BatchedWatch next;
+    try {
+      next = (BatchedWatch) openFrom.apply(lastRevision).join();
+    } catch (CompletionException _) {
+      close();
+      return;
+    }
+    synchronized (this) {
+      if (watch.isClosed()) {
+        next.close();
+      } else {
+        watch.close();
+        watch = next;
+      }
+    }
   }
 
   @Override
@@ -72,6 +107,7 @@ public final class PacedUpdates extends UpdateWatch {
         next = take(timeout, needed);
       }
       batchBytes += bytes(next);
+      lastRevision = next == null ? lastRevision : next.revision();
       return next;
     } catch (RequestRefused _) {
       close();
@@ -148,7 +184,7 @@ public final class PacedUpdates extends UpdateWatch {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     watch.close();
     stopReadingAhead();
   }

@@ -13,9 +13,11 @@ import dev.dcore.kernel.errors.Refusal;
 import dev.dcore.kernel.etcd.LeaseUsage;
 import dev.dcore.kernel.persistence.log.LogConfig;
 import dev.dcore.kernel.runtime.GroupConfig;
+import dev.dcore.kernel.store.KvWatch;
 import dev.dcore.kernel.store.Quota;
 import dev.dcore.kernel.store.ReadLevel;
 import dev.dcore.kernel.store.UserMachine;
+import dev.dcore.kernel.store.WatchOptions;
 import dev.dcore.node.Group;
 import dev.dcore.node.KeyValues;
 import dev.dcore.node.Messages;
@@ -34,6 +36,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -423,9 +426,14 @@ public final class StoreFeature implements Feature, Served {
     return splitKeys == null || !gossips() ? sharedKeyValues() : splitKeys;
   }
 
-  /// Wraps a watch of this node's keys for streaming it in the response to `request`.
-  public UpdateWatch paced(UpdateWatch watch, Request request) {
-    return new PacedUpdates(watch, request, pacing);
+  /// Opens a watch of this node's keys for streaming it in the response to `request`.
+  public CompletableFuture<UpdateWatch> pacedWatch(
+      StoredKeyValues keys, KvWatch watch, WatchOptions options, Request request) {
+    LongFunction<CompletableFuture<UpdateWatch>> openFrom =
+        revision -> keys.watch(new KvWatch(watch.range(), revision), options);
+    return openFrom
+        .apply(watch.from())
+        .thenApply(opened -> new PacedUpdates(opened, openFrom, request, pacing));
   }
 
   /// Returns a connection to the store that has the services, settings and locks.
