@@ -432,7 +432,7 @@ final class Replication {
                 !voters.votes(peer.id) && !heardWithin(peer.id, ABSENT_TIMEOUTS * timeoutNanos));
     for (Progress peer : peers.values()) {
       if (peer.stalled(replica.now(), timeoutNanos)) {
-        peer.becomeProbe(peer.match() + 1);
+        onStalled(peer);
       }
       peer.allowProbe();
       replicate(peer);
@@ -445,6 +445,17 @@ final class Replication {
     if (!voters.policy().isNone()) {
       // The voters' tags may have changed, so the policy may now be met.
       maybeCommit();
+    }
+  }
+
+  /// A peer that answers heartbeats may only have a slow disk, and probing would make each entry
+  /// wait for the one before. It gets an empty append instead, which it refuses if it lacks any.
+  private void onStalled(Progress peer) {
+    if (heardWithin(peer.id, replica.config.electionNanos())
+        && peer.next() > replica.log.boundary()) {
+      sendAppend(peer, List.of());
+    } else {
+      peer.becomeProbe(peer.match() + 1);
     }
   }
 

@@ -83,6 +83,35 @@ final class ReplicationTest {
   }
 
   @Test
+  void aFollowerWithASlowDiskGetsNewEntriesWithoutWaiting() {
+    stallOther();
+    assertEquals(probe(2), node.sentTo(OTHER).getFirst());
+
+    write(node);
+
+    assertEquals(
+        List.of(new RaftMessage.Append(TERM, 2, TERM, 1, List.of(node.raft.entry(3)))),
+        node.sentTo(OTHER));
+  }
+
+  @Test
+  void aFollowerThatAnswersButHasMissedEntriesIsProbed() {
+    stallOther();
+
+    node.receive(OTHER, new RaftMessage.Refused(TERM, 2, 1, TERM));
+
+    assertEquals(List.of(probe(1)), node.sentTo(OTHER));
+  }
+
+  /// The follower answers heartbeats, but does not acknowledge entry 2.
+  private void stallOther() {
+    write(node.lead());
+    node.nowNanos = ELECTION_NANOS;
+    node.receive(OTHER, new RaftMessage.HeartbeatAnswered(TERM, 1, Abilities.UNKNOWN));
+    node.step(new RaftInput.TimerFired(RaftTimer.HEARTBEAT));
+  }
+
+  @Test
   void manyLearnersGetEverySecondHeartbeat() {
     node.lead();
     for (int i = 0; i < Replication.FULL_RATE_PEERS_MAX; i++) {
