@@ -22,10 +22,8 @@
     <module>io</module>
     <module>node</module>
     <module>client</module>
-    <module>sim/node-signatures</module>
     <module>sim/engine</module>
     <module>sim/scenarios</module>
-    <module>sim/core</module>
     <module>adapters</module>
     <module>etcd-server</module>
     <module>integrations/postgres</module>
@@ -48,8 +46,6 @@
     <!-- The profile `lint` shows them. -->
     <maven.compiler.showWarnings>false</maven.compiler.showWarnings>
     <maven.javadoc.skip>false</maven.javadoc.skip>
-    <!-- With `package`, a module also publishes the copy of its jar that sim/core/pom.xml names. -->
-    <dcore.forSim.phase>none</dcore.forSim.phase>
     <!-- Whatever skips the unit tests also skips the integration tests. -->
     <skipITs>${skipTests}</skipITs>
     <skipTests>${maven.test.skip}</skipTests>
@@ -167,12 +163,12 @@
       </dependency>
       <dependency>
         <groupId>dev.dcore</groupId>
-        <artifactId>dcore-sim-engine</artifactId>
+        <artifactId>dcore-sim-core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.dcore</groupId>
-        <artifactId>dcore-sim-engine</artifactId>
+        <artifactId>dcore-sim-core</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>
@@ -186,11 +182,6 @@
       <dependency>
         <groupId>dev.dcore</groupId>
         <artifactId>dcore-sim</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.dcore</groupId>
-        <artifactId>dcore-sim-core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -408,18 +399,6 @@
               </manifest>
             </archive>
           </configuration>
-          <executions>
-            <execution>
-              <id>for-sim</id>
-              <phase>${dcore.forSim.phase}</phase>
-              <goals>
-                <goal>jar</goal>
-              </goals>
-              <configuration>
-                <classifier>for-sim</classifier>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
 
         <plugin>

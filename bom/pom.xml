@@ -34,11 +34,6 @@
       </dependency>
       <dependency>
         <groupId>dev.dcore</groupId>
-        <artifactId>dcore-sim-engine</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.dcore</groupId>
         <artifactId>dcore-sim-core</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -41,7 +41,7 @@
       <artifactId>dcore-client</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Only so that it and dcore-sim-core are packaged first. -->
+    <!-- Only so that it is packaged first. -->
     <dependency>
       <groupId>dev.dcore</groupId>
       <artifactId>dcore-postgres-core</artifactId>

@@ -67,7 +67,7 @@
     </dependency>
     <dependency>
       <groupId>dev.dcore</groupId>
-      <artifactId>dcore-sim-engine</artifactId>
+      <artifactId>dcore-sim-core</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
@@ -158,25 +158,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeArtifactIds>picocli,dcore-sim-engine</excludeArtifactIds>
-              <outputDirectory>${project.basedir}/target/lib</outputDirectory>
-            </configuration>
-          </execution>
-          <!-- Under this name, a script that takes lib/dcore-sim-VERSION* gets the whole simulator. -->
-          <execution>
-            <id>copy-engine</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>dev.dcore</groupId>
-                  <artifactId>dcore-sim-engine</artifactId>
-                  <destFileName>dcore-sim-${project.version}-engine.jar</destFileName>
-                </artifactItem>
-              </artifactItems>
+              <excludeArtifactIds>picocli</excludeArtifactIds>
               <outputDirectory>${project.basedir}/target/lib</outputDirectory>
             </configuration>
           </execution>

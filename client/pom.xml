@@ -23,10 +23,6 @@
       <artifactId>dcore-node</artifactId>
       <exclusions>
         <exclusion>
-          <groupId>com.google.protobuf</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
           <groupId>io.micrometer</groupId>
           <artifactId>*</artifactId>
         </exclusion>

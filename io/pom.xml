@@ -15,7 +15,6 @@
   <description>Threads, sockets, files, wall clock, entropy, cryptography.</description>
 
   <properties>
-    <dcore.forSim.phase>package</dcore.forSim.phase>
     <dcore.test.parallel>true</dcore.test.parallel>
   </properties>
 

@@ -18,22 +18,23 @@
     <!-- It marks @SimulatedTest. -->
     <dcore.portable>**/annotations/Api.java</dcore.portable>
     <dcore.portable.phase>compile</dcore.portable.phase>
-    <dcore.forSim.phase>package</dcore.forSim.phase>
     <!-- Each of them is a function of its own input. -->
     <dcore.test.parallel>true</dcore.test.parallel>
   </properties>
 
   <dependencies>
+    <!-- The simulator brings the kernel into users' builds, and must bring nothing else. -->
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+      <optional>true</optional>
     </dependency>
 
-    <!-- Only tests use it, as the reference for the encoding. Released versions brought it, so
-         programs may rely on it. -->
+    <!-- The reference for the encoding. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
+      <scope>test</scope>
     </dependency>
 
     <dependency>

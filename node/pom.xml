@@ -15,7 +15,6 @@
   <description>What an application embeds: a member of a cluster, or a client of one.</description>
 
   <properties>
-    <dcore.forSim.phase>package</dcore.forSim.phase>
     <dcore.test.parallel>true</dcore.test.parallel>
   </properties>
 

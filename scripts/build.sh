@@ -77,7 +77,7 @@ is_whole() {
 # is_built cli|bench: whether the module is whole, and no source has changed since its build began.
 is_built() {
   local inputs=("$root/pom.xml" "$root/.mvn") module
-  local modules=(kernel io node sim/{node-signatures,engine,scenarios} adapters etcd-server integrations/postgres cli)
+  local modules=(kernel io node sim/{engine,scenarios} adapters etcd-server integrations/postgres cli)
   [[ $1 == cli ]] || modules+=(testbed bench)
   for module in "${modules[@]}"; do
     inputs+=("$root/$module/pom.xml" "$root/$module/src/main")

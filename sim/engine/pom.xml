@@ -11,12 +11,12 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>dcore-sim-engine</artifactId>
-  <name>sim-engine</name>
-  <description>The simulator's engine and its users' tools. Depend on dcore-sim-core, which brings it.</description>
+  <artifactId>dcore-sim-core</artifactId>
+  <name>sim-core</name>
+  <description>The simulator as a test dependency that brings no third-party library.</description>
 
   <properties>
-    <dcore.portable>**/Jdk.java,**/SuiteFlag.java,**/jupiter/*Engine.java,**/Takeover.java,**/jupiter/SessionListener.java,**/SimulatedTest.java,**/OnlySimulated.java</dcore.portable>
+    <dcore.portable>**/Jdk.java,**/SuiteFlag.java,**/jupiter/*Engine.java,**/Takeover.java,**/jupiter/SessionListener.java,**/SimulatedTest.java,**/OnlySimulated.java,**/PlatformCheck.java</dcore.portable>
     <dcore.portable.phase>compile</dcore.portable.phase>
     <!-- All of them are in virtual time. -->
     <dcore.test.parallel>true</dcore.test.parallel>
@@ -27,29 +27,44 @@
   <dependencies>
     <dependency>
       <groupId>dev.dcore</groupId>
-      <artifactId>dcore-io</artifactId>
+      <artifactId>dcore-kernel</artifactId>
+    </dependency>
+    <!-- For simulating members. Users who have them bring the node and its libraries. -->
+    <dependency>
+      <groupId>dev.dcore</groupId>
+      <artifactId>dcore-node</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>dev.dcore</groupId>
-      <artifactId>dcore-node-signatures</artifactId>
-      <version>${project.version}</version>
-      <scope>provided</scope>
+      <artifactId>dcore-io</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-buffer</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-common</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.testng</groupId>
+      <artifactId>testng</artifactId>
+      <version>7.11.0</version>
+      <scope>provided</scope>
     </dependency>
     <!-- For @SimulatedTest and @Seeds. Users bring their own version of JUnit. -->
     <dependency>
@@ -87,7 +102,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- As for a user who has no node. -->
-          <classpathDependencyExcludes>dev.dcore:dcore-node-signatures</classpathDependencyExcludes>
+          <classpathDependencyExcludes>dev.dcore:dcore-node</classpathDependencyExcludes>
         </configuration>
       </plugin>
       <plugin>

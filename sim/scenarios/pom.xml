@@ -30,7 +30,7 @@
     <!-- Its libraries come with dcore-node, and from the list below. -->
     <dependency>
       <groupId>dev.dcore</groupId>
-      <artifactId>dcore-sim-engine</artifactId>
+      <artifactId>dcore-sim-core</artifactId>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
@@ -99,7 +99,7 @@
     </dependency>
     <dependency>
       <groupId>dev.dcore</groupId>
-      <artifactId>dcore-sim-engine</artifactId>
+      <artifactId>dcore-sim-core</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -7,7 +7,6 @@ import org.jspecify.annotations.NullMarked;
 @SuppressWarnings("module") // The targets of the qualified exports are compiled later.
 module dev.dcore.kernel {
   requires static transitive org.jspecify;
-  requires com.google.protobuf; // Unused here, but existing applications may rely on it.
 
   exports dev.dcore.kernel.annotations;
   exports dev.dcore.kernel.applications;

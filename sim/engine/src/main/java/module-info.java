@@ -9,10 +9,10 @@ module dev.dcore.sim.engine {
   requires static transitive org.jspecify;
   requires transitive dev.dcore.kernel;
   requires static transitive dev.dcore.node;
-  requires transitive dev.dcore.io;
-  requires io.netty.buffer;
-  requires io.netty.common;
-  requires io.netty.transport;
+  requires static transitive dev.dcore.io;
+  requires static io.netty.buffer;
+  requires static io.netty.common;
+  requires static io.netty.transport;
   requires java.instrument;
   requires java.management;
   requires java.net.http; // Patched, so it must be resolved.

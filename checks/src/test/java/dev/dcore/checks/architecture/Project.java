@@ -130,7 +130,6 @@ final class Project {
         .map((MatchResult module) -> Path.of(module.group(1)))
         // Some artifacts have no code, and the examples are not part of the product.
         .filter(module -> !files(ROOT.resolve(module).resolve("src"), ".java").isEmpty())
-        .filter(module -> !module.endsWith("node-signatures"))
         .toList();
   }
 }

@@ -3,6 +3,7 @@ package dev.dcore.checks.builds;
 import static dev.dcore.checks.builds.Projects.forTests;
 import static dev.dcore.checks.builds.Projects.library;
 import static dev.dcore.checks.builds.Projects.ours;
+import static java.util.Comparator.comparing;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -56,20 +57,30 @@ class SimulatorDependenciesIT {
   @ParameterizedTest
   @ValueSource(strings = {"vertx", "grpc", "curator", "s3", "boot", "node", "client", "distant"})
   void theProductionClassPathStaysTheSame(String name) throws IOException {
-    List<Path> without = projects.jars(name, "runtime");
+    List<Path> without = production(name);
 
     assertTrue(without.size() > 5, without::toString);
-    assertEquals(without, projects.jars(name + "-first", "runtime"));
-    assertEquals(without, projects.jars(name + "-last", "runtime"));
+    assertEquals(without, production(name + "-first"));
+    assertEquals(without, production(name + "-last"));
+  }
+
+  /// Puts the kernel first, since Maven lists it after whichever dependency is nearest to it.
+  private static List<Path> production(String name) throws IOException {
+    return projects.jars(name, "runtime").stream()
+        .sorted(comparing(jar -> !jar.getFileName().toString().startsWith("dcore-kernel")))
+        .toList();
   }
 
   @Test
-  void testsGetOnlyOurOwnJars() throws IOException {
+  void testsGetOnlyTheSimulatorAndTheKernel() throws IOException {
     List<Path> jars = projects.jars("plain-last", "test");
 
-    assertTrue(
-        jars.stream().allMatch(jar -> jar.getFileName().toString().startsWith("dcore-")),
-        jars::toString);
+    assertEquals(
+        List.of("dcore-kernel", "dcore-postgres", "dcore-postgres-core", "dcore-sim-core"),
+        jars.stream()
+            .map(jar -> jar.getFileName().toString().replaceAll("-[0-9].*", ""))
+            .sorted()
+            .toList());
   }
 
   static List<String> simulatedProjects() {
@@ -92,13 +103,5 @@ class SimulatorDependenciesIT {
     String said = projects.run(name, "Cluster");
 
     assertTrue(said.contains("read hello"), said);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"plain-last", "s3-last"})
-  void withoutTheNodeALocalClusterNamesTheDependency(String name) throws Exception {
-    String said = projects.run(name, "Cluster");
-
-    assertTrue(said.contains("depend on dev.dcore:dcore-node"), said);
   }
 }

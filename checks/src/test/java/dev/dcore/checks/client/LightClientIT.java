@@ -66,7 +66,7 @@ class LightClientIT {
         state machine: e
         stranger: UNAUTHENTICATED
         """
-            + ("member: a member needs Netty 4.2, which dcore-client and dcore-sim-core leave out:"
+            + ("member: a member needs Netty 4.2, which dcore-client leaves out:"
                     + " depend on dev.dcore:dcore-node\n")
                 .repeat(2),
         said.lines().map(line -> line + "\n").collect(Collectors.joining()));

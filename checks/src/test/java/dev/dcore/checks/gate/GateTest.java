@@ -169,8 +169,8 @@ class GateTest {
         read("scripts/build.sh")
             + """
             age() { find . -exec touch -t 200001010000 {} +; }
-            mkdir -p target .mvn {kernel,io,node,sim/{node-signatures,engine,scenarios},adapters,etcd-server,integrations/postgres,cli}/src/main
-            touch {kernel,io,node,sim/{node-signatures,engine,scenarios},adapters,etcd-server,integrations/postgres,cli}/pom.xml
+            mkdir -p target .mvn {kernel,io,node,sim/{engine,scenarios},adapters,etcd-server,integrations/postgres,cli}/src/main
+            touch {kernel,io,node,sim/{engine,scenarios},adapters,etcd-server,integrations/postgres,cli}/pom.xml
             """
             + script
             + "exit\n");

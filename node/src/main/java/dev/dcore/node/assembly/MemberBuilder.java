@@ -484,7 +484,6 @@ public final class MemberBuilder extends NodeBuilder {
           ? startNode(member, directory)
           : startWithAdmin(member, directory, admin);
     } catch (LinkageError e) {
-      MemberLibrary.JACKSON.require();
       throw OldNetty.explain(e);
     }
   }

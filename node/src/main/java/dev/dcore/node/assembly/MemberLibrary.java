@@ -1,11 +1,10 @@
 package dev.dcore.node.assembly;
 
-/// The libraries that a cluster member needs, but that `dcore-client` or `dcore-sim-core` does not
-/// bring. The presence of a library is checked only when it is about to be used, because a program
-/// may deliberately exclude libraries that it does not need.
+/// The libraries that a cluster member needs, but that `dcore-client` does not bring. The presence
+/// of a library is checked only when it is about to be used, because a program may deliberately
+/// exclude libraries that it does not need.
 enum MemberLibrary {
   NETTY("a member needs Netty 4.2", "io.netty.channel.epoll.Epoll"),
-  JACKSON("a member needs Jackson jr", "com.fasterxml.jackson.jr.ob.JSON"),
   BOUNCY_CASTLE(
       "a member's certificates need Bouncy Castle", "org.bouncycastle.cert.X509CertificateHolder"),
   PROMETHEUS(
@@ -25,10 +24,8 @@ enum MemberLibrary {
     try {
       Class<?> _ = Class.forName(className, false, MemberLibrary.class.getClassLoader());
     } catch (ClassNotFoundException e) {
-      String artifacts =
-          this == JACKSON ? "dcore-sim-core leaves" : "dcore-client and dcore-sim-core leave";
       throw new IllegalStateException(
-          errorPrefix + ", which " + artifacts + " out: depend on dev.dcore:dcore-node", e);
+          errorPrefix + ", which dcore-client leaves out: depend on dev.dcore:dcore-node", e);
     }
   }
 }

@@ -29,8 +29,7 @@ class MemberLibraryTest {
         new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
       Object builder = loader.loadClass(Node.class.getName()).getMethod("builder").invoke(null);
 
-      String advice =
-          ", which dcore-client and dcore-sim-core leave out: depend on dev.dcore:dcore-node";
+      String advice = ", which dcore-client leaves out: depend on dev.dcore:dcore-node";
       String certificates = "a member's certificates need Bouncy Castle" + advice;
       assertEquals(certificates, refusal(builder, "joinToken", String.class, "any"));
       assertEquals(certificates, refusal(builder, "credentials", Path.class, Path.of("any")));

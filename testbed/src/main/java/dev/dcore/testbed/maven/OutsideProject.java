@@ -195,10 +195,6 @@ public final class OutsideProject {
     Files.copy(
         Files.exists(published) ? published : module.resolve("pom.xml"),
         folder.resolve(name + ".pom"));
-    Path copy = module.resolve("target").resolve(artifact + "-for-sim.jar");
-    if (Files.exists(copy)) {
-      Files.copy(copy, folder.resolve(name + "-for-sim.jar"));
-    }
     // Also look in target/quick, where release 0.4 puts jars that were built without tests.
     for (String target : List.of("target", "target/quick")) {
       Path jar = module.resolve(target).resolve(artifact + ".jar");

@@ -9,6 +9,7 @@ import dev.dcore.sim.files.SimFiles;
 import dev.dcore.sim.loading.OwnFrames;
 import dev.dcore.sim.monitoring.events.DiskActivity;
 import dev.dcore.sim.runtime.SimClock;
+import dev.dcore.sim.sockets.IpNetwork;
 import dev.dcore.sim.sockets.SimTcp;
 import dev.dcore.sim.threads.OpenDescriptors;
 import dev.dcore.sim.threads.PreemptionHooks;
@@ -39,6 +40,10 @@ import org.jspecify.annotations.Nullable;
 /// node's internal threads keep running without access to the network or the disk. This lets them
 /// shut the node down, so that calls to its API fail.
 final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
+  private static final boolean HAS_PLATFORM =
+      Incarnation.class.getClassLoader().getResource("dev/dcore/io/platform/Platform.class")
+          != null;
+
   /// The line of a stack trace that names an exception, or one of its causes.
   private static final Pattern CAUSE =
       Pattern.compile("Caused by: (.*)|[a-z]\\w*\\.[\\w.$]+(?:Exception|Error)(?:: .*)?");
@@ -65,7 +70,11 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   /// The process's machine; null for `main`, which is exempt from faults.
   final @Nullable Machine machine;
 
-  final SimPlatform platform;
+  final SimTcp tcp;
+
+  /// Null if the user's build has no `dcore-io`, and so no nodes.
+  final @Nullable SimPlatform platform;
+
   final Timers timers;
   private boolean hasSockets;
   final Processor processor;
@@ -116,7 +125,10 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
         new Preemptions(world, processor, machine == null ? null : machine.process, name);
     this.wakeUps = new SpuriousWakeUps(this, name);
     this.ticks = new ClockTicks(this, name);
-    this.platform = new SimPlatform(this);
+    this.tcp =
+        new SimTcp(world.network(), machine == null ? IpNetwork.OUTSIDE : machine.process.index());
+    atEnd(tcp::end);
+    this.platform = HAS_PLATFORM ? new SimPlatform(this) : null;
   }
 
   /// Switches to the random streams with this name.
@@ -407,7 +419,7 @@ final class Incarnation implements JvmHome, SimTcp.Owner, DiskUser {
   @Override
   public SimTcp sockets() {
     hasSockets = true;
-    return platform.tcp();
+    return tcp;
   }
 
   // -------------------------------------------------------------------------------------- DiskUser

@@ -2,6 +2,7 @@ package dev.dcore.sim.machines;
 
 import dev.dcore.io.platform.NodeDisk;
 import dev.dcore.io.platform.Platform;
+import dev.dcore.io.platform.Tcp;
 import dev.dcore.io.transport.Loop;
 import dev.dcore.io.transport.NodeTransport;
 import dev.dcore.kernel.base.Invariant;
@@ -14,8 +15,7 @@ import dev.dcore.kernel.runtime.Delivery;
 import dev.dcore.kernel.runtime.Outlet;
 import dev.dcore.sim.monitoring.events.ApplicationFailure;
 import dev.dcore.sim.persistence.SimDisk;
-import dev.dcore.sim.sockets.IpNetwork;
-import dev.dcore.sim.sockets.SimTcp;
+import dev.dcore.sim.sockets.NodeTcp;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.RunOver;
 import dev.dcore.sim.threads.Stacks;
@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -37,21 +38,16 @@ final class SimPlatform extends Platform {
     findWith(
         () -> {
           Incarnation incarnation = World.caller();
-          return incarnation == null ? REAL : incarnation.platform;
+          return incarnation == null ? REAL : Objects.requireNonNull(incarnation.platform);
         });
   }
 
   private final Incarnation incarnation;
   private final World world;
-  private final SimTcp tcp;
 
   SimPlatform(Incarnation incarnation) {
     this.incarnation = incarnation;
     this.world = incarnation.world;
-    int machine =
-        incarnation.machine == null ? IpNetwork.OUTSIDE : incarnation.machine.process.index();
-    this.tcp = new SimTcp(world.network(), machine, this);
-    incarnation.atEnd(tcp::end);
   }
 
   private NodeMachine machine() {
@@ -96,8 +92,8 @@ final class SimPlatform extends Platform {
   }
 
   @Override
-  public SimTcp tcp() {
-    return tcp;
+  public Tcp tcp() {
+    return new NodeTcp(incarnation.tcp, this);
   }
 
   @Override

@@ -1,20 +1,13 @@
 package dev.dcore.sim.sockets;
 
-import dev.dcore.io.platform.Platform;
-import dev.dcore.io.platform.Tcp;
 import dev.dcore.sim.threads.Carrier;
 import dev.dcore.sim.threads.Home;
 import dev.dcore.sim.threads.Order;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.Channel;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.SocketException;
-import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +17,7 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /// The sockets of one simulated process, from its start to its end.
-public final class SimTcp implements Tcp {
+public final class SimTcp {
   /// Provides the sockets of a process. Every simulated process (`Home`) implements this interface.
   public interface Owner {
     SimTcp sockets();
@@ -33,7 +26,6 @@ public final class SimTcp implements Tcp {
   private final IpNetwork network;
   private final int machine;
   private final Host host;
-  private final Platform platform;
   private final List<Backlog> ports = new ArrayList<>();
   private boolean ended;
   private boolean lostPower;
@@ -45,12 +37,10 @@ public final class SimTcp implements Tcp {
   /// Creates the network stack of a process that is starting.
   ///
   /// @param machine the machine's index in the network, or [IpNetwork#OUTSIDE]
-  /// @param platform the platform that creates the process's event loops
-  public SimTcp(IpNetwork network, int machine, Platform platform) {
+  public SimTcp(IpNetwork network, int machine) {
     this.network = network;
     this.machine = machine;
     this.host = network.hostOf(machine);
-    this.platform = platform;
   }
 
   /// Returns the sockets of the calling thread's process.
@@ -65,47 +55,17 @@ public final class SimTcp implements Tcp {
         action, "which is not a machine of this run: add it with Simulated.machine");
   }
 
-  /// Creates a socket that belongs to this process, even if the calling thread belongs to another
-  /// one.
-  @Override
-  public Socket socket() {
-    return platform.within(
-        () -> {
-          try {
-            return SocketChannel.open().socket();
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
-  }
-
-  @Override
-  public Socket reusableSocket() {
-    return socket();
-  }
-
-  @Override
-  public boolean isQuiet(Socket reusable) {
-    return Platform.REAL.tcp().isQuiet(reusable);
-  }
-
   /// Returns the source address for a connection to the peer. Within a `LocalCluster` all addresses
   /// are local, so the peer's own address is used.
-  @Override
-  public InetAddress sourceFor(InetSocketAddress peer) {
+  InetAddress sourceFor(InetSocketAddress peer) {
     return host.isShared() && host.equals(network.route(host, peer.getAddress()))
         ? peer.getAddress()
         : host.sourceFor(peer.getAddress());
   }
 
-  @Override
-  public void requireFree(InetSocketAddress address) throws IOException {
-    var _ = findFreeAddress(address, SocketOptions.ofServer());
-  }
-
   /// Returns an address that can be bound. If port 0 is requested, options such as `SO_REUSEADDR`
   /// are ignored, so that the chosen port is entirely unused.
-  private InetSocketAddress findFreeAddress(InetSocketAddress requested, SocketOptions options)
+  InetSocketAddress findFreeAddress(InetSocketAddress requested, SocketOptions options)
       throws BindException {
     SocketOptions sharing = requested.getPort() == 0 ? new SocketOptions() : options;
     return network.findFreeAddress(
@@ -126,14 +86,6 @@ public final class SimTcp implements Tcp {
   /// Whether the host accepts connections on this port.
   public boolean listensAt(int port) {
     return host.tcpPorts.hasListener(port);
-  }
-
-  @Override
-  public Listener listen(
-      String name, InetSocketAddress bind, ByteBufAllocator allocator, Consumer<Channel> accepted)
-      throws IOException {
-    Backlog port = bind(bind, SocketOptions.ofServer());
-    return new SimListener(port, new SimEventLoop(platform.loop(name)), allocator, accepted);
   }
 
   /// Called when the process ends. Closes its sockets, or drops them silently after a power loss.

@@ -40,8 +40,8 @@ class SimTcpTest {
   private final EventQueue queue = new EventQueue();
   private final SimNetwork links = new SimNetwork(queue, 1, Choices.seeded(1, "links"));
   private final IpNetwork network = new IpNetwork(queue, links, Choices.seeded(1, "tcp"));
-  private final SimTcp server = new SimTcp(network, 1, new OnQueue());
-  private final SimTcp clients = new SimTcp(network, 0, new OnQueue());
+  private final SimTcp server = new SimTcp(network, 1);
+  private final SimTcp clients = new SimTcp(network, 0);
   private final List<Channel> accepted = new ArrayList<>();
   private Tcp.Listener listener;
   private TcpEnd client;
@@ -49,7 +49,9 @@ class SimTcpTest {
   @BeforeEach
   void connect() throws IOException {
     var any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    listener = server.listen("echo", any, new UnpooledByteBufAllocator(false, true), this::echo);
+    listener =
+        new NodeTcp(server, new OnQueue())
+            .listen("echo", any, new UnpooledByteBufAllocator(false, true), this::echo);
     listener.accept();
     client = attempt(clients);
     assertTrue(client.isEstablished());
@@ -109,7 +111,7 @@ class SimTcpTest {
     server.end();
     sendOne();
     assertTrue(client.readWouldBlock());
-    assertFalse(attempt(new SimTcp(network, IpNetwork.OUTSIDE, new OnQueue())).isEstablished());
+    assertFalse(attempt(new SimTcp(network, IpNetwork.OUTSIDE)).isEstablished());
 
     links.powerOn(1);
     queue.runFor(10 * SECOND);
@@ -137,7 +139,7 @@ class SimTcpTest {
     links.cut(1, 0);
     sendOne();
     assertTrue(client.readWouldBlock());
-    assertTrue(attempt(new SimTcp(network, IpNetwork.OUTSIDE, new OnQueue())).isEstablished());
+    assertTrue(attempt(new SimTcp(network, IpNetwork.OUTSIDE)).isEstablished());
 
     links.heal(1, 0);
     assertArrayEquals(new byte[] {1}, read(1));
@@ -159,9 +161,11 @@ class SimTcpTest {
 
   @Test
   void aPortHasOneListenerAtATime() throws IOException {
-    assertThrows(BindException.class, () -> clients.requireFree(listener.address()));
+    assertThrows(
+        BindException.class,
+        () -> new NodeTcp(clients, new OnQueue()).requireFree(listener.address()));
     assertTrue(listener.unbind());
-    clients.requireFree(listener.address());
+    new NodeTcp(clients, new OnQueue()).requireFree(listener.address());
   }
 
   private TcpEnd attempt(SimTcp from) {

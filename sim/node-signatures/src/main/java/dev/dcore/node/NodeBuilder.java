@@ -1,3 +1,0 @@
-package dev.dcore.node;
-
-public abstract class NodeBuilder {}
