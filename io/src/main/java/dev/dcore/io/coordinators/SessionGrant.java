@@ -22,7 +22,7 @@ final class SessionGrant extends Grant {
   private final SessionLoop.ClientSession session;
   private final byte[] key;
   private final long token;
-  private final String name;
+  private final StoreLock lock;
   private final Holding holding;
 
   /// Completes with the reason if the grant is lost, or with an empty value if it is released.
@@ -45,7 +45,7 @@ final class SessionGrant extends Grant {
     this.claim = claim;
     this.key = key;
     this.token = token;
-    this.name = lock.name();
+    this.lock = lock;
     this.holding = new Holding(loop.holders(), lock.id(), this::fence, this::loss);
     holding.loop = loop;
     endWith(claim);
@@ -65,6 +65,12 @@ final class SessionGrant extends Grant {
   @Override
   public long fencingToken() {
     return token;
+  }
+
+  /// Names the lock that it grants.
+  @Override
+  public String toString() {
+    return lock.toString();
   }
 
   @Override
@@ -93,7 +99,7 @@ final class SessionGrant extends Grant {
   /// A closed grant stays in the store until the writes that it has admitted have ended.
   private @Nullable String loss() {
     return isLost() && !closed
-        ? "this thread has lost the lock " + name + " and has not released it: " + whyEnded()
+        ? "this thread has lost the lock " + lock.name() + " and has not released it: " + whyEnded()
         : null;
   }
 

@@ -47,4 +47,9 @@ final class StoreCounter extends Counter {
     var _ =
         StoreCalls.await(store.execute(KvOp.Delete.of(Bytes.utf8(key))), KvAnswer.Deleted.class);
   }
+
+  @Override
+  public String toString() {
+    return "the counter \"" + Names.unescape(key.substring(key.lastIndexOf('/') + 1)) + '"';
+  }
 }

@@ -145,6 +145,18 @@ final class StoreLock extends Lock {
     return !queue.isExclusive();
   }
 
+  /// Whether at most one caller may hold it. The simulator reports a second holder of such a lock.
+  boolean isExclusive() {
+    return queue.isExclusive() && queue.permits == 1;
+  }
+
+  @Override
+  public String toString() {
+    String kind = queue.permits > 1 ? "semaphore" : isShared() ? "read lock" : "lock";
+    boolean isElection = queue.rootPrefix.equals(Names.prefix("election", name));
+    return "the " + (isElection ? "election" : kind) + " \"" + name + '"';
+  }
+
   SessionGrant acquireBy(long deadline) throws KvStoreFailed, InterruptedException {
     try (LocalQueues.Turn turn = loop.callers().join(id(), queue.isExclusive())) {
       awaitAdmission(turn, deadline);

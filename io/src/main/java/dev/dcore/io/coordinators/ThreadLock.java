@@ -32,6 +32,11 @@ final class ThreadLock extends FencedLock {
     this.holds = holds;
   }
 
+  /// See [StoreLock#isExclusive].
+  boolean isExclusive() {
+    return lock.isExclusive();
+  }
+
   @Override
   public void lock() {
     requireNoUpgrade();
@@ -108,7 +113,7 @@ final class ThreadLock extends FencedLock {
 
   @Override
   public String toString() {
-    return "FencedLock[" + lock.name() + (lock.isShared() ? ", read]" : "]");
+    return lock.toString();
   }
 
   private boolean acquireUninterruptibly(Duration timeout) {

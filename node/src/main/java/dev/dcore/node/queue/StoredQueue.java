@@ -299,4 +299,9 @@ public final class StoredQueue<T> extends JobQueue<T> {
                         ErrorCode.INVALID_ARGUMENT,
                         "\"" + receipt + "\" is not the receipt of a job")));
   }
+
+  @Override
+  public String toString() {
+    return "the queue \"" + name + '"';
+  }
 }
