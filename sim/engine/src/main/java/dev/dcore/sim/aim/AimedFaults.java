@@ -28,17 +28,21 @@ import dev.dcore.sim.sockets.Connection;
 import dev.dcore.sim.sockets.Exchange;
 import dev.dcore.sim.sockets.IpNetwork;
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.HandleCall;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Watches what the processes of one run do, and offers each step to the faults that can happen
-/// there. The test is never struck, and its own connections can only be reset.
+/// there. The test is never struck, and its own connections can only be reset. Of a member or a
+/// client of dcore, only the user's calls are steps, and not the files and traffic behind them.
 public final class AimedFaults implements Exchange.Listener {
   private static final List<AimedFault> AT_REQUEST =
       List.of(CRASH_BEFORE, PAUSE_BEFORE, LATE_REQUEST, LOST_REQUEST);
@@ -61,6 +65,8 @@ public final class AimedFaults implements Exchange.Listener {
   /// request, and a crash after it is like one before it.
   private static final List<AimedFault> AT_STATEMENT =
       List.of(PAUSE_AFTER, STALLED_REPLY, LATE_REPLY);
+
+  private static final List<AimedFault> AT_CALL = List.of(CRASH_BEFORE, PAUSE_BEFORE, LATE_REQUEST);
 
   private final Simulation simulation;
   private final FaultChoice faults;
@@ -151,7 +157,7 @@ public final class AimedFaults implements Exchange.Listener {
     return injector == null ? fault : injector.withPlace(fault);
   }
 
-  private boolean areActive() {
+  public boolean areActive() {
     return injector != null && injector.isActive();
   }
 
@@ -160,11 +166,11 @@ public final class AimedFaults implements Exchange.Listener {
   /// Called on the thread that uses the file.
   public void onFileStep(SimProcess machine, DiskUser.Step step, String file) {
     diskUsers.add(machine.name());
-    if (!areActive()) {
+    if (!areActive() || step == DiskUser.Step.OTHER || OwnFrames.isInProduct()) {
       return;
     }
     switch (step) {
-      // Writes are too frequent for a stack walk, and each log statement would be a place.
+      // A write has no lines, because each log statement would be a place.
       case BEFORE_WRITE -> offerFile(machine, "writes", file, List.of(), List.of(CRASH_BEFORE));
       case BEFORE_SYNC ->
           offerFile(machine, "syncs", file, frames(), List.of(CRASH_BEFORE, FAILED_SYNC));
@@ -205,10 +211,10 @@ public final class AimedFaults implements Exchange.Listener {
 
   @Override
   public Exchange beforeRequest(Connection connection, ByteBuffer bytes) {
-    if (!areActive()) {
-      if (hasAimed) {
-        latePlaces.onRequest(connection, bytes);
-      }
+    if (!hasAimed || OwnFrames.isInProduct()) {
+      return Exchange.IGNORED;
+    } else if (!areActive()) {
+      latePlaces.onRequest(connection, bytes);
       return Exchange.IGNORED;
     }
     Request request = new Request(connection, bytes);
@@ -325,6 +331,123 @@ public final class AimedFaults implements Exchange.Listener {
             connection.afterReply(() -> stop(period, strike, connection.serverMachine()));
         case FAILED_SYNC -> throw new IllegalArgumentException("a request is not a sync");
       }
+    }
+  }
+
+  // -------------------------------------------------------------------------------- calls on dcore
+
+  /// Called on the calling thread, before dcore has done anything.
+  ///
+  /// @return null if the call does not reach the store
+  public @Nullable Call beforeCall(
+      SimProcess machine, HandleCall call, HandleCall.@Nullable Outcome observer) {
+    return switch (call.role()) {
+      case LOCAL_READ, BUFFERED_WRITE, CONFLICT, ATTEMPT -> null;
+      case READ, ACQUIRE -> new Call(machine, call, observer);
+      case WRITE, TRANSACTION, RELEASE -> {
+        Call write = new Call(machine, call, observer);
+        var _ = write.inject(write.choose("begins", AT_CALL));
+        yield write;
+      }
+    };
+  }
+
+  /// A call on dcore, which meets the faults of a database's statements and commits.
+  public final class Call {
+    private final SimProcess machine;
+    private final HandleCall call;
+    private final HandleCall.@Nullable Outcome observer;
+    private final List<StackTraceElement> frames = frames();
+
+    private Call(SimProcess machine, HandleCall call, HandleCall.@Nullable Outcome observer) {
+      this.observer = observer;
+      this.machine = machine;
+      this.call = call;
+    }
+
+    /// Called between a blocking call's effect and its answer.
+    ///
+    /// @throws Exception if the answer is lost
+    public void afterReturn() throws Exception {
+      Exception lost = inject(choose("commits", faultsAfter()));
+      if (lost != null) {
+        throw lost;
+      }
+    }
+
+    /// Returns the future for the caller of an asynchronous call. It is a new one only if a fault
+    /// awaits the answer, because a new one cannot withdraw the call.
+    public CompletableFuture<?> afterStart(CompletableFuture<?> future) {
+      // A delay would hold up the thread that completes the future, which is one of dcore's.
+      Strike strike =
+          choose("commits", faultsAfter().stream().filter(it -> it != LATE_REPLY).toList());
+      return strike == null
+          ? future
+          : future.thenApply(
+              result -> {
+                Exception lost = inject(strike);
+                if (lost != null) {
+                  throw new CompletionException(lost);
+                }
+                return result;
+              });
+    }
+
+    private List<AimedFault> faultsAfter() {
+      return switch (call.role()) {
+        case RELEASE -> List.of();
+        case READ -> List.of(PAUSE_AFTER, LATE_REPLY);
+        case ACQUIRE -> List.of(CRASH_AFTER, PAUSE_AFTER, PARTITION, LATE_REPLY);
+        default -> List.of(CRASH_AFTER, PAUSE_AFTER, PARTITION, LOST_REPLY, LATE_REPLY);
+      };
+    }
+
+    /// @param verb what the caller does to a transaction
+    private @Nullable Strike choose(String verb, List<AimedFault> candidates) {
+      boolean isTransaction = call.role() == HandleCall.Role.TRANSACTION;
+      String action = Places.role(machine.name()) + " " + (isTransaction ? verb : "calls");
+      Place place = places.of(action, isTransaction ? "a transaction" : call.method(), "", frames);
+      var kind = new Tuning.Call(false, call.role() == HandleCall.Role.READ, false, true, false);
+      Injector period = injector;
+      for (AimedFault fault : candidates) {
+        Strike strike =
+            period != null && isPossible(period, fault)
+                ? selection.visit(place, fault, Tuning.importance(fault, kind), period)
+                : null;
+        if (strike != null) {
+          return strike;
+        }
+      }
+      return null;
+    }
+
+    private boolean isPossible(Injector period, AimedFault fault) {
+      return period.allows(fault)
+          && canStrike(machine.index(), fault)
+          && (fault != PARTITION || network.processCount() > 1);
+    }
+
+    /// Returns the exception for the caller, if the answer is lost.
+    private @Nullable Exception inject(@Nullable Strike strike) {
+      Injector period = injector;
+      if (strike == null || period == null || !isPossible(period, strike.fault())) {
+        return null;
+      } else if (observer != null) {
+        observer.onAimedAt();
+      }
+      switch (strike.fault()) {
+        case LOST_REPLY -> {
+          return period.loseAnswer(strike, machine, call.handle());
+        }
+        case LATE_REQUEST -> period.delay(strike, machine, "call");
+        case LATE_REPLY -> period.delay(strike, machine, "answer");
+        case PARTITION -> period.partition(strike, machine.index());
+        default -> {
+          stop(period, strike, machine.index());
+          endTurn();
+        }
+      }
+      return null;
     }
   }
 

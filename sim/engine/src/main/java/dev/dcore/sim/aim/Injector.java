@@ -11,9 +11,11 @@ import dev.dcore.sim.runtime.Fault;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.sockets.Connection;
+import dev.dcore.sim.threads.Carrier;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -121,6 +123,41 @@ final class Injector {
     repairs.add(connection::reject);
   }
 
+  // ------------------------------------------------------------------------------- calls on dcore
+
+  /// Holds up the calling thread, as a slow store would.
+  ///
+  /// @param what `call` or `answer`
+  void delay(Strike strike, SimProcess caller, String what) {
+    long nanos = nanos(strike, Tuning.LATENESS);
+    report(strike, caller.name(), "the " + what + " is delayed", nanos);
+    busyUntilNanos = now() + nanos;
+    boolean _ = Objects.requireNonNull(Carrier.current()).delay(nanos, false);
+  }
+
+  /// Returns the exception that a member or a client throws if it misses the answer to a write. The
+  /// caller's process has its own copy of that class.
+  Exception loseAnswer(Strike strike, SimProcess caller, Object handle) {
+    report(strike, caller.name(), "the write takes effect, but its answer is lost", 0);
+    Class<?> type = handle.getClass();
+    String failure =
+        type.getName().startsWith("dev.dcore.io.")
+            ? "dev.dcore.io.coordinators.KvStoreFailed"
+            : "dev.dcore.node.GroupFailed";
+    try {
+      Class<?> codes = type.getClassLoader().loadClass("dev.dcore.kernel.errors.ErrorCode");
+      return (Exception)
+          type.getClassLoader()
+              .loadClass(failure)
+              .getConstructor(codes, String.class)
+              .newInstance(
+                  codes.getMethod("valueOf", String.class).invoke(null, "INDETERMINATE"),
+                  "no answer has arrived; the write may have taken effect");
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
   // -------------------------------------------------------------------------------------- machines
 
   /// Kills the process after the running thread's turn. A machine with files more often loses
@@ -142,9 +179,12 @@ final class Injector {
 
   /// Cuts one end of the connection off from all other machines.
   void partition(Strike strike, Connection connection) {
+    boolean isClient = draw(strike, "side").chance(0.5);
+    partition(strike, isClient ? connection.clientMachine() : connection.serverMachine());
+  }
+
+  void partition(Strike strike, int machine) {
     BitSet side = new BitSet();
-    int machine =
-        draw(strike, "side").chance(0.5) ? connection.clientMachine() : connection.serverMachine();
     side.set(machine);
     long nanos = nanos(strike, tuning.absence());
     busyUntilNanos = now() + nanos;

@@ -1,5 +1,5 @@
-/// Aims faults at a program's requests, commits and file operations. The window of a bug often
-/// lasts a millisecond, so a fault at a random time would miss it.
+/// Aims faults at a program's requests, commits, file operations and calls on dcore. The window of
+/// a bug often lasts a millisecond, so a fault at a random time would miss it.
 ///
 /// Start with [AimedFaults], which knows what can go wrong at each [Place]. [Selection] decides
 /// which visits are struck, and [Injector] strikes them. [RandomFaultFilter] keeps the random

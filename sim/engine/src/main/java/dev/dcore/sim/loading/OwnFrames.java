@@ -17,6 +17,9 @@ public final class OwnFrames {
   private static final StackWalker STACK =
       StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
+  private static final StackWalker CLASSES =
+      StackWalker.getInstance(StackWalker.Option.DROP_METHOD_INFO);
+
   private static final ClassValue<Boolean> IS_OWN =
       new ClassValue<>() {
         @Override
@@ -46,6 +49,42 @@ public final class OwnFrames {
                         .limit(countMax)
                         .map(StackWalker.StackFrame::toStackTraceElement)
                         .toList()));
+  }
+
+  /// Whether the class is part of a member or a client.
+  public static boolean isOfProduct(String type) {
+    return type.startsWith("dev.dcore.node.") || type.startsWith("dev.dcore.io.");
+  }
+
+  /// Whether a member or a client is running, as opposed to a callback of the user's.
+  public static boolean isInProduct() {
+    return Carrier.outside(
+        () ->
+            CLASSES.walk(frames -> isInProduct(frames.map(StackWalker.StackFrame::getClassName))));
+  }
+
+  /// @param stack the classes of a stack's frames, from the innermost
+  public static boolean isInProduct(Stream<String> stack) {
+    return stack
+        .filter(type -> !type.startsWith("dev.dcore.sim.runtime.")) // It calls the observers.
+        .filter(type -> isOfProduct(type) || Stacks.isUsers(type))
+        .limit(1)
+        .anyMatch(OwnFrames::isOfProduct);
+  }
+
+  /// Whether the method that has called a hook was itself called from outside dcore. An election
+  /// only forwards calls to its lock.
+  public static boolean callsHandle() {
+    return !Carrier.outside(
+        () ->
+            CLASSES.walk(
+                frames ->
+                    isInProduct(
+                        frames
+                            .map(StackWalker.StackFrame::getClassName)
+                            .dropWhile(type -> !isOfProduct(type))
+                            .skip(1)
+                            .dropWhile("dev.dcore.io.coordinators.Election"::equals))));
   }
 
   /// Returns the frame that has called one of the simulator's hooks, if it is the user's own.

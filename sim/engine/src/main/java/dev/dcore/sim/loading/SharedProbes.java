@@ -80,6 +80,7 @@ public final class SharedProbes implements ClassFileTransformer {
         () -> {
           RaceOptions.checkCollector();
           Detector.link();
+          HandleProbes.install(hooks);
           if (RaceOptions.ofJvm().isOn()) {
             SharedProbes probes = new SharedProbes();
             probes.prepare();

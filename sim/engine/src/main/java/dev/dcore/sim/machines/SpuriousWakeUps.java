@@ -6,6 +6,7 @@ import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.runtime.Preemption;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.threads.SimThread;
+import dev.dcore.sim.threads.ThreadObserver;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -76,7 +77,7 @@ final class SpuriousWakeUps {
             LONGEST_NANOS >> delay.below(HALVINGS),
             () -> {
               if (wake.test(location)) {
-                report("wakes \"" + thread.name() + "\" spuriously at " + location);
+                report(thread, "wakes \"" + thread.name() + "\" spuriously at " + location);
               }
             });
   }
@@ -93,7 +94,8 @@ final class SpuriousWakeUps {
     return new Site(wakeUpChoices.choice(Integer.toUnsignedString(siteId)));
   }
 
-  private void report(String description) {
+  private void report(SimThread thread, String description) {
+    ThreadObserver.current().onSpuriousWakeUp(thread, description);
     Machine machine = process.machine;
     simulation
         .observer()

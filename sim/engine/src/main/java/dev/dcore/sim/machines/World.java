@@ -73,6 +73,7 @@ public final class World {
           LatePoints.class,
           Mocks.class,
           Containers.class,
+          HandleCalls.class,
           FileHooks.class,
           FileHooks.Covers.class,
           Keys.class,

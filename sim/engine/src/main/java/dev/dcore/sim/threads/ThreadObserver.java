@@ -37,6 +37,8 @@ public interface ThreadObserver {
   /// Called when the thread has passed the preemption point with this id.
   default void onPoint(int site) {}
 
+  default void onSpuriousWakeUp(SimThread thread, String description) {}
+
   default void onSubmit(Object task) {}
 
   default void onTaskStart(Object task) {}
@@ -73,6 +75,11 @@ public interface ThreadObserver {
   default void onRead(Socket socket, int count) {}
 
   default void onClose(Socket socket) {}
+
+  /// @return null unless the call is recorded
+  default HandleCall.@Nullable Outcome onHandleCall(HandleCall call) {
+    return null;
+  }
 
   /// @param action such as `syncs /data/log`
   /// @param data what is written, if anything

@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The spans that a reader takes in together: a request of the test with all that it caused, or one
-/// round of a background thread's work. Activities are shown or hidden as a whole.
+/// The spans that a reader takes in together: a request of the test with all that it caused, an
+/// attempt at a job, or one round of a background thread's work. Activities are shown or hidden as
+/// a whole.
 final class Activity {
   /// A thread that is idle for longer begins a new round.
   private static final long IDLE_NANOS = 50_000_000;
@@ -28,7 +29,7 @@ final class Activity {
 
   final Set<String> words = new TreeSet<>();
 
-  /// The tables that it uses, and the machines on which it handles requests.
+  /// The tables, keys and locks that it uses, and the machines on which it handles requests.
   final Set<String> resources = new TreeSet<>();
 
   /// The polls of which this is one, or else only this activity.
@@ -86,7 +87,8 @@ final class Activity {
 
   private boolean continuesWith(Span root) {
     boolean followsAtOnce = root.start().nanos() - end.nanos() < IDLE_NANOS;
-    return followsAtOnce && (isScheduling(root) || !rootPlaces.contains(placeOf(root)));
+    boolean isJob = root.kind() == Kind.ATTEMPT || spans.getFirst().kind() == Kind.ATTEMPT;
+    return followsAtOnce && !isJob && (isScheduling(root) || !rootPlaces.contains(placeOf(root)));
   }
 
   private void add(Span span) {
@@ -101,6 +103,10 @@ final class Activity {
     if (span.kind() == Kind.STATEMENT) {
       resources.addAll(Sql.tables(span));
       Sql.key(span).values().forEach(value -> Words.in(value).forEach(words::add));
+    } else if (span.key() != null) {
+      resources.add(span.key());
+    } else if (span.kind() == Kind.GRANT) {
+      resources.add(span.text());
     } else if (span.kind() == Kind.HANDLER) {
       resources.add(span.lane().machine() + ":");
     }

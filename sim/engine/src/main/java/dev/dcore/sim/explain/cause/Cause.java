@@ -4,6 +4,7 @@ import dev.dcore.sim.explain.spans.Explanation.Clue;
 import dev.dcore.sim.explain.spans.Explanation.Row;
 import dev.dcore.sim.explain.spans.Span;
 import dev.dcore.sim.explain.spans.Span.Kind;
+import dev.dcore.sim.explain.spans.Words;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /// Explains a failed run on one screen: the [Clues], the faults and preemptions, and the activities
@@ -76,7 +78,7 @@ public final class Cause {
   }
 
   private List<Span> ofKind(Kind kind) {
-    return spans.stream().filter(each -> each.kind() == kind).toList();
+    return spans.stream().filter(each -> each.kind() == kind && !each.isDiscarded()).toList();
   }
 
   private void score(String failure, List<Span> blamed, List<Clue> hang) {
@@ -91,6 +93,10 @@ public final class Cause {
           .forEach(each -> relevance.add(activityOf.get(each), Relevance.SUSPECT));
     }
     addBest(Clues.staleWrites(activities), 1);
+    addBest(closestTo(failure, StoreClues.staleReads(activities)), 1);
+    addBest(closestTo(failure, StoreClues.tornWrites(activities, faults)), 1);
+    addBest(closestTo(failure, StoreClues.repeatedJobs(activities)), 1);
+    addBest(StoreClues.lostLocks(spans), 1);
     addBest(Clues.unsyncedWrites(spans), 1);
     addBest(Clues.deaths(spans), DEATHS_MAX);
     clues.addAll(hang);
@@ -105,6 +111,19 @@ public final class Cause {
 
   private static Optional<Span> suspect(Overtakers overtakers) {
     return overtakers.nearest().or(() -> overtakers.spans().stream().findFirst());
+  }
+
+  /// Keeps the clues whose first activity has the most words of the failure's message. A customer's
+  /// name tells them apart, although too many activities have it to make one a suspect.
+  private List<Clue> closestTo(String failure, List<Clue> candidates) {
+    List<String> words = Words.in(Relevance.withoutLines(failure)).toList();
+    ToLongFunction<Clue> shared =
+        clue ->
+            Stream.ofNullable(activityOf.get(clue.spans().getFirst()))
+                .flatMap(each -> words.stream().filter(each.words::contains))
+                .count();
+    long most = candidates.stream().mapToLong(shared).max().orElse(0);
+    return candidates.stream().filter(each -> shared.applyAsLong(each) == most).toList();
   }
 
   /// Adds the clues whose activities are the most relevant so far.

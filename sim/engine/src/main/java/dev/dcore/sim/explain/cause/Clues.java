@@ -150,11 +150,13 @@ final class Clues {
     return columns.entrySet().stream().map(Object::toString).collect(Collectors.joining(", "));
   }
 
-  /// Names the request for which a span works, without its body, or else its thread.
-  private static String requestOf(Span span) {
+  /// Names the request or job for which a span works, without its body, or else its thread.
+  static String requestOf(Span span) {
     for (Span each = span; each != null; each = each.parent()) {
       if (each.kind() == Kind.HANDLER || each.kind() == Kind.CALL) {
         return Phrases.of(each).replaceFirst("(/\\S*) \".*", "$1");
+      } else if (each.kind() == Kind.ATTEMPT) {
+        return each.text().replaceFirst(": .*", "");
       }
     }
     return span.caller().lane().toString();

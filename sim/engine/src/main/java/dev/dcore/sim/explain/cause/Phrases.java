@@ -36,6 +36,19 @@ public final class Phrases {
     return of(span) + inParentheses(span.line());
   }
 
+  /// Names who had the lock that a call asks for. It is empty for other calls, or a free lock.
+  public static String holderOf(Span call) {
+    Span grant = call.link();
+    return grant != null
+        ? ", which "
+            + grant.lane()
+            + " acquired at "
+            + seconds(grant.start().nanos())
+            + " s"
+            + (grant.line() == null ? "" : " in " + grant.line())
+        : "";
+  }
+
   /// Returns all that is known of a span, on one line.
   public static String inFull(Span span) {
     boolean isStatement = span.kind() == Kind.STATEMENT;
@@ -49,13 +62,17 @@ public final class Phrases {
                 span.lane(),
                 span.kind().name().toLowerCase(Locale.ROOT))
         + (isStatement ? Sql.withArguments(span) : span.text())
-        + (span.result() == null ? "" : " -> " + span.result())
+        + outcome(span)
         + (isStatement && !span.returned().isEmpty() ? " " + span.returned() : "")
         + (link != null ? ", see #" + link.id() : "")
         + (span.isOpen()
             ? ", unfinished"
             : nanosOf(span) == 0 || span.kind() == Kind.FAULT ? "" : ", " + duration(span))
         + inParentheses(span.line());
+  }
+
+  static String outcome(Span span) {
+    return span.result() == null || span.result().isEmpty() ? "" : " -> " + span.result();
   }
 
   static String inParentheses(@Nullable String line) {

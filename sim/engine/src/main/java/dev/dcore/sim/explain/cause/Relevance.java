@@ -87,7 +87,7 @@ final class Relevance {
   /// Scores the values in the failure's message. After the first id, a small number is usually a
   /// count.
   void addMentioned(String failure) {
-    for (String word : Words.in(LINE.matcher(failure).replaceAll("")).toList()) {
+    for (String word : Words.in(withoutLines(failure)).toList()) {
       List<Activity> sharers = sharersOf(word);
       boolean isId = word.chars().anyMatch(Character::isDigit);
       double score =
@@ -97,6 +97,10 @@ final class Relevance {
         mentionedIds.add(word);
       }
     }
+  }
+
+  static String withoutLines(String failure) {
+    return LINE.matcher(failure).replaceAll("");
   }
 
   private static boolean isSmallNumber(String word) {

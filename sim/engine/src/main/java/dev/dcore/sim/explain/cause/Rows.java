@@ -6,6 +6,7 @@ import dev.dcore.sim.explain.spans.Span.Kind;
 import dev.dcore.sim.explain.spans.Words;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ final class Rows {
   private static final long PROMPT_NANOS = 100_000_000;
 
   private static final int TARGET_CHARACTERS_MAX = 60;
+  private static final int OUTCOME_CHARACTERS_MAX = 120;
 
   /// A row that has no label yet.
   private record Draft(Span span, Span.Time time, String text, @Nullable String line) {}
@@ -128,6 +130,8 @@ final class Rows {
     return switch (span.kind()) {
       case OUTPUT -> 4;
       case STATEMENT -> Sql.writes(span) || span.hasFailed() ? 1 : Sql.is(span, "begin") ? 3 : 2;
+      case READ -> 2;
+      case WRITE -> span.isDiscarded() && !span.hasFailed() ? 3 : 1;
       default -> 1;
     };
   }
@@ -139,10 +143,10 @@ final class Rows {
           List.of(atStart(span, "calls " + text + (span.isOpen() ? "" : " -> " + span.result())));
       case REQUEST -> ofRequest(span, children);
       case HANDLER -> ofHandler(span);
-      case TRANSACTION ->
-          span.hasFailed()
-              ? List.of(atEnd(span, "has its transaction " + span.result(), null))
-              : List.of();
+      case TRANSACTION -> ofTransaction(span);
+      case READ, WRITE -> ofCall(span);
+      case ATTEMPT -> ofAttempt(span, children);
+      case GRANT -> List.of();
       case STATEMENT -> ofStatement(span, children);
       case LOCK_WAIT -> {
         Span blocker = span.link();
@@ -183,7 +187,9 @@ final class Rows {
 
   private static String targetOf(Span fault) {
     Span target = fault.link();
+    // A fault that is aimed at a call on dcore names that call itself.
     return target == null
+            || EnumSet.of(Kind.READ, Kind.WRITE, Kind.TRANSACTION).contains(target.kind())
         ? ""
         : "; this hits " + Words.shortened(Phrases.of(target), TARGET_CHARACTERS_MAX);
   }
@@ -234,6 +240,47 @@ final class Rows {
       drafts.add(atEnd(handler, "replies " + handler.result(), innermost(handler.endLine())));
     }
     return drafts;
+  }
+
+  /// A database's transaction has a lane of its own, and a statement that commits it.
+  private static List<Draft> ofTransaction(Span transaction) {
+    if (transaction.lane().equals(transaction.caller().lane())) {
+      return transaction.isOpen()
+          ? List.of()
+          : List.of(
+              atEnd(
+                  transaction, "ends the transaction" + outcome(transaction), transaction.line()));
+    }
+    return transaction.hasFailed()
+        ? List.of(atEnd(transaction, "has its transaction " + transaction.result(), null))
+        : List.of();
+  }
+
+  private static List<Draft> ofCall(Span call) {
+
+    String text =
+        (StoreClues.isBuffered(call) ? "calls, in a transaction, " : "calls ")
+            + Phrases.of(call)
+            + Phrases.holderOf(call);
+    if (call.isOpen() || isPrompt(call)) {
+      return List.of(
+          atStart(call, text + (call.isOpen() ? ", and gets no answer" : outcome(call))));
+    }
+    return List.of(
+        atStart(call, text),
+        atEnd(call, "returns after " + Phrases.duration(call) + outcome(call), call.line()));
+  }
+
+  private static List<Draft> ofAttempt(Span attempt, List<Span> children) {
+    String text = "works on " + Phrases.of(attempt);
+    return attempt.isOpen() || (children.isEmpty() && isPrompt(attempt))
+        ? List.of(atStart(attempt, text + outcome(attempt)))
+        : List.of(
+            atStart(attempt, text), atEnd(attempt, "ends the attempt" + outcome(attempt), null));
+  }
+
+  private static String outcome(Span span) {
+    return Words.shortened(Phrases.outcome(span), OUTCOME_CHARACTERS_MAX);
   }
 
   private static List<Draft> ofStatement(Span statement, List<Span> lockWaits) {

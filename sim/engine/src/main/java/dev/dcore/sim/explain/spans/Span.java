@@ -21,6 +21,14 @@ public final class Span implements Comparable<Span> {
     TRANSACTION,
     STATEMENT,
     LOCK_WAIT,
+    /// A call on dcore that writes no data. This includes acquiring and releasing a lock.
+    READ,
+    /// A call on dcore that writes.
+    WRITE,
+    /// A worker's attempt at a job of dcore's queues.
+    ATTEMPT,
+    /// The time for which a thread believes that it holds one of dcore's exclusive locks.
+    GRANT,
     /// A write, sync or rename of a file.
     FILE,
     /// The user's lines that a thread passed without interruption.
@@ -59,7 +67,9 @@ public final class Span implements Comparable<Span> {
   private @Nullable String result;
   private @Nullable String endLine;
   private @Nullable Span link;
+  private @Nullable String key;
   private boolean failed;
+  private boolean discarded;
 
   Span(Spans run, int id, Kind kind, Lane lane, Caller caller, String text) {
     this.run = run;
@@ -129,6 +139,11 @@ public final class Span implements Comparable<Span> {
     return Stream.concat(arguments.stream(), returned.stream()).distinct().toList();
   }
 
+  /// The key of dcore's store that a call reads or writes, or the job of an attempt.
+  public @Nullable String key() {
+    return key;
+  }
+
   public Time start() {
     return start;
   }
@@ -151,9 +166,15 @@ public final class Span implements Comparable<Span> {
     return failed;
   }
 
-  /// For a lock wait, the holder. For a fault, the request or statement that it has hit. For a
-  /// write, the fault that has undone it. For a request, the fault that has interrupted its
-  /// sending, or the earlier request whose reply was read in its place.
+  /// Whether it is certain to have left the user's data alone: a write on dcore that had no effect,
+  /// or the loss of unsynced data in one of dcore's own files.
+  public boolean isDiscarded() {
+    return discarded;
+  }
+
+  /// For a lock wait or a grant, the earlier holder. For a fault, the request or statement that it
+  /// has hit. For a write, the fault that has undone it. For a request, the fault that has
+  /// interrupted its sending, or the earlier request whose reply was read in its place.
   public @Nullable Span link() {
     return link;
   }
@@ -163,6 +184,14 @@ public final class Span implements Comparable<Span> {
   public void describe(String newText, List<String> newArguments) {
     text = ShownText.of(newText);
     arguments = newArguments.stream().map(ShownText::of).toList();
+  }
+
+  public void concern(String storeKey) {
+    key = ShownText.of(storeKey);
+  }
+
+  public void discard() {
+    discarded = true;
   }
 
   public void linkTo(@Nullable Span other) {

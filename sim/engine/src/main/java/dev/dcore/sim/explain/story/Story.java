@@ -97,9 +97,6 @@ public final class Story implements Observer {
   private long lineCount;
   private Explanation explanation = Explanation.NONE;
 
-  /// Whether dcore's own nodes take part, whose events have no spans.
-  private boolean hasNodes;
-
   /// The line that gives the date at the end of a program's run. A protocol has none.
   private @Nullable String dateLine;
 
@@ -116,8 +113,8 @@ public final class Story implements Observer {
     return explanation;
   }
 
-  /// Whether the explanation replaces the excerpt. It does not if the program has only printed, if
-  /// it runs dcore's nodes, or if libraries do most of the talking, since their logs then say more.
+  /// Whether the explanation replaces the excerpt. It does not if the program has only printed, or
+  /// if libraries do most of the talking, since their logs then say more.
   public boolean isExplained() {
     List<Span> requests =
         explanation.spans().stream().filter(each -> each.kind() == Kind.REQUEST).toList();
@@ -125,8 +122,7 @@ public final class Story implements Observer {
         requests.stream()
             .filter(each -> each.line() == null && !HTTP_METHOD.matcher(each.text()).lookingAt())
             .count();
-    return !hasNodes
-        && 2 * opaque <= requests.size()
+    return 2 * opaque <= requests.size()
         && explanation.rows().stream()
             .map(row -> row.span().kind())
             .anyMatch(kind -> kind != Kind.OUTPUT && kind != Kind.FAULT && kind != Kind.PROCESS);
@@ -375,7 +371,6 @@ public final class Story implements Observer {
 
   @Override
   public void traced(SimProcess process, TraceEvent event) {
-    hasNodes |= event instanceof SwimTrace || event instanceof RaftTrace;
     String node = process.name();
     switch (event) {
       case SwimTrace.ViewChanged(String member, String kind, long _, String _) -> {

@@ -3,6 +3,7 @@ package dev.dcore.sim.explain.tracing;
 import dev.dcore.sim.explain.spans.Caller;
 import dev.dcore.sim.explain.spans.Span;
 import dev.dcore.sim.explain.spans.Spans;
+import dev.dcore.sim.loading.OwnFrames;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
 import dev.dcore.sim.threads.ThreadObserver.Socket;
@@ -22,7 +23,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Follows a run's TCP connections. Each has a [Conversation], unless it leads to a real server,
-/// which reports its statements itself.
+/// which reports its statements itself, or dcore uses it for its own traffic.
 final class Connections {
   /// Older requests are forgotten. They may be encrypted, and then never show on a connection.
   private static final int ANNOUNCED_MAX = 256;
@@ -147,6 +148,10 @@ final class Connections {
     }
     Conversation conversation = conversations.get(socket.client());
     if (conversation == null || (conversation.isClosed() && !socket.isServerEnd())) {
+      if (OwnFrames.isInProduct()) {
+        conversations.remove(socket.client());
+        return;
+      }
       conversation = new Conversation(spans, callers, socket.server());
       conversations.put(socket.client(), conversation);
     }

@@ -102,7 +102,7 @@ final class Exceptions {
     }
   }
 
-  private static String headline(Throwable exception) {
+  static String headline(Throwable exception) {
     String message = exception.getMessage();
     return exception.getClass().getSimpleName()
         + (message == null ? "" : ": " + message.lines().findFirst().orElse(""));

@@ -18,6 +18,8 @@ import dev.dcore.sim.runtime.Observer;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.threads.Carrier;
+import dev.dcore.sim.threads.HandleCall;
+import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.ThreadObserver;
 import dev.dcore.sim.threads.Where;
 import java.io.IOException;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -45,6 +48,7 @@ public final class Tracer implements Observer, ThreadObserver {
   private final Connections connections;
   private final Steps steps;
   private final Exceptions exceptions;
+  private final HandleSpans handles;
   private final Set<String> realServers = new TreeSet<>();
   private final List<Span> blamed = new ArrayList<>();
 
@@ -62,6 +66,7 @@ public final class Tracer implements Observer, ThreadObserver {
     this.connections = new Connections(spans, callers, realServers::contains);
     this.steps = new Steps(spans, callers);
     this.exceptions = new Exceptions(spans, callers);
+    this.handles = new HandleSpans(spans, callers, this::outside);
     spans.keep();
   }
 
@@ -137,6 +142,10 @@ public final class Tracer implements Observer, ThreadObserver {
     return callers;
   }
 
+  HandleSpans handles() {
+    return handles;
+  }
+
   Connections connections() {
     return connections;
   }
@@ -206,9 +215,10 @@ public final class Tracer implements Observer, ThreadObserver {
   }
 
   @Override
-  public void wokeSpuriously(@Nullable SimProcess process, String description) {
-    String machine = process == null ? "main" : process.name();
-    onFault(machine, machine + " " + description, 0);
+  public void onSpuriousWakeUp(SimThread thread, String description) {
+    if (!carrier.really(() -> OwnFrames.isInProduct(Waits.classesOf(thread.stack())))) {
+      onFault(thread.home().name(), thread.home().name() + " " + description, 0);
+    }
   }
 
   private void onFault(String victim, String text, long nanos) {
@@ -216,6 +226,7 @@ public final class Tracer implements Observer, ThreadObserver {
         () -> {
           lastFault = spans.start(Kind.FAULT, Caller.on(victim), text);
           lastFault.finishAfter(nanos);
+          handles.onFault(lastFault);
           connections.onFault(lastFault);
         });
   }
@@ -230,6 +241,7 @@ public final class Tracer implements Observer, ThreadObserver {
   @Override
   public void stopped(SimProcess process) {
     onProcess(process, "stops");
+    outside(() -> handles.onStopped(process.name()));
     outside(
         () ->
             preemptions.values().stream()
@@ -255,6 +267,9 @@ public final class Tracer implements Observer, ThreadObserver {
     onThread(
         () -> {
           Caller caller = callers.current();
+          if (OwnFrames.isInProduct()) {
+            return;
+          }
           Span context = caller.context();
           boolean isIdle = caller.line() == null && context != null && !context.isOpen();
           String text =
@@ -283,7 +298,9 @@ public final class Tracer implements Observer, ThreadObserver {
     if (event instanceof Remark) {
       printed(event.name());
     } else if (event instanceof DiskActivity && event.level() == TraceEvent.Level.WARNING) {
-      onFault(process.name(), process.name() + " " + event.name(), 0);
+      if (!(isOnThread() && OwnFrames.isInProduct())) {
+        onFault(process.name(), process.name() + " " + event.name(), 0);
+      }
     } else if (event instanceof ApplicationFailure && !(isOnThread() && exceptions.hasJustDied())) {
       outside(() -> spans.start(Kind.DEATH, Caller.on(process.name()), event.name()).fail());
     }
@@ -329,7 +346,7 @@ public final class Tracer implements Observer, ThreadObserver {
       onThread(
           () -> {
             String server = connections.unreachableServer(exception);
-            if (connections.onError(exception)) {
+            if (connections.onError(exception) && !OwnFrames.isInProduct()) {
               exceptions.onNetworkError(exception, server);
             }
           });
@@ -380,8 +397,19 @@ public final class Tracer implements Observer, ThreadObserver {
   }
 
   @Override
+  public HandleCall.@Nullable Outcome onHandleCall(HandleCall call) {
+    return mayRunUserCode() ? carrier.really(() -> handles.onCall(call)) : null;
+  }
+
+  @Override
   public @Nullable FileOperation onFile(Supplier<String> action, byte... data) {
-    return isOnThread() ? carrier.really(() -> fileOperation(action.get(), data)) : null;
+    if (!isOnThread()) {
+      return null;
+    }
+    return OwnFrames.isInProduct()
+        ? new FileOperation(
+            spans.nowNanos(), () -> Optional.ofNullable(lastFault).ifPresent(Span::discard))
+        : carrier.really(() -> fileOperation(action.get(), data));
   }
 
   private FileOperation fileOperation(String action, byte[] data) {

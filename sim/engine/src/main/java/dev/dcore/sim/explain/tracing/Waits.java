@@ -28,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -129,21 +130,21 @@ public final class Waits implements Observer {
     return ofThreads(program, _ -> true);
   }
 
-  /// Describes the threads that have been handling one request for seconds, however the run fails.
+  /// Describes the threads that have been handling one request or job for seconds, however the run
+  /// fails.
   public List<Clue> ofStuckHandlers(Class<?> program) {
     return ofThreads(
         program,
         work ->
             work != null
-                && work.kind() == Kind.HANDLER
+                && (work.kind() == Kind.HANDLER || work.kind() == Kind.ATTEMPT)
                 && spans.nowNanos() - work.start().nanos() >= STUCK_NANOS);
   }
 
   /// @param isWanted tests the span that a thread is working on
   private List<Clue> ofThreads(Class<?> program, Predicate<@Nullable Span> isWanted) {
     Tracer traced = Objects.requireNonNull(tracer);
-    List<SimThread> threads =
-        carrier.threads().stream().filter(each -> !each.isFrozen() && !each.isOfNode()).toList();
+    List<SimThread> threads = carrier.threads().stream().filter(each -> !each.isFrozen()).toList();
     Map<Integer, SimThread> holders = Stacks.lockHolders(threads);
     Map<String, List<Clue>> groups = new LinkedHashMap<>();
     List<Span> all = spans.all();
@@ -158,9 +159,11 @@ public final class Waits implements Observer {
               : null;
       boolean isIdle =
           own.isEmpty() && holder == null && work == null && !holders.containsValue(thread);
-      if (isIdle || !isWanted.test(work)) {
+      if (isIdle || isOfDcore(thread, stack) || !isWanted.test(work)) {
         continue;
       }
+      boolean isInCall = OwnFrames.isInProduct(classesOf(stack));
+      holder = isInCall ? null : holder;
       Span awaited = holder == null ? awaitedBy(thread, traced, all) : null;
       String state =
           (Spinners.isSpinning(thread) ? " spins" : " waits" + calleeOf(stack, own))
@@ -174,15 +177,34 @@ public final class Waits implements Observer {
           .add(
               new Clue(
                   ShownText.of(text),
-                  Stream.concat(Stream.ofNullable(awaited), Stream.ofNullable(work)).toList()));
+                  Stream.of(awaited, work, isInCall && awaited != null ? awaited.link() : null)
+                      .filter(Objects::nonNull)
+                      .toList()));
     }
     return limited(groups.values().stream().map(Waits::merged).toList(), "thread");
   }
 
-  /// Returns the request or statement for which the thread is waiting.
+  /// Whether a member or a client has the thread to itself, like a worker without a job.
+  private static boolean isOfDcore(SimThread thread, StackTraceElement... stack) {
+    return classesOf(stack).noneMatch(Stacks::isUsers)
+        && (thread.isOfNode() || classesOf(stack).anyMatch(OwnFrames::isOfProduct));
+  }
+
+  static Stream<String> classesOf(StackTraceElement... stack) {
+    return Stream.of(stack).map(StackTraceElement::getClassName);
+  }
+
+  /// Returns the request, statement or call on dcore for which the thread is waiting.
   private static @Nullable Span awaitedBy(SimThread thread, Tracer traced, List<Span> all) {
     boolean readsSocket =
         Stream.of(thread.stack()).anyMatch(frame -> frame.getClassName().startsWith("sun.nio.ch."));
+    boolean mayAwaitCall =
+        OwnFrames.isInProduct(classesOf(thread.stack()))
+            || classesOf(thread.stack()).anyMatch(CompletableFuture.class.getName()::equals);
+    Span call = traced.handles().awaitedBy(thread.number());
+    if (mayAwaitCall && call != null) {
+      return call;
+    }
     Span request = traced.connections().awaitedBy(thread);
     if (readsSocket && request != null) {
       return request;
@@ -206,7 +228,9 @@ public final class Waits implements Observer {
   }
 
   private static String describe(Span awaited, List<Span> all) {
-    if (awaited.kind() == Kind.STATEMENT) {
+    if (awaited.kind() == Kind.READ || awaited.kind() == Kind.WRITE) {
+      return Phrases.of(awaited) + Phrases.holderOf(awaited);
+    } else if (awaited.kind() == Kind.STATEMENT) {
       return "the session "
           + awaited.lane()
           + (awaited.isOpen()
@@ -236,7 +260,9 @@ public final class Waits implements Observer {
   /// Names the method that the user's code has called.
   private static String calleeOf(StackTraceElement[] stack, List<StackTraceElement> own) {
     int index = own.isEmpty() ? 0 : List.of(stack).indexOf(own.getFirst());
-    if (index == 0 || Stacks.isOfHook(stack[index - 1])) {
+    if (index == 0
+        || Stacks.isOfHook(stack[index - 1])
+        || OwnFrames.isOfProduct(stack[index - 1].getClassName())) {
       return "";
     }
     String type = stack[index - 1].getClassName();
