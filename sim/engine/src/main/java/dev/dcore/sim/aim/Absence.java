@@ -2,8 +2,8 @@ package dev.dcore.sim.aim;
 
 import dev.dcore.sim.base.Decimals;
 import dev.dcore.sim.runtime.Fault;
+import dev.dcore.sim.runtime.FaultLedger;
 import dev.dcore.sim.runtime.SimProcess;
-import dev.dcore.sim.transport.SimNetwork;
 import java.util.BitSet;
 
 /// An aimed pause or partition of one machine, which can be continued after its planned end.
@@ -11,15 +11,13 @@ public final class Absence {
   private final SimProcess victim;
   private final int starts;
   private final boolean isPause;
-  private final SimNetwork network;
-  private final BitSet side = new BitSet();
+  private final FaultLedger ledger;
 
-  Absence(SimProcess victim, boolean isPause, SimNetwork network) {
+  Absence(SimProcess victim, boolean isPause, FaultLedger ledger) {
     this.victim = victim;
     this.starts = victim.starts();
     this.isPause = isPause;
-    this.network = network;
-    side.set(victim.index());
+    this.ledger = ledger;
   }
 
   /// Whether the process that went absent still exists.
@@ -27,22 +25,11 @@ public final class Absence {
     return victim.running() && victim.starts() == starts;
   }
 
-  /// Is idempotent.
-  public void apply() {
-    if (!isPause) {
-      network.rejoin(side);
-      network.split(side);
-    } else if (canContinue()) {
-      victim.pause();
-    }
-  }
-
-  public void lift() {
-    if (!isPause) {
-      network.rejoin(side);
-    } else if (canContinue() && victim.paused()) {
-      victim.resume();
-    }
+  /// Continues the absence, also beyond the period of faults.
+  public FaultLedger.Entry prolong() {
+    BitSet side = new BitSet();
+    side.set(victim.index());
+    return (isPause ? ledger.pause(victim, false) : ledger.split(side)).keep();
   }
 
   public Fault continues() {

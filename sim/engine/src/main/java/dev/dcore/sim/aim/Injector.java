@@ -189,14 +189,13 @@ final class Injector {
     long nanos = nanos(strike, tuning.absence());
     busyUntilNanos = now() + nanos;
     report(strike, Fault.NETWORK, Fault.split(simulation, side, nanos).words(), nanos);
-    simulation.network().split(side);
-    repairAfter(nanos, () -> simulation.network().rejoin(side));
+    repairAfter(nanos, simulation.ledger().split(side)::end);
     offerOvertime(simulation.processes().get(machine), false, nanos);
   }
 
   private void offerOvertime(SimProcess victim, boolean isPause, long nanos) {
     if (!tuning.isEager() && faults.strength() != FaultChoice.Strength.LIGHT) {
-      overtime.accept(new Absence(victim, isPause, simulation.network()), nanos);
+      overtime.accept(new Absence(victim, isPause, simulation.ledger()), nanos);
     }
   }
 

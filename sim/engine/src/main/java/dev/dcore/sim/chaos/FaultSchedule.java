@@ -7,6 +7,7 @@ import dev.dcore.kernel.cluster.Phase;
 import dev.dcore.sim.costs.CpuLimits;
 import dev.dcore.sim.persistence.DiskFaults;
 import dev.dcore.sim.runtime.Fault;
+import dev.dcore.sim.runtime.FaultLedger;
 import dev.dcore.sim.runtime.Forks;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
@@ -62,11 +63,6 @@ public final class FaultSchedule {
   /// Maximum free space on a "full" disk, in bytes: enough for a few writes, or part of one.
   private static final long SPACE_LEFT_MAX = 64 << 10;
 
-  /// Cuts or heals one directed link.
-  private interface LinkAction {
-    void change(int from, int to);
-  }
-
   /// Fits the faults to the program under test.
   public interface Filter {
     /// Returns the kind to inject in a slot, or null to leave the slot empty.
@@ -80,6 +76,7 @@ public final class FaultSchedule {
   }
 
   private final Simulation simulation;
+  private final FaultLedger ledger;
   private final FaultPlan plan;
   private final Choices draws;
   private final Map<FaultKind, Integer> fired = new EnumMap<>(FaultKind.class);
@@ -101,6 +98,7 @@ public final class FaultSchedule {
   ///   faults
   public FaultSchedule(Simulation simulation, FaultPlan plan, Choices draws) {
     this.simulation = simulation;
+    this.ledger = simulation.ledger();
     this.plan = plan;
     this.draws = draws;
     for (FaultKind kind : plan.possible()) {
@@ -198,18 +196,18 @@ public final class FaultSchedule {
         }
       }
       case LEAVE -> leave(victim, duration);
-      case PAUSE -> pause(kind, victim, "is paused", duration, victim::pause);
-      case SUSPEND -> pause(kind, victim, "is suspended with its clock", duration, victim::suspend);
+      case PAUSE -> pause(kind, victim, "is paused", duration);
+      case SUSPEND -> pause(kind, victim, "is suspended with its clock", duration);
       case CLOCK_DRIFT -> drift(victim, duration, choices);
       case SLOW_PROCESS -> slowDown(victim, duration, choices);
       case STARVATION -> starve(victim, duration, choices);
       case PARTITION -> partition(duration, choices);
       case ONE_WAY_CUT -> {
-        simulation.network().cut(victim.index(), other.index());
+        FaultLedger.Entry cut = ledger.cut(victim.index(), other.index());
         if (victim != other) {
           recordFault(victim, kind, "cannot send to " + other, duration);
         }
-        after(duration, () -> simulation.network().heal(victim.index(), other.index()));
+        after(duration, cut::end);
       }
       case DEAF_OR_MUTE -> isolate(victim, choices.choice("mute").chance(0.5), duration);
       case LOSS, DUPLICATION, REORDERING, SLOW_NETWORK -> degrade(kind, duration, choices);
@@ -367,21 +365,12 @@ public final class FaultSchedule {
     after(duration, () -> victim.disk().capacity(Long.MAX_VALUE));
   }
 
-  private void pause(
-      FaultKind kind, SimProcess victim, String description, long duration, Runnable effect) {
-    if (!victim.running() || victim.paused()) {
-      return;
+  private void pause(FaultKind kind, SimProcess victim, String description, long duration) {
+    if (victim.running() && !victim.paused()) {
+      FaultLedger.Entry pause = ledger.pause(victim, kind == FaultKind.SUSPEND);
+      recordFault(victim, kind, description, duration);
+      after(duration, pause::end);
     }
-    int startCount = victim.starts();
-    effect.run();
-    recordFault(victim, kind, description, duration);
-    after(
-        duration,
-        () -> {
-          if (victim.paused() && victim.starts() == startCount) {
-            victim.resume();
-          }
-        });
   }
 
   private void drift(SimProcess victim, long duration, Choices choices) {
@@ -432,7 +421,7 @@ public final class FaultSchedule {
         isolated.set(process.index());
       }
     }
-    simulation.network().split(isolated);
+    FaultLedger.Entry split = ledger.split(isolated);
     int cutOff = isolated.cardinality();
     if (0 < cutOff && cutOff < simulation.processes().size()) {
       recordFault(
@@ -441,21 +430,17 @@ public final class FaultSchedule {
           Fault.split(simulation, isolated, 0).words(),
           duration);
     }
-    after(duration, () -> simulation.network().rejoin(isolated));
+    after(duration, split::end);
   }
 
   private void isolate(SimProcess victim, boolean mute, long duration) {
-    eachLink(victim, mute, simulation.network()::cut);
+    List<FaultLedger.Entry> cuts = new ArrayList<>();
+    for (SimProcess peer : simulation.processes()) {
+      cuts.add(ledger.cut((mute ? victim : peer).index(), (mute ? peer : victim).index()));
+    }
     String description = mute ? "cannot send to any node" : "cannot receive from any node";
     recordFault(victim, FaultKind.DEAF_OR_MUTE, description, duration);
-    after(duration, () -> eachLink(victim, mute, simulation.network()::heal));
-  }
-
-  /// Changes all outgoing links of the victim if `mute`, and otherwise all its incoming links.
-  private void eachLink(SimProcess victim, boolean mute, LinkAction linkAction) {
-    for (SimProcess peer : simulation.processes()) {
-      linkAction.change((mute ? victim : peer).index(), (mute ? peer : victim).index());
-    }
+    after(duration, () -> cuts.forEach(FaultLedger.Entry::end));
   }
 
   private void degrade(
@@ -529,7 +514,7 @@ public final class FaultSchedule {
     healed = true;
     // Also turn off the fault injection points inside the product's code.
     simulation.log().endBuggify();
-    simulation.network().healAll();
+    ledger.heal();
     starved.forEach(simulation.network().cpu()::lift);
     simulation.network().profile(LinkProfile.CALM);
     for (SimProcess process : simulation.processes()) {
@@ -539,9 +524,7 @@ public final class FaultSchedule {
       process.disk().capacity(Long.MAX_VALUE);
       process.slowDown(0);
       process.clockRate(1);
-      if (process.paused()) {
-        process.resume();
-      }
+      ledger.resumeUnlessHeld(process);
       restart(process);
     }
     simulation.queue().in(STRAGGLERS_NANOS, () -> simulation.processes().forEach(this::restart));

@@ -5,6 +5,7 @@ import dev.dcore.sim.chaos.FaultKind;
 import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
@@ -35,35 +36,37 @@ public record TimedFault(FaultKind kind, List<Integer> nodes, Duration from, Dur
   }
 
   void schedule(Simulation simulation) {
-    BitSet side = new BitSet();
-    nodes.forEach(side::set);
-    List<SimProcess> victims = nodes.stream().map(simulation.processes()::get).toList();
-    boolean isPartition = kind == FaultKind.PARTITION;
-    Runnable begin =
-        isPartition ? () -> simulation.network().split(side) : () -> victims.forEach(this::inject);
-    Runnable end =
-        isPartition ? () -> simulation.network().rejoin(side) : () -> victims.forEach(this::heal);
-    simulation.queue().in(from.toNanos(), begin);
+    List<Runnable> repairs = new ArrayList<>();
+    simulation.queue().in(from.toNanos(), () -> inject(simulation, repairs));
     if (!until.isZero()) {
-      simulation.queue().in(until.toNanos(), end);
+      simulation.queue().in(until.toNanos(), () -> repairs.forEach(Runnable::run));
     }
   }
 
-  private void inject(SimProcess node) {
-    if (!node.running()) {
+  private void inject(Simulation simulation, List<Runnable> repairs) {
+    if (kind == FaultKind.PARTITION) {
+      BitSet side = new BitSet();
+      nodes.forEach(side::set);
+      repairs.add(simulation.ledger().split(side)::end);
       return;
     }
-    switch (kind) {
-      case PAUSE -> node.pause();
-      case POWER_LOSS -> node.losePower();
-      default -> node.kill();
+    for (int index : nodes) {
+      SimProcess node = simulation.processes().get(index);
+      if (kind != FaultKind.PAUSE) {
+        repairs.add(() -> restart(node));
+      }
+      if (node.running()) {
+        switch (kind) {
+          case PAUSE -> repairs.add(simulation.ledger().pause(node, false)::end);
+          case POWER_LOSS -> node.losePower();
+          default -> node.kill();
+        }
+      }
     }
   }
 
-  private void heal(SimProcess node) {
-    if (kind == FaultKind.PAUSE && node.paused()) {
-      node.resume();
-    } else if (kind != FaultKind.PAUSE && !node.running()) {
+  private static void restart(SimProcess node) {
+    if (!node.running()) {
       node.start();
     }
   }

@@ -1,6 +1,7 @@
 package dev.dcore.sim.machines;
 
 import dev.dcore.sim.aim.Absence;
+import dev.dcore.sim.runtime.FaultLedger;
 import dev.dcore.sim.runtime.Simulation;
 import dev.dcore.sim.threads.SimThread;
 import dev.dcore.sim.threads.Stacks;
@@ -66,6 +67,8 @@ public final class Overtime {
   /// Null unless an absence is in overtime.
   private @Nullable Absence absence;
 
+  private FaultLedger.@Nullable Entry fault;
+
   private long beginNanos;
   private long endNanos;
 
@@ -110,7 +113,7 @@ public final class Overtime {
         && simulation.choices("chaos").of("aim").choice("overtime").chance(1)) {
       absence = offered;
       beginNanos = now();
-      offered.apply();
+      fault = offered.prolong();
       simulation.observer().struckAgain(offered.continues());
       lastNanos = now() + nanos;
       poll(world.carrier().steps());
@@ -169,13 +172,6 @@ public final class Overtime {
     return absence != null;
   }
 
-  /// Restores the absence after the period of faults has healed everything.
-  void reapply() {
-    if (absence != null) {
-      absence.apply();
-    }
-  }
-
   /// Ends the overtime, and lets no earlier absence begin one.
   void cancel() {
     period++;
@@ -184,10 +180,10 @@ public final class Overtime {
 
   private void end() {
     Absence ended = absence;
-    if (ended != null) {
+    if (ended != null && fault != null) {
       absence = null;
       endNanos = now();
-      ended.lift();
+      fault.end();
       simulation.observer().struckAgain(ended.returns(endNanos - beginNanos));
     }
   }

@@ -350,7 +350,6 @@ public final class ProgramFaults implements Observer {
     if (chosen.isReporting()) {
       return;
     }
-    chosen.onRandomFault(fault);
     lastFaultEndNanos = Math.max(lastFaultEndNanos, simulation.queue().nowNanos() + fault.nanos());
     // Pass the fault to `effects` only if a schedule injected it, in which case the total of
     // `fired()` has grown. Otherwise `counts()` could subtract an ineffective fault that `fired()`
@@ -390,8 +389,6 @@ public final class ProgramFaults implements Observer {
       threadNemesis = null;
       fileNemesis = null;
       schedule.heal();
-      chosen.reapply();
-      overtime.reapply();
       recover();
     }
   }

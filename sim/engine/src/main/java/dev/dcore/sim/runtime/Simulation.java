@@ -43,6 +43,7 @@ public final class Simulation {
   private final boolean buggified;
   private final EventQueue queue = new EventQueue();
   private final SimNetwork network;
+  private final FaultLedger ledger;
   private final TraceHash hash = new TraceHash();
   private final List<SimProcess> processes = new ArrayList<>();
   private final Map<Claim, DecodedClaim> decodedClaims = new LinkedHashMap<>();
@@ -65,6 +66,7 @@ public final class Simulation {
     this.buggified = buggified;
     log.clock(queue::nowNanos);
     this.network = new SimNetwork(queue, seed, choices("network"));
+    this.ledger = new FaultLedger(network);
     names.put(NodeId.NONE.toString(), "-");
   }
 
@@ -78,6 +80,10 @@ public final class Simulation {
 
   public SimNetwork network() {
     return network;
+  }
+
+  public FaultLedger ledger() {
+    return ledger;
   }
 
   /// Switches this run to realistic timing, for performance measurements. From now on, the cost

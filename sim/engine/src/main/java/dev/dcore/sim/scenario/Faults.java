@@ -223,9 +223,9 @@ public final class Faults extends Timeline {
   /// @hidden
   @Internal
   public Runnable partition(BitSet side, long nanos) {
-    simulation.network().split(side);
+    Runnable end = simulation.ledger().split(side)::end;
     simulation.observer().struck(Fault.split(simulation, side, nanos));
-    return () -> simulation.network().rejoin(side);
+    return end;
   }
 
   /// Reports to the observers a fault that the caller injects itself.

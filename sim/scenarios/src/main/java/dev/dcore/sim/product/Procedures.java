@@ -390,11 +390,8 @@ final class Procedures {
   private void cutOff(String name, Duration time) throws InterruptedException {
     faults.report(name, "partition", "is cut off from the others", time.toNanos());
     BitSet side = Cluster.side(List.of(deployment.process(name)));
-    // Reapply the partition on every tick, because all links are healed when the random faults end.
-    for (Duration left = time; left.isPositive(); left = left.minus(TICK)) {
-      simulation.network().split(side);
-      Thread.sleep(TICK);
-      simulation.network().rejoin(side);
-    }
+    var partition = simulation.ledger().split(side).keep();
+    Thread.sleep(time);
+    partition.end();
   }
 }
