@@ -136,6 +136,10 @@ final class Chart {
           "<text x='%d' y='%.1f' text-anchor='end'>%s</text>",
           LEFT - 8, y + 4, tick.toPlainString());
     }
+    line(
+        "<text transform='translate(16 %d) rotate(-90)' text-anchor='middle' font-size='11'>"
+            + "ms, logarithmic</text>",
+        (TOP + BOTTOM) / 2);
     for (int index = 0; index < categories.size(); index++) {
       label(x(index), BOTTOM + 20, categories.get(index));
     }
@@ -145,7 +149,9 @@ final class Chart {
         label(x(tick.doubleValue()), BOTTOM + 20, tick.toPlainString());
       }
       label(
-          (LEFT + RIGHT) / 2.0, BOTTOM + 40, "operations per second; hollow points are saturated");
+          (LEFT + RIGHT) / 2.0,
+          BOTTOM + 40,
+          "operations per second, logarithmic; hollow points are saturated");
     }
   }
 
@@ -165,9 +171,7 @@ final class Chart {
       double x = x(mark.x + shift);
       Estimate millis = mark.millis;
       if (millis.margin() > 0) {
-        line(
-            "<path d='M%.1f %.1fV%.1f'/>",
-            x, y(millis.mean() - millis.margin()), y(millis.mean() + millis.margin()));
+        whisker(x, millis.mean() - millis.margin(), millis.mean() + millis.margin());
       }
       dot(x, y(millis.mean()), cycle, mark.hollow, plotted.name + ": " + millis.full() + " ms");
     }
@@ -175,6 +179,18 @@ final class Chart {
     int top = LEGEND_TOP + index / legendColumns() * LEGEND_ROW;
     dot(left, top - 4, cycle, false, plotted.name);
     line("</g><text x='%d' y='%d'>%s</text>", left + 12, top, escape(plotted.name));
+  }
+
+  /// Draws a confidence interval, with an arrowhead at an end that lies beyond the axis.
+  private void whisker(double x, double low, double high) {
+    line("<path d='M%.1f %.1fV%.1f'/>", x, y(low), y(high));
+    String head = "<path d='M%.1f %dl-3 %dh6z'><title>the interval continues</title></path>";
+    if (low < yAxis.ticks.getFirst().doubleValue()) {
+      line(head, x, BOTTOM, -6);
+    }
+    if (high > yAxis.ticks.getLast().doubleValue()) {
+      line(head, x, TOP, 6);
+    }
   }
 
   private int legendColumns() {

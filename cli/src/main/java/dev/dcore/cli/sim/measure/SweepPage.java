@@ -2,9 +2,11 @@ package dev.dcore.cli.sim.measure;
 
 import static dev.dcore.sim.base.Html.escape;
 
+import dev.dcore.sim.experiment.Load;
 import dev.dcore.sim.experiment.Measurement;
 import dev.dcore.sim.experiment.Measurement.Latency;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -119,7 +121,16 @@ final class SweepPage {
                 point.estimate(Measurement::throughput).mean(),
                 point.estimate(run -> statistic.applyAsDouble(run.latency())),
                 point.isSaturated());
-    return new Chart(title, series(points -> points.stream().map(mark).toList()), List.of());
+    Comparator<Point> byLoad = Comparator.comparingDouble(SweepPage::load);
+    return new Chart(
+        title, series(points -> points.stream().sorted(byLoad).map(mark).toList()), List.of());
+  }
+
+  private static double load(Point point) {
+    return switch (point.variant().setup().load().arrivals()) {
+      case Load.Open(double rate) -> rate;
+      case Load.Closed(int clients) -> clients;
+    };
   }
 
   private Chart byRegion(String title, ToDoubleFunction<Latency> statistic) {
