@@ -22,6 +22,13 @@ public final class ShownText {
     return replaced(text, ShownText::isHarmless);
   }
 
+  /// Like [#of], but shows a tab as `⇥` and a line break as `↵`.
+  public static String inline(String text) {
+    return isPrintableAscii(text)
+        ? text
+        : of(text.replace("\r\n", "\n").replace('\n', '↵').replace('\t', '⇥'));
+  }
+
   /// Like [#of], but keeps line feeds and tabs.
   public static String lines(String text) {
     return replaced(text, c -> c == '\n' || c == '\t' || isHarmless(c));

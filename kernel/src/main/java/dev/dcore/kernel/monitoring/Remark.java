@@ -11,7 +11,7 @@ import dev.dcore.kernel.base.ShownText;
 public record Remark(String name) implements TraceEvent {
   public Remark {
     // Make the text safe to print on one line of a log.
-    name = ShownText.of(name);
+    name = ShownText.inline(name);
   }
 
   @Override

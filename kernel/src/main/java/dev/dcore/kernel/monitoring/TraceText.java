@@ -27,7 +27,7 @@ public final class TraceText implements TraceFields {
   @Override
   public TraceFields field(String key, String value) {
     // Quote the value if it could be mistaken for several space-separated fields.
-    line.append(' ').append(key).append('=').append(ShownText.among(' ', value));
+    line.append(' ').append(key).append('=').append(ShownText.among(' ', ShownText.inline(value)));
     return this;
   }
 

@@ -32,6 +32,7 @@ class ShownTextTest {
   @Test
   void onlyMultilineTextKeepsLineBreaks() {
     assertEquals("a?b?c", ShownText.of("a\nb\tc"));
+    assertEquals("a↵b⇥c↵d?", ShownText.inline("a\nb\tc\r\nd\r"));
     assertEquals("a\nb\tc", ShownText.lines("a\nb\tc"));
   }
 

@@ -32,7 +32,7 @@ final class MessageText {
 
   static String of(Object message) {
     String fields =
-        message instanceof Record asRecord ? fields(asRecord) : ShownText.of("" + message);
+        message instanceof Record asRecord ? fields(asRecord) : ShownText.inline("" + message);
     return (message.getClass().getSimpleName() + " " + fields).strip();
   }
 
@@ -72,8 +72,8 @@ final class MessageText {
       }
       case Double number -> String.format(Locale.ROOT, "%.3f", number);
       case String text when text.isEmpty() -> "";
-      case String text -> ShownText.among(' ', text);
-      default -> ShownText.of(value.toString());
+      case String text -> ShownText.among(' ', ShownText.inline(text));
+      default -> ShownText.inline(value.toString());
     };
   }
 }

@@ -122,6 +122,6 @@ public final class Value {
 
   @Override
   public String toString() {
-    return ShownText.of(text);
+    return ShownText.inline(text);
   }
 }

@@ -60,7 +60,9 @@ public final class StateLog {
       int from = Math.max(0, start - CONTEXT);
       int to = Math.min(value.length(), value.length() - end + CONTEXT);
       return brief(
-          (from > 0 ? "…" : "") + value.substring(from, to) + (to < value.length() ? "…" : ""));
+          (from > 0 ? "…" : "")
+              + ValueText.part(value, from, to)
+              + (to < value.length() ? "…" : ""));
     }
   }
 
@@ -86,6 +88,7 @@ public final class StateLog {
   private final Map<String, Map<String, String>> nodes = new LinkedHashMap<>();
   private final Deque<Step> steps = new ArrayDeque<>();
   private long characters;
+  private long count;
   private boolean hasFields;
 
   /// @param names replaces the ids in a text with the nodes' names
@@ -115,10 +118,16 @@ public final class StateLog {
 
   public void add(Step step) {
     steps.add(step);
+    count++;
     characters += step.characters();
     while (characters > CHARACTERS_MAX) {
       characters -= steps.remove().characters();
     }
+  }
+
+  /// Returns the number of steps so far, including those that were dropped.
+  public long count() {
+    return count;
   }
 
   /// Returns the most recent steps, oldest first.
@@ -180,8 +189,8 @@ public final class StateLog {
   private static String brief(String value) {
     return value.length() <= VALUE_LISTED
         ? value
-        : value.substring(0, VALUE_LISTED / 2)
+        : ValueText.part(value, 0, VALUE_LISTED / 2)
             + " … "
-            + value.substring(value.length() - VALUE_LISTED / 2);
+            + ValueText.part(value, value.length() - VALUE_LISTED / 2, value.length());
   }
 }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedCollection;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Formats the value of one field. It uses the `toString` of the JDK's classes and of records.
@@ -70,8 +71,16 @@ final class ValueText {
       formatter.text.append("<").append(e.getClass().getSimpleName()).append(">");
     }
     StringBuilder text = formatter.text;
-    return ShownText.of(
-        text.length() <= LENGTH_MAX ? text.toString() : text.substring(0, LENGTH_MAX) + "…");
+    return ShownText.inline(
+        text.length() <= LENGTH_MAX ? text.toString() : part(text, 0, LENGTH_MAX) + "…");
+  }
+
+  /// Like `subSequence`, but moves an end that would split a surrogate pair to the pair's start.
+  static String part(CharSequence text, int from, int to) {
+    IntUnaryOperator whole =
+        at ->
+            at > 0 && at < text.length() && Character.isLowSurrogate(text.charAt(at)) ? at - 1 : at;
+    return text.subSequence(whole.applyAsInt(from), whole.applyAsInt(to)).toString();
   }
 
   /// Whether the fields of a class are not the user's business.

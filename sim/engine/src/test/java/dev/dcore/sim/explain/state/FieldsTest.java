@@ -59,7 +59,7 @@ final class FieldsTest {
     Map<String, String> fields = Fields.of(List.of(new Everything()));
 
     assertEquals(List.of("name", "entry", "rude", "log", "owners"), List.copyOf(fields.keySet()));
-    assertEquals("\"a?b?[31m\"", fields.get("name"));
+    assertEquals("\"a⇥b?[31m\"", fields.get("name"));
     assertEquals("Entry[body=0x0a, link=Link[next=…, counters=[1, 2]]]", fields.get("entry"));
     assertEquals("<IllegalStateException>", fields.get("rude"));
     assertEquals("{\"me\"=…}", fields.get("owners"));
