@@ -78,7 +78,11 @@ class Screenshots {
     String bank = find("(?s)```java\n(.*?)```", tutorial);
     Files.writeString(directory.resolve("Bank.java"), bank.replaceFirst(".*job\\.ackIn.*\n", ""));
     String command = find("\\./dcore (sim run .* --report run.html)", tutorial);
-    saveReport(command, 680, "$('search').value = 'booked'; filter()", "failing-run.png");
+    saveReport(
+        command,
+        680,
+        "showView('timeline'); $('search').value = 'booked'; filter()",
+        "failing-run.png");
   }
 
   @Test

@@ -1,6 +1,6 @@
 package dev.dcore.sim.picture;
 
-import dev.dcore.kernel.annotations.Internal;
+import org.jspecify.annotations.Nullable;
 
 /// One entry in the timeline of a simulated run: an event, a message, or a period such as a fault.
 ///
@@ -10,13 +10,25 @@ import dev.dcore.kernel.annotations.Internal;
 /// @param protocol the source of an event or message, such as `Raft`
 /// @param text the text to display. It is either an event's name and fields, or a phrase that is
 ///   meant to follow the node's name.
-@Internal
-public record Moment(
-    Kind kind, int node, int peer, long fromNanos, long toNanos, String protocol, String text) {
-  public static final int NO_NODE = -1;
+/// @param effect null unless this is an event or a message of a run whose fields are recorded
+record Moment(
+    Kind kind,
+    int node,
+    int peer,
+    long fromNanos,
+    long toNanos,
+    String protocol,
+    String text,
+    StateRecorder.@Nullable Effect effect) {
+  static final int NO_NODE = -1;
+
+  Moment(
+      Kind kind, int node, int peer, long fromNanos, long toNanos, String protocol, String text) {
+    this(kind, node, peer, fromNanos, toNanos, protocol, text, null);
+  }
 
   /// The kinds of entries, in increasing order of importance.
-  public enum Kind {
+  enum Kind {
     DETAIL,
     /// A message that arrived.
     MESSAGE,
@@ -40,7 +52,7 @@ public record Moment(
 
   /// Returns a copy that ends at the given time.
   Moment until(long end) {
-    return new Moment(kind, node, peer, fromNanos, end, protocol, text);
+    return new Moment(kind, node, peer, fromNanos, end, protocol, text, effect);
   }
 
   /// Returns a copy in which the process index `oldIndex` is replaced by `newIndex`.
@@ -52,7 +64,8 @@ public record Moment(
         fromNanos,
         toNanos,
         protocol,
-        text);
+        text,
+        effect);
   }
 
   /// Returns a copy of this message that is marked as never delivered.
@@ -63,6 +76,6 @@ public record Moment(
   Moment withText(String newText) {
     return newText.equals(text)
         ? this
-        : new Moment(kind, node, peer, fromNanos, toNanos, protocol, newText);
+        : new Moment(kind, node, peer, fromNanos, toNanos, protocol, newText, effect);
   }
 }

@@ -197,8 +197,11 @@ public final class Recording implements Observer, NetworkTap {
 
   private void add(
       Kind kind, int node, int peer, long from, long to, String protocol, String text) {
-    Moment moment = new Moment(kind, node, peer, from, to, protocol, text);
-    if (!kind.isFrequent()) {
+    add(new Moment(kind, node, peer, from, to, protocol, text));
+  }
+
+  private void add(Moment moment) {
+    if (!moment.kind().isFrequent()) {
       rare.add(moment);
       return;
     }
@@ -210,7 +213,8 @@ public final class Recording implements Observer, NetworkTap {
   }
 
   private void note(Kind kind, SimProcess process, String protocol, String text) {
-    add(kind, process.index(), Moment.NO_NODE, now(), now(), protocol, text);
+    StateRecorder.Effect effect = states == null ? null : states.effectOfEvent();
+    add(new Moment(kind, process.index(), Moment.NO_NODE, now(), now(), protocol, text, effect));
   }
 
   @Override
@@ -339,27 +343,31 @@ public final class Recording implements Observer, NetworkTap {
 
   @Override
   public void datagramPasses(int from, int to, byte[] frame, long arrivesNanos) {
-    message(from, to, frames.read(frame, true), now(), arrivesNanos);
+    message(from, to, frame, true, now(), arrivesNanos);
   }
 
   @Override
   public void streamFramePassed(int from, int to, byte[] frame, long sentNanos, long arrivedNanos) {
-    message(from, to, frames.read(frame, false), sentNanos, arrivedNanos);
+    message(from, to, frame, false, sentNanos, arrivedNanos);
   }
 
-  private void message(int from, int to, @Nullable Object message, long sent, long arrives) {
+  private void message(
+      int from, int to, byte[] frame, boolean isDatagram, long sent, long arrives) {
+    Object message = frames.read(frame, isDatagram);
     if (message != null && !message.getClass().getName().startsWith(KERNEL)) {
       userProtocols.add(protocolOf(message));
     }
     boolean lost = arrives == LOST;
     add(
-        lost ? Kind.LOST : Kind.MESSAGE,
-        from,
-        to,
-        sent,
-        lost ? sent : arrives,
-        message == null ? "" : protocolOf(message),
-        message == null ? "message" : MessageText.of(message));
+        new Moment(
+            lost ? Kind.LOST : Kind.MESSAGE,
+            from,
+            to,
+            sent,
+            lost ? sent : arrives,
+            message == null ? "" : protocolOf(message),
+            message == null ? "message" : MessageText.of(message),
+            lost || states == null ? null : states.effectOf(to, frame, arrives)));
   }
 
   /// Returns the protocol of an event or message, such as `Raft` for `RaftTrace.Started` and

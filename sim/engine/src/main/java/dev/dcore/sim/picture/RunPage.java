@@ -6,6 +6,7 @@ import dev.dcore.kernel.base.ShownText;
 import dev.dcore.sim.check.Step;
 import dev.dcore.sim.explain.spans.Explanation;
 import dev.dcore.sim.explain.spans.ExplanationJson;
+import dev.dcore.sim.explain.spans.Words;
 import dev.dcore.sim.explain.state.ExplainedRun;
 import dev.dcore.sim.explain.state.StateLog;
 import dev.dcore.sim.picture.Moment.Kind;
@@ -17,11 +18,10 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
@@ -35,12 +35,14 @@ import org.jspecify.annotations.Nullable;
 /// line 1:       title, command, length of the run, number of omitted moments,
 ///               initially selected protocol, unit of the time axis
 /// line 2:       the names of the nodes, each preceded by a tab
-/// each moment:  kind, node, peer, start, duration, protocol, text
+/// each moment:  kind, node, peer, start, duration, protocol, text, and if a node has handled it:
+///               the index of the last step by then, whether the handling was that step
 /// ```
 ///
-/// Times are in microseconds. A moment's start is relative to the start of the previous moment. A
-/// program's spans and the cause of its failure are embedded separately, as [ExplanationJson]. So
-/// are the fields of a protocol's services, whose values have no tabs:
+/// Within a field, U+001E stands for a line break and U+001F for a tab. Times are in microseconds.
+/// A moment's start is relative to the start of the previous moment. A program's spans and the
+/// cause of its failure are embedded separately, as [ExplanationJson]. So are the fields of a
+/// protocol's services, whose values have no tabs:
 ///
 /// ```text
 /// each step:    step, time, cause
@@ -54,6 +56,10 @@ public final class RunPage {
   private static final int FREQUENT_MAX = 200_000;
 
   private static final int TEXT_MAX = 2_000;
+
+  /// A failure's message may hold two whole documents that differ in one place.
+  private static final int FAILURE_MAX = 1_000_000;
+
   private static final long NANOS_PER_MICRO = 1_000;
 
   private static final List<String> STYLES =
@@ -91,24 +97,49 @@ public final class RunPage {
       Explanation explanation,
       StateLog states) {}
 
-  private final Supplier<Content> content;
+  private final Content run;
+
+  /// What the console prints below the failure's message, such as stack traces.
+  private String details = "";
+
+  private boolean detailsAreCause;
 
   public RunPage(Recording recording) {
-    this.content =
-        () ->
-            new Content(
-                recording.nodes(),
-                recording.moments(),
-                recording.now(),
-                recording.dropped(),
-                recording.initialProtocol(),
-                "s",
-                recording.explanation(),
-                recording.states());
+    this(
+        new Content(
+            recording.nodes(),
+            recording.moments(),
+            recording.now(),
+            recording.dropped(),
+            recording.initialProtocol(),
+            "s",
+            recording.explanation(),
+            recording.states()));
   }
 
-  private RunPage(Content content) {
-    this.content = () -> content;
+  private RunPage(Content run) {
+    this.run = run;
+  }
+
+  /// Returns the page of a run that could not be recorded, as after a timeout.
+  ///
+  /// @param failure empty if the run passed
+  public static RunPage ofVerdict(String failure, long nanos) {
+    Moment broken =
+        new Moment(Kind.BROKEN, Moment.NO_NODE, Moment.NO_NODE, nanos, nanos, "", failure);
+    List<Moment> moments = failure.isEmpty() ? List.of() : List.of(broken);
+    return new RunPage(
+        new Content(
+            List.of(), moments, nanos, 0, "", "s", Explanation.NONE, new StateLog(it -> it)));
+  }
+
+  /// Adds what the console prints below the failure's message.
+  ///
+  /// @param isCause whether the text replaces the explanation's clues and rows
+  public RunPage withDetails(String text, boolean isCause) {
+    details = ShownText.lines(text.replace("\r\n", "\n")).stripTrailing().stripIndent();
+    detailsAreCause = isCause;
+    return this;
   }
 
   /// Returns the page for a failing run that the model checker found. Its time axis counts steps.
@@ -142,11 +173,13 @@ public final class RunPage {
   /// @param history an HTML page that shows the history, or null
   public String html(String title, String command, @Nullable String history) {
     byte[] operations = (history == null ? "" : history).getBytes(StandardCharsets.UTF_8);
-    Content run = content.get();
+    Explanation all = run.explanation();
+    Map<String, String> header = new TreeMap<>();
+    header.put("details", details);
+    header.put("threadDump", all.threadDump());
     String spans =
         ExplanationJson.of(
-            run.explanation(),
-            Collections.singletonMap("threadDump", run.explanation().threadDump()));
+            detailsAreCause ? new Explanation(List.of(), List.of(), all.spans(), "") : all, header);
     return resource("page.html")
         .replace("/* style */", resources(STYLES))
         .replace("/* script */", resources(SCRIPTS))
@@ -168,12 +201,21 @@ public final class RunPage {
       lines.append('\t' + text(node));
     }
     long previousStart = 0;
+    long droppedSteps = run.states().count() - run.states().steps().size();
     for (Moment moment : shown) {
       long from = moment.fromNanos() / NANOS_PER_MICRO;
       lines.append("\n" + moment.kind().name() + '\t' + moment.node() + '\t' + moment.peer());
       lines.append(
           "\t" + (from - previousStart) + '\t' + (moment.toNanos() / NANOS_PER_MICRO - from));
-      lines.append('\t' + text(moment.protocol()) + '\t' + text(moment.text()));
+      lines.append(
+          '\t'
+              + text(moment.protocol())
+              + '\t'
+              + text(moment.text(), moment.kind() == Kind.BROKEN ? FAILURE_MAX : TEXT_MAX));
+      StateRecorder.Effect effect = moment.effect();
+      if (effect != null && effect.steps > droppedSteps) {
+        lines.append("\t" + (effect.steps - droppedSteps - 1) + '\t' + effect.changesFields);
+      }
       previousStart = from;
     }
     return lines.toString();
@@ -235,10 +277,15 @@ public final class RunPage {
         .toList();
   }
 
-  /// Converts text to a single line of limited length, without tabs.
   private static String text(String text) {
-    String line = ShownText.of(text.replaceAll("\\s*\\R\\s*", " / ").replace('\t', ' '));
-    return line.length() <= TEXT_MAX ? line : line.substring(0, TEXT_MAX) + " …";
+    return text(text, TEXT_MAX);
+  }
+
+  /// Converts text to a field of limited length.
+  private static String text(String text, int charactersMax) {
+    return ShownText.lines(Words.shortened(text, charactersMax).replace("\r\n", "\n"))
+        .replace('\n', '\u001e')
+        .replace('\t', '\u001f');
   }
 
   private static String resources(List<String> names) {

@@ -9,6 +9,9 @@ import dev.dcore.sim.runtime.SimProcess;
 import dev.dcore.sim.runtime.Simulation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -18,10 +21,30 @@ final class StateRecorder {
   /// more, they show such a change at their next step.
   private static final int SHARING_NODES_MAX = 10;
 
+  /// Ties a message or an event to the step that handled it. Times cannot do that, because steps
+  /// may share a time, and a paused node handles a message long after its arrival.
+  static final class Effect {
+    /// The [StateLog#count] after the step, or 0 while there is no such step.
+    long steps;
+
+    boolean changesFields;
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // A frame is recognized by its identity.
+  private record Arrival(byte[] frame, Effect effect) {}
+
   private final Simulation simulation;
   private final FrameReader frames;
   private final Function<SimProcess, List<Service>> services;
   private final StateLog log;
+
+  /// The frames that no step has handled yet, by receiver and time of arrival.
+  private final Map<Integer, NavigableMap<Long, List<Arrival>>> arrivals = new TreeMap<>();
+
+  /// Shared by the events since the last step that have the time `eventNanos`.
+  private Effect ofEvents = new Effect();
+
+  private long eventNanos;
 
   StateRecorder(
       Simulation simulation, FrameReader frames, Function<SimProcess, List<Service>> services) {
@@ -29,7 +52,57 @@ final class StateRecorder {
     this.frames = frames;
     this.services = services;
     this.log = new StateLog(simulation::named);
-    simulation.afterStep((node, input) -> read(node, () -> cause(node, input)));
+    simulation.afterStep(this::onStep);
+  }
+
+  Effect effectOf(int receiver, byte[] frame, long arrivesNanos) {
+    Effect effect = new Effect();
+    arrivals
+        .computeIfAbsent(receiver, _ -> new TreeMap<>())
+        .computeIfAbsent(arrivesNanos, _ -> new ArrayList<>())
+        .add(new Arrival(frame, effect));
+    return effect;
+  }
+
+  /// Returns the effect of the step in progress.
+  Effect effectOfEvent() {
+    if (eventNanos != simulation.queue().nowNanos()) {
+      eventNanos = simulation.queue().nowNanos();
+      ofEvents = new Effect();
+    }
+    return ofEvents;
+  }
+
+  private void onStep(SimProcess node, RuntimeInput input) {
+    long before = log.count();
+    read(node, () -> cause(node, input));
+    Effect ofMessage =
+        switch (input) {
+          case RuntimeInput.Network(TransportEvent.DatagramReceived(Address _, byte[] bytes)) ->
+              take(node, bytes);
+          case RuntimeInput.Network(TransportEvent.StreamReceived it) -> take(node, it.frame());
+          default -> new Effect();
+        };
+    for (Effect each : List.of(ofMessage, effectOfEvent())) {
+      each.steps = log.count();
+      each.changesFields = log.count() > before;
+    }
+    ofEvents = new Effect();
+  }
+
+  /// A node handles frames in the order of their arrival, so it has dropped all earlier ones.
+  private Effect take(SimProcess node, byte[] frame) {
+    var waiting = arrivals.computeIfAbsent(node.index(), _ -> new TreeMap<>());
+    for (var atOnce : waiting.headMap(simulation.queue().nowNanos(), true).entrySet()) {
+      for (Arrival each : atOnce.getValue()) {
+        if (each.frame == frame) {
+          atOnce.getValue().remove(each);
+          waiting.headMap(atOnce.getKey()).clear();
+          return each.effect;
+        }
+      }
+    }
+    return new Effect();
   }
 
   void onStopped(SimProcess node) {

@@ -12,21 +12,28 @@ class Bars {
   static GAP = 5;
   static LABEL_MIN = 48;
 
+  /** Where labels must stay legible, the picture scrolls instead of making them narrower than this. */
+  static LEGIBLE = 112;
+
   constructor(box, trace, choose) {
     Object.assign(this, { box, trace, choose, pen: document.createElement('canvas').getContext('2d') });
   }
 
-  draw(spans, chosenSpan) {
+  draw(spans, chosenSpan, isCause) {
     const focused = [...this.bars?.values() ?? []].find(bar => bar.element === document.activeElement)?.span;
     this.bars = new Map(this.withContext(spans).map(span => [span, { span, label: this.trace.brief(span) }]));
     const bars = [...this.bars.values()];
-    const edges = this.placeInTime(bars);
+    const edges = this.placeInTime(bars, isCause);
     const sheet = group('div', '', ...this.placeInLanes(bars), ...this.ticks(edges), this.arrows(bars),
       ...bars.map(bar => this.button(bar, bar.span === chosenSpan)));
-    sheet.style.width = `${(edges.at(-1)?.x ?? 0) + 16}px`;
+    sheet.style.width = `${this.end + 16}px`;
     sheet.style.paddingTop = `${Bars.AXIS}px`;
     this.box.replaceChildren(sheet);
     this.bars.get(focused)?.element.focus();
+    const { left, right } = this.bars.get(chosenSpan) ?? {};
+    if (left < this.box.scrollLeft + Bars.NAMES || right > this.box.scrollLeft + this.box.clientWidth) {
+      this.box.scrollLeft = left - Bars.NAMES - Bars.LEGIBLE;
+    }
   }
 
   /** Adds what contains the spans, their lock waits, and what they point at. */
@@ -45,17 +52,31 @@ class Bars {
       || (parent?.kind === 'transaction' && /^begin/i.test(text));
   }
 
-  /** Sets each bar's left and right. Labels give up width together, the decisive ones last. */
-  placeInTime(bars) {
+  /** Sets each bar's left and right. Labels give up width together, the decisive ones last. Only the
+   * inner bars of the cause may lose their labels, so that it fits on one screen. */
+  placeInTime(bars, isCause) {
     const edges = bars.flatMap(bar => [{ bar, side: 'left', ...bar.span.start }, { bar, side: 'right', ...bar.span.end }])
       .sort((a, b) => a.nanos - b.nanos || a.order - b.order);
     this.pen.font = `600 12px ${getComputedStyle(this.box).fontFamily}`;
     bars.forEach(bar => bar.wanted = this.pen.measureText(bar.label).width + 14);
-    const place = (labelMax, gap) => edges.reduce((x, edge) => {
-      const { bar, side } = edge;
-      const wanted = Math.min(bar.wanted, bar.span.decisive ? labelMax * 6 + 80 : bar.span.kind === 'call' ? labelMax * 3 : labelMax);
-      return edge.x = bar[side] = Math.max(x + gap, side === 'right' ? bar.left + wanted : 0);
-    }, Bars.NAMES);
+    const place = (labelMax, gap) => {
+      // The label of an instant, such as a line of output, takes room only in its own lane.
+      const ends = new Map();
+      let x = Bars.NAMES;
+      for (const edge of edges) {
+        const { bar, bar: { span }, side } = edge;
+        const share = span.decisive ? labelMax * 6 + 80 : span.kind === 'call' ? labelMax * 3 : labelMax;
+        const width = Math.min(bar.wanted, Math.max(share, isCause && span.parent ? 0 : Bars.LEGIBLE));
+        const isInstant = !span.parent && !span.open && span.end.order <= span.start.order + 1;
+        edge.x = bar[side] = side === 'left' ? Math.max(x, ends.get(span.lane) ?? 0) + gap : Math.max(x + gap, bar.left + width);
+        if (isInstant && side === 'right') {
+          ends.set(span.lane, edge.x);
+          edge.x = x;
+        }
+        x = edge.x;
+      }
+      return this.end = Math.max(x, ...ends.values());
+    };
     const right = this.box.clientWidth - 18;
     let labelMax = 320;
     while (place(labelMax, Bars.GAP) > right && labelMax > 12) {
@@ -66,7 +87,7 @@ class Bars {
       gap += 0.5;
     }
     place(labelMax, gap);
-    bars.filter(bar => bar.span.open).forEach(bar => bar.right = edges.at(-1).x);
+    bars.filter(bar => bar.span.open).forEach(bar => bar.right = this.end);
     return edges;
   }
 
@@ -118,7 +139,7 @@ class Bars {
     for (const { x, nanos } of pauses.sort((a, b) => b.pause - a.pause)) {
       const text = `${seconds(nanos / 1e3)} s`;
       const end = x + this.pen.measureText(text).width + 16;
-      if (!taken.has(text) && end <= edges.at(-1).x + 16 && [...taken.values()].every(other => other.end < x || end < other.x)) {
+      if (!taken.has(text) && end <= this.end + 16 && [...taken.values()].every(other => other.end < x || end < other.x)) {
         taken.set(text, { x, end });
       }
     }

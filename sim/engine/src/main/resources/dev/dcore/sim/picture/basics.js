@@ -39,6 +39,9 @@ function unpack(holder) {
   return new Response(stream.pipeThrough(new DecompressionStream('gzip'))).text();
 }
 
+/** Splits a line of the page's data into its fields. See RunPage. */
+const cellsOf = line => line.split('\t').map(cell => cell.replaceAll('\x1e', '\n').replaceAll('\x1f', '\t'));
+
 function bytes(base64) {
   const letters = atob(base64);
   return new Uint8Array(letters.length).map((_, i) => letters.charCodeAt(i));

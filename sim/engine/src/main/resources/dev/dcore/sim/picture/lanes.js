@@ -209,7 +209,7 @@ class Lanes {
 
   fitting(text, width) {
     const whole = this.pen.measureText(text).width;
-    return whole <= width ? text : `${text.slice(0, Math.max(0, Math.floor(text.length * width / whole) - 2)).trim()}…`;
+    return whole <= width ? text : `${text.slice(0, Math.max(0, Math.floor(text.length * width / whole) - 2)).replace(/\p{Surrogate}$/u, '').trim()}…`;
   }
 
   /** Returns the visible events and messages that pass the filter, thinned out if they are too dense. */

@@ -8,17 +8,20 @@ const OUTPUT = 'Output';
 /** A recorded run: its moments in parallel arrays, sorted by start time. Times are in microseconds. */
 class Run {
   constructor(lines) {
-    const [title, command, end, leftOut, own, unit] = lines[0].split('\t');
+    const [title, command, end, leftOut, own, unit] = cellsOf(lines[0]);
     Object.assign(this, { title, command, end: Math.max(1, Number(end)), leftOut: Number(leftOut), own });
     // A run of the model checker has steps instead of times, one for each second.
     this.steps = unit === 'step';
-    this.nodes = lines[1].split('\t').slice(1);
+    this.nodes = cellsOf(lines[1]).slice(1);
     const size = this.size = lines.length - 2;
     this.kind = new Uint8Array(size);
     this.node = new Int16Array(size);
     this.peer = new Int16Array(size);
     this.from = new Float64Array(size);
     this.to = new Float64Array(size);
+    // The last change of a field once a node has handled the moment, or -1, and whether the handling made it.
+    this.step = new Int32Array(size);
+    this.changes = new Uint8Array(size);
     this.protocol = [];
     this.text = [];
     this.spans = [];
@@ -26,13 +29,15 @@ class Run {
     this.common = { from: Infinity, to: 0 };
     let time = 0;
     for (let i = 0; i < size; i++) {
-      const cells = lines[i + 2].split('\t');
+      const cells = cellsOf(lines[i + 2]);
       time += Number(cells[3]);
       this.kind[i] = CLASSES.indexOf(cells[0].toLowerCase());
       this.node[i] = cells[1];
       this.peer[i] = cells[2];
       this.from[i] = time;
       this.to[i] = time + Number(cells[4]);
+      this.step[i] = cells[7] ?? -1;
+      this.changes[i] = cells[8] === 'true';
       this.protocol.push(cells[5]);
       this.text.push(cells[6]);
       if (this.kind[i] < NOTABLE) {

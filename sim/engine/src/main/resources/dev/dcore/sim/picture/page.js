@@ -3,7 +3,7 @@
 let run;
 let story;
 
-/** Shows `cause`, `story` or `timeline`. A run without spans has only the timeline. */
+/** Shows `cause`, `story` or `timeline`. */
 function showView(name) {
   markTab(name);
   if (name === 'cause') {
@@ -15,12 +15,13 @@ function showView(name) {
   }
 }
 
-/** What dcore's nodes do has no spans, so a run with nodes opens with its cause only if there is a clue. */
+/** A protocol or a scenario opens with its messages. What dcore's nodes do on their own has no spans. */
 function firstView(trace) {
-  if (trace.clues.length === 0 && run.protocol.includes('Swim')) {
-    return 'timeline';
+  const isProgram = !states && (trace.spans.length > 0 || !run.kind.includes(MESSAGE));
+  if (trace.hasCause || (isProgram && trace.details && run.broken.length > 0)) {
+    return 'cause';
   }
-  return trace.hasCause ? 'cause' : trace.spans.some(span => span.parent) ? 'story' : 'timeline';
+  return trace.spans.some(span => span.parent) && !run.protocol.includes('Swim') ? 'story' : 'timeline';
 }
 
 function markTab(name) {
@@ -29,13 +30,25 @@ function markTab(name) {
     tab.ariaSelected = String(tab.value === name);
   }
   $('timeline').hidden = name !== 'timeline';
-  $('story').hidden = $('finder').hidden = name === 'timeline';
+  $('account').hidden = name !== 'cause' || story.trace.hasCause;
+  $('story').hidden = !$('timeline').hidden || !$('account').hidden;
+  $('finder').hidden = name === 'timeline' || story.trace.spans.length === 0;
+}
+
+/** Shows what the console prints below the failure. It is folded if the page draws the cause. */
+function showAccount({ details, threadDump, hasCause }) {
+  const folded = (title, text) => group('details', '', element('summary', title), element('pre', text));
+  const parts = [
+    details && (hasCause ? folded('The stack trace and details', details) : element('pre', details)),
+    threadDump && folded('The stacks of all threads', threadDump),
+  ].filter(Boolean);
+  $(hasCause ? 'clues' : 'account').append(...hasCause ? parts.map(part => group('li', '', part)) : parts);
 }
 
 function listenToKeys() {
   addEventListener('keydown', event => {
     const [keys, list] = $('timeline').hidden ? [story.keys, $('steps')] : [TIMELINE_KEYS, $('rows')];
-    const typing = event.target.matches('select, input') || $('operations').open;
+    const typing = event.target.matches('select, input') || $('operations').open || (!$('account').hidden && event.key !== '/');
     if (event.target.type === 'search' && (event.key === 'ArrowDown' || event.key === 'Enter')) {
       list.focus();
       keys.ArrowDown();
@@ -84,10 +97,14 @@ function showHead() {
   const errors = run.errors === 0 ? '' : `, with ${run.errors} application or disk ${run.errors === 1 ? 'error' : 'errors'}`;
   const length = run.steps ? `${run.end / 1e6 - 1} steps` : took(run.end);
   $('verdict').textContent = `${run.broken.length > 0 ? 'failed' : 'passed'}, ${length}${errors}`;
+  const visit = i => {
+    showView('timeline');
+    goTo(i);
+  };
   $('broken').append(...run.broken.map(i => {
     const time = `${run.when(run.from[i])}: `;
-    return story === undefined
-      ? group('li', '', element('button', time + run.text[i], { className: 'link', onclick: () => goTo(i) }))
+    return story.trace.spans.length === 0
+      ? group('li', '', element('button', time + run.text[i], { className: 'link', onclick: () => visit(i) }))
       : group('li', '', time, ...withValues(run.text[i]));
   }));
 }
@@ -95,12 +112,14 @@ function showHead() {
 async function open() {
   run = new Run((await unpack($('data'))).split('\n'));
   const trace = new Trace(JSON.parse(await unpack($('spans'))), run.broken.map(i => run.text[i]).join(' '), (run.end + 1) * 1e3);
-  if (trace.spans.length > 0 || trace.hasCause) {
-    story = new Story(trace, markTab);
-    $('views').hidden = false;
-    $('tabs').firstElementChild.hidden = !trace.hasCause;
-    $('tabs').onclick = event => event.target.value && showView(event.target.value);
-  }
+  story = new Story(trace, markTab);
+  const [causeTab, storyTab] = $('tabs').children;
+  causeTab.hidden = !trace.hasCause && !trace.details;
+  causeTab.textContent = run.broken.length > 0 ? 'Cause' : 'Warnings';
+  storyTab.hidden = trace.spans.length === 0;
+  $('views').hidden = causeTab.hidden && storyTab.hidden;
+  $('tabs').onclick = event => event.target.value && showView(event.target.value);
+  showAccount(trace);
   openStates((await unpack($('states-data'))).split('\n'));
   showHead();
   showReplay();

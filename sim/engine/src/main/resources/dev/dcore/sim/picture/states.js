@@ -2,14 +2,14 @@
 
 /** The run's steps, and the fields after one of them. It starts at the last step. */
 class States {
-  /** Beyond this many nodes, the table has those around the node that took the step. */
-  static NODES_SHOWN = 50;
+  /** Of two values that are longer than this together, a cell shows the common parts once. */
+  static BRIEF = 60;
 
   constructor(lines) {
     this.steps = [];
     this.values = new Map(run.nodes.map(node => [node, new Map()]));
     const fields = new Set();
-    for (const [kind, ...cells] of lines.filter(Boolean).map(line => line.split('\t'))) {
+    for (const [kind, ...cells] of lines.filter(Boolean).map(cellsOf)) {
       const [node, field, value] = cells;
       if (kind === 'step') {
         this.steps.push({ time: Number(cells[0]), cause: cells[1], changes: [] });
@@ -35,7 +35,8 @@ class States {
     }
   }
 
-  show(index) {
+  /** Shows the fields after a step. `idle` describes something later that has changed no field. */
+  show(index, idle) {
     const wanted = Math.max(0, Math.min(this.steps.length - 1, index));
     while (this.at !== wanted) {
       this.toggle(this.steps[this.at > wanted ? this.at-- : ++this.at]);
@@ -45,31 +46,62 @@ class States {
     $('back').disabled = wanted === 0;
     $('forward').disabled = wanted === this.steps.length - 1;
     $('reached').textContent = `${wanted + 1} of ${this.steps.length}`;
-    $('cause').textContent = `${run.when(step.time)}: ${step.cause}`;
-    $('fields').replaceChildren(this.table(step));
-    const changed = $('fields').querySelector('.changed');
-    if (changed) {
-      const box = changed.getBoundingClientRect(), view = $('fields').getBoundingClientRect();
-      $('fields').scrollLeft += Math.max(0, box.right - view.right) + Math.min(0, box.left - view.left);
+    $('cause').textContent = idle ?? `${run.when(step.time)}: ${step.cause}`;
+    $('fields').replaceChildren(this.table(idle ? [] : step.changes));
+    this.reveal();
+  }
+
+  /** Scrolls the change to where the sticky headings do not cover it: its cell, and in a tall cell its text. */
+  reveal() {
+    const box = $('fields');
+    const cell = box.querySelector('td.first') ?? box.querySelector('.changed');
+    const corner = box.querySelector('th').getBoundingClientRect();
+    const { left, top } = box.getBoundingClientRect();
+    const shift = (from, to, min, max) => Math.min(from - min, Math.max(0, to - max));
+    for (const part of cell ? [cell, cell.querySelector('del') ?? cell] : []) {
+      const at = part.getBoundingClientRect();
+      box.scrollBy(shift(at.left, at.right, left + corner.width, left + box.clientWidth), shift(at.top, at.bottom, top + corner.height, top + box.clientHeight));
     }
   }
 
-  table(step) {
-    const first = Math.max(0, run.nodes.indexOf(step.changes[0]?.node) + 1 - States.NODES_SHOWN);
-    const nodes = run.nodes.slice(first, first + States.NODES_SHOWN);
+  /** Returns the earlier and the current value of a cell. */
+  static difference(before, after) {
+    const [old, now] = [before, after].map(text => before.length + after.length > States.BRIEF ? text.split(/(?<=, )/) : [text]);
+    const common = { start: '', end: '' };
+    while (Math.min(old.length, now.length) > 1 && old[0] === now[0]) {
+      old.shift();
+      common.start += now.shift();
+    }
+    while (Math.min(old.length, now.length) > 1 && old.at(-1) === now.at(-1)) {
+      old.pop();
+      common.end = now.pop() + common.end;
+    }
+    return [common.start, element('del', old.join('')), element('ins', now.join('')), common.end];
+  }
+
+  table(changes) {
+    const { nodes } = run;
     const isDown = node => this.values.get(node).get('(down)') !== undefined;
     const cell = (node, field) => {
-      const change = step.changes.find(each => each.node === node && each.field === field);
-      return group('td', change ? 'changed' : '', change?.other && element('del', change.other), this.values.get(node).get(field));
+      const change = changes.find(each => each.node === node && each.field === field);
+      const value = this.values.get(node).get(field);
+      return group('td', change ? `changed${change === changes[0] ? ' first' : ''}` : '',
+        ...change?.other && value ? States.difference(change.other, value) : [change?.other && element('del', change.other), value]);
     };
     return group('table', '',
       group('tr', '', element('th', 'field'), ...nodes.map(node => element('th', isDown(node) ? `${node} (down)` : node))),
-      ...this.fields.filter(field => field !== '(down)').map(field => group('tr', '', element('th', field), ...nodes.map(node => cell(node, field)))));
+      ...this.fields.filter(field => field !== '(down)').map(field => group('tr', '', group('th', '', element('p', field, { title: field })), ...nodes.map(node => cell(node, field)))));
   }
 
-  /** Shows the fields as they were when a moment ended. */
+  /** Shows the fields as they were once a node had handled a moment, or else when it ended. */
   follow(i) {
-    this.show(firstAtLeast(this.times, (run.kind[i] === MESSAGE ? run.to[i] : run.from[i]) + 1) - 1);
+    const isMessage = run.kind[i] === MESSAGE;
+    if (run.step[i] < 0) {
+      this.show(firstAtLeast(this.times, (isMessage ? run.to[i] : run.from[i]) + 1) - 1);
+    } else {
+      this.show(run.step[i], isMessage && !run.changes[i]
+        ? `${run.when(run.to[i])}: ${run.name(run.peer[i])} receives ${run.text[i]} from ${run.name(run.node[i])}, and changes no field` : undefined);
+    }
   }
 
   /** Shows a step, and moves the timeline to it. */
@@ -81,7 +113,7 @@ class States {
       const half = (lanes.to - lanes.from) / 2;
       lanes.show(time - half, time + half);
     }
-    lanes.chosen = chosen = run.steps ? moment ?? -1 : found.find(i => run.kind[i] === MESSAGE && run.to[i] === time) ?? -1;
+    lanes.chosen = chosen = run.steps ? moment ?? -1 : found.find(i => run.kind[i] === MESSAGE && run.changes[i] && run.step[i] === this.at) ?? -1;
     $('details').hidden = true;
     lanes.draw();
     moments.reveal(place(moment ?? 0));
@@ -97,6 +129,7 @@ function openStates(lines) {
     return;
   }
   $('states').hidden = false;
+  $('states').style.setProperty('--fields', states.fields.length);
   $('position').max = states.steps.length - 1;
   $('position').oninput = () => states.go(Number($('position').value));
   $('back').onclick = TIMELINE_KEYS[','] = () => states.go(states.at - 1);

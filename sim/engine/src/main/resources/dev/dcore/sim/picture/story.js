@@ -35,9 +35,6 @@ class Story {
       }
     }, { capture: true });
     $('clues').append(...trace.clues.map(clue => group('li', '', ...withValues(clue.text))));
-    if (trace.threadDump) {
-      $('clues').append(group('li', '', group('details', 'note', element('summary', 'The stacks of all threads'), trace.threadDump)));
-    }
   }
 
   showCause() {
@@ -50,7 +47,8 @@ class Story {
     this.show(this.trace.find($('query').value.trim(), $('internals').checked), false);
     const count = number => number.toLocaleString('en');
     $('count').textContent = `${count(this.rows.length)} of ${count(this.trace.spans.length)} events`;
-    const at = this.at >= 0 ? this.at : this.rows.findIndex(row => row.decisive);
+    const first = this.rows.findIndex(row => this.trace.hasCause ? row.decisive : row.span.kind === 'fault');
+    const at = this.at >= 0 ? this.at : first;
     this.list.reveal(Math.max(0, at));
   }
 
@@ -61,7 +59,7 @@ class Story {
 
   drawBars(first, end) {
     const ofClues = this.isCause ? this.trace.clues.flatMap(clue => clue.spans) : [];
-    this.bars.draw([...this.rows.slice(first, end).map(row => row.span), ...ofClues], this.chosen);
+    this.bars.draw([...this.rows.slice(first, end).map(row => row.span), ...ofClues], this.chosen, this.isCause);
     for (const link of document.querySelectorAll('.value')) {
       link.classList.toggle('followed', `"${link.dataset.value}"` === $('query').value);
     }

@@ -84,6 +84,7 @@ function filter() {
   lanes.shown = narrow ? new Set(found) : null;
   lanes.node = asked.node;
   $('found').textContent = `${found.length.toLocaleString('en')} of ${run.size.toLocaleString('en')} events`
+    + (asked.protocol === '' ? '' : `, only ${asked.protocol}`)
     + (narrow ? ' (all levels of detail)' : '')
     + (run.leftOut > 0 ? `; ${run.leftOut.toLocaleString('en')} messages and details ${run.broken.length > 0 ? 'far from the failure' : 'from earlier in the run'} are omitted` : '');
   moments.reset(found.length);
@@ -129,7 +130,15 @@ function openTimeline() {
   for (const id of ['node', 'protocol', 'level']) {
     $(id).onchange = filter;
   }
-  $('search').oninput = filter;
+  // The page's own choice of a protocol must not hide what the reader searches for.
+  let hasChosen = false;
+  $('protocol').addEventListener('change', () => hasChosen = true);
+  $('search').oninput = () => {
+    if (!hasChosen) {
+      $('protocol').value = $('search').value.trim() === '' ? run.own : '';
+    }
+    filter();
+  };
   $('filter').onsubmit = event => event.preventDefault();
   $('in').onclick = () => lanes.zoom(0.5);
   $('out').onclick = () => lanes.zoom(2);
@@ -141,6 +150,7 @@ function openTimeline() {
   $('protocol').value = run.own;
   filter();
   lanes.paint();
+  states?.reveal();
   if (run.steps) {
     lanes.show(0, run.end);
   } else if (run.broken.length > 0) {

@@ -9,7 +9,7 @@ class Trace {
   static POLLS_MIN = 3;
 
   /** `failure` is the failure's message, whose values the labels keep. */
-  constructor({ spans, rows, clues, threadDump }, failure, endNanos) {
+  constructor({ spans, rows, clues, details, threadDump }, failure, endNanos) {
     const byId = new Map(spans.map(span => [span.id, span]));
     const lanes = new Map();
     // Threads with the same name share a lane, as after a restart.
@@ -30,8 +30,7 @@ class Trace {
       span.children = [];
       span.parent?.children.push(span);
     }
-    this.spans = spans;
-    this.threadDump = threadDump;
+    Object.assign(this, { spans, details, threadDump });
     this.databases = new Set(spans.filter(span => span.kind === 'statement').map(span => span.lane.machine));
     this.clues = clues.map(clue => ({ ...clue, spans: clue.spans.flatMap(id => byId.get(id) ?? []) }));
     this.cause = rows.map(row => ({ line: '', ...row, span: byId.get(row.span) })).filter(row => row.span);

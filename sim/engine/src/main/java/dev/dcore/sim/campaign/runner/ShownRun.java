@@ -59,17 +59,9 @@ record ShownRun(RunResult run, @Nullable Observers observers) {
     if (!plan.isProgram() || original.nanos() < 2 * HANG_NANOS) {
       return new ShownRun(original, null);
     }
+    Consumer<Simulation> stopEarly = simulation -> Tracer.stopAt(simulation, HANG_NANOS);
     return new ShownRun(
-        original,
-        of(
-                original.seed(),
-                plan,
-                limit,
-                simulation -> {
-                  Tracer.stopAt(simulation, HANG_NANOS);
-                  Tracer.attach(simulation);
-                })
-            .observers);
+        original, of(original.seed(), plan, limit, stopEarly.andThen(Tracer::attach)).observers);
   }
 
   /// Runs a seed, and records it.
@@ -134,7 +126,7 @@ record ShownRun(RunResult run, @Nullable Observers observers) {
     if (observers == null) {
       return List.of();
     }
-    return isExplained()
+    return showsRows()
         ? observers.story.account(run.violation())
         : Phrases.clues(observers.story.explanation());
   }
@@ -154,36 +146,54 @@ record ShownRun(RunResult run, @Nullable Observers observers) {
           + Phrases.seconds(run.nanos())
           + " s:\n"
           + run.details().indent(2);
-    } else if (!isExplained()) {
+    } else if (!showsRows()) {
       return FindingsText.describeRun(
               run, Stream.concat(cause().stream(), lines(messages).stream()).toList())
           + (observers == null || run.passed() ? "" : RunText.state(observers.recording));
     }
     String heading =
         "  seed " + run.seed() + ", at " + Phrases.seconds(run.nanos()) + " s, and before that:\n";
-    String story = heading + indented(cause());
-    String details = run.details().indent(2);
-    // A race's two accesses say more than the events before them.
     return "\n"
         + run.failure()
         + "\n"
-        + (run.failure().startsWith(Race.TITLE_PREFIX) ? details + story : story + details)
+        + heading
+        + indented(cause())
+        + run.details().indent(2)
         + (messages == 0 ? "" : "  the last events:\n" + indented(lines(messages)));
+  }
+
+  /// A race's cause is its two accesses. The rows would blame the preemptions, which it does not
+  /// need.
+  private boolean showsRows() {
+    return isExplained() && !run.timedOut() && !run.violation().startsWith(Race.TITLE_PREFIX);
   }
 
   private static String indented(List<String> lines) {
     return String.join("\n", lines).indent(2);
   }
 
-  /// Returns the run's whole story, or null if the run was not recorded.
-  @Nullable String report(ReportFormat format, TargetPlan plan, String title) {
-    if (observers == null) {
-      return null;
+  /// Returns a page with all that [#text] has.
+  private RunPage page() {
+    RunPage page =
+        observers == null || run.timedOut()
+            ? RunPage.ofVerdict(run.violation(), run.nanos())
+            : new RunPage(observers.recording);
+    String warnings = indented(run.warnings().stream().map(it -> "warning: " + it).toList());
+    if (run.passed()) {
+      return page.withDetails(warnings, true);
     }
+    // The page draws the rows, and has the failure's message in its header.
+    String details =
+        showsRows() ? run.details().indent(2) : text(0).substring(run.failure().length() + 2);
+    return page.withDetails(details + warnings, !showsRows());
+  }
+
+  /// Returns the run's whole story. If the run was not recorded, that is only what [#text] has.
+  String report(ReportFormat format, TargetPlan plan, String title) {
     String replay = plan.replay(run.seed());
-    Explanation explanation = observers.story.explanation();
+    Explanation explanation = observers == null ? Explanation.NONE : observers.story.explanation();
     return switch (format) {
-      case HTML -> new RunPage(observers.recording).html(title, replay);
+      case HTML -> page().html(title, replay);
       case TXT ->
           ShownText.lines(
               title
