@@ -161,6 +161,20 @@ class StoryPageTest {
   }
 
   @Test
+  void aTransactionFramesItsStatementsEvenBelowAnotherBarOfTheirLane() throws Exception {
+    spans.keep();
+    Span outer = spans.start(Span.Kind.CALL, Caller.on("n1"), "work");
+    Span frame = spans.start(Span.Kind.TRANSACTION, new Caller(outer.lane(), outer, null), "tx");
+    spans.start(Span.Kind.CALL, new Caller(outer.lane(), frame, null), "inner").finish();
+    frame.finish();
+    outer.finish();
+    open(1400, 0);
+    tab.value("showView('story'); $('steps').scrollTop = 0; story.list.draw()");
+
+    assertHolds("meet(box(all('.frame')[0]), box(one('.bar', 'inner')))");
+  }
+
+  @Test
   void aValueShowsAllThatTouchedIt() throws Exception {
     open(1400, 70);
     tab.value("one('#broken .value', '7').click()");

@@ -98,12 +98,13 @@ class Bars {
       const tracks = lanes.get(bar.span.lane);
       // A transaction is a frame around its statements, and shares their track.
       if (bar.span.kind === 'transaction' && bars.some(other => other.span.parent === bar.span)) {
-        Object.assign(bar, { track: 0, isFrame: true });
+        bar.isFrame = true;
       } else {
         bar.track = [...tracks, 0].findIndex(end => end < bar.left);
         tracks[bar.track] = bar.right;
       }
     }
+    bars.filter(bar => bar.isFrame).forEach(frame => frame.track = bars.find(bar => bar.span.parent === frame.span).track ?? 0);
     const rank = lane => lane.machine === 'main' ? 0 : this.trace.databases.has(lane.machine) ? 2 : 1;
     const sorted = [...lanes.keys()].sort((a, b) => rank(a) - rank(b) || a.machine.localeCompare(b.machine));
     const trackCount = sorted.reduce((count, lane) => count + Math.max(1, lanes.get(lane).length), 0);
