@@ -21,6 +21,7 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -100,7 +101,7 @@ public final class RunPage {
   private final Content run;
 
   /// What the console prints below the failure's message, such as stack traces.
-  private String details = "";
+  private @Nullable String details;
 
   private boolean detailsAreCause;
 
@@ -175,7 +176,7 @@ public final class RunPage {
     byte[] operations = (history == null ? "" : history).getBytes(StandardCharsets.UTF_8);
     Explanation all = run.explanation();
     Map<String, String> header = new TreeMap<>();
-    header.put("details", details);
+    header.put("details", Objects.requireNonNullElse(details, ""));
     header.put("threadDump", all.threadDump());
     String spans =
         ExplanationJson.of(
