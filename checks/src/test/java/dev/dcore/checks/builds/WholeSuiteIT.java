@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.dcore.kernel.testing.Needs;
+import dev.dcore.testbed.browser.Browser;
 import dev.dcore.testbed.maven.ManualSection;
 import dev.dcore.testbed.maven.OutsideProject;
 import java.io.IOException;
@@ -83,6 +84,36 @@ class WholeSuiteIT {
     var _ = find("dcore: 1 data race in production code: see", said);
     var _ = find("race on shop.Till", project.shell(find("(?<=again: )gradle .*", said), 1));
     assertTrue(Files.exists(project.directory().resolve("build/dcore-reports/index.html")));
+  }
+
+  @Test
+  @Tag("soak")
+  @Tag("soak-only")
+  @Needs({"gradle", "chromium"})
+  void underGradleTheIndexLeadsToBothFindingsOfATestAfterAReplay(@TempDir Path profile)
+      throws Exception {
+    project.write("settings.gradle", "rootProject.name = 'shop'");
+    project.write("build.gradle", ManualSection.of(PAGE, "Gradle").block("groovy"));
+    copy("main/java/shop/Till.java", "test/java/shop/TwoBugsTest.java");
+    var _ = project.shell("gradle test -Ddcore.simulate", 1);
+    String index = project.directory().resolve("build/dcore-reports/index.html").toUri().toString();
+    String link = "[...document.links].find(it => it.text.startsWith('%s'))";
+
+    try (Browser browser = Browser.start(profile)) {
+      Browser.Tab tab = browser.open(index, 1400, 800);
+      tab.await("document.links.length === 2");
+      String replay = ".parentNode.nextElementSibling.nextElementSibling.innerText";
+      var _ = project.shell("" + tab.value(link.formatted("data race") + replay), 1);
+
+      for (String title : List.of("deadlock", "data race")) {
+        tab = browser.open(index, 1400, 800);
+        tab.await("document.links.length === 2");
+        tab.value(link.formatted(title) + ".click()");
+        tab.await("document.body.dataset.ready");
+        var _ = find(title, "" + tab.value("$('broken').innerText"));
+      }
+      var _ = find("(?s)Till.java:10.*Till.java:10", "" + tab.value("$('account').innerText"));
+    }
   }
 
   @Test

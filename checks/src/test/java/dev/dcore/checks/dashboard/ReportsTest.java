@@ -126,6 +126,13 @@ class ReportsTest {
     assertShows("overtaken: .*AssertionError: a sale is lost\\s+at Till.main");
   }
 
+  @Test
+  void aRunThatTimesOutHasAReport() throws Exception {
+    openProgram("Endless.java", "--timeout=1s");
+
+    assertShows("failed.*the run takes longer than 1s.*seed 1, ");
+  }
+
   private static String firstProgramOf(String manual) {
     return manual.replaceFirst("(?s).*?```java\n(.*?)```.*", "$1");
   }

@@ -105,6 +105,16 @@ public final class Unannotated {
     }
   }
 
+  public static class RacyAndDeadlocking {
+    int hits;
+
+    @Test
+    void both() throws InterruptedException {
+      together(() -> hits++, () -> hits++);
+      new Buggy().deadlocks();
+    }
+  }
+
   public static class Buggy {
     @Test
     void deadlocks() throws InterruptedException {

@@ -393,6 +393,9 @@ public final class RunCommand implements Callable<Integer> {
 
   /// The explanation to print if there is no run to shrink or to report.
   private static String whyNoRun(Summary summary) {
+    if (summary.findings().isIncomplete()) {
+      return "the runs were interrupted";
+    }
     return summary.findings().failed() == 0 && summary.findings().nondeterminism() == null
         ? "no run failed"
         : "the failing run timed out or is not reproducible";
@@ -407,7 +410,9 @@ public final class RunCommand implements Callable<Integer> {
             "dcore: the " + (summary.isShrunk() ? "shrunk " : "") + "run is in " + report);
       } else {
         String hint =
-            summary.findings().failed() == 0 ? "; add --seed S to report on a passing run" : "";
+            summary.findings().failed() == 0 && !summary.findings().isIncomplete()
+                ? "; add --seed S to report on a passing run"
+                : "";
         System.err.println("dcore: " + report + " was not written: " + whyNoRun(summary) + hint);
       }
     }

@@ -119,6 +119,7 @@ public record Summary(
         ? reduced.shown.report(
             format, reduced.shrunk.plan(), plan.title(reduced.shrunk.seed()) + ", shrunk")
         : chosen()
+            .or(() -> detailedRuns.stream().findFirst())
             .map(each -> each.report(format, plan, plan.title(each.run().seed())))
             .orElse(null);
   }

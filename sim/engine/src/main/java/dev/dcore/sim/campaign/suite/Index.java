@@ -46,7 +46,10 @@ final class Index {
   private Index() {}
 
   /// Returns the path of the page.
-  static synchronized Path update(Path directory, Map<String, Outcome> latest) throws IOException {
+  ///
+  /// @param isReplay whether the tests have run only one chosen seed
+  static synchronized Path update(Path directory, Map<String, Outcome> latest, boolean isReplay)
+      throws IOException {
     Files.createDirectories(directory);
     try (FileChannel file = FileChannel.open(directory.resolve("outcomes"), CREATE, READ, WRITE);
         FileLock _ = file.lock()) {
@@ -59,7 +62,9 @@ final class Index {
             .results()
             .forEach(end -> outcomes.remove(test.substring(0, end.start()), failed));
       }
-      outcomes.putAll(latest);
+      latest.forEach(
+          (test, it) ->
+              outcomes.merge(test, it, isReplay ? Outcome::withReplay : (_, next) -> next));
       Properties encoded = new Properties();
       outcomes.forEach((test, outcome) -> encoded.setProperty(test, outcome.encode()));
       encoded.store(Channels.newOutputStream(file.truncate(0)), null);

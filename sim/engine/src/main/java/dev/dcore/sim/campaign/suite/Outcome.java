@@ -1,7 +1,10 @@
 package dev.dcore.sim.campaign.suite;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /// What has become of one test.
 ///
@@ -39,6 +42,17 @@ record Outcome(
 
   static Outcome outside(String why, List<Finding> findings) {
     return new Outcome(Treatment.OUTSIDE, 0, List.of(why), true, findings);
+  }
+
+  /// Adds what a replay has found. One seed cannot show that an earlier finding is gone.
+  Outcome withReplay(Outcome replay) {
+    if (findings.isEmpty()) {
+      return replay;
+    }
+    Map<String, Finding> all = new LinkedHashMap<>();
+    Stream.concat(findings.stream(), replay.findings.stream())
+        .forEach(each -> all.put(Finding.keyOf(each.title()), each));
+    return new Outcome(treatment, seeds, notes, isInconclusive, List.copyOf(all.values()));
   }
 
   String note() {

@@ -257,7 +257,9 @@ public final class Suite implements AutoCloseable {
       Exploration.Suspicion found,
       boolean mayPass,
       List<String> reports) {
-    String name = test.name() + (reports.isEmpty() ? "" : ", finding " + (reports.size() + 1));
+    // The name is that of the report's file, and a replay must not overwrite another finding's.
+    String id = ", finding " + Integer.toHexString(Finding.keyOf(found.title()).hashCode());
+    String name = test.name() + (reports.isEmpty() && !seedProperties.isReplay() ? "" : id);
     TestCampaign campaign = exploration.reproduction(found, name);
     String replay = campaign.replay(found.seed());
     Code code = Code.of(found.kind(), found.stacks(), test);
@@ -319,7 +321,7 @@ public final class Suite implements AutoCloseable {
     Overview overview = new Overview(progress.outcomes);
     String where;
     try {
-      where = ": see " + Index.update(directory, progress.outcomes);
+      where = ": see " + Index.update(directory, progress.outcomes, seedProperties.isReplay());
     } catch (IOException e) {
       where = "; the index cannot be written to " + directory + " (" + e + ")";
     }

@@ -8,7 +8,7 @@ import dev.dcore.kernel.base.ShownText;
 /// @param number tells apart the threads that share a name; 0 for other lanes
 public record Lane(String machine, String name, int number) {
   public Lane {
-    name = ShownText.of(name);
+    name = ShownText.inline(name);
   }
 
   /// Returns the lane for what happens to a whole machine.

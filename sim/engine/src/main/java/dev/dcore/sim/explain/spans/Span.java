@@ -79,7 +79,7 @@ public final class Span implements Comparable<Span> {
     this.caller = caller;
     Span parent = caller.context();
     this.root = parent == null ? this : parent.root;
-    this.text = ShownText.of(text);
+    this.text = ShownText.inline(text);
     this.start = run.tick();
   }
 
@@ -182,8 +182,8 @@ public final class Span implements Comparable<Span> {
   // ------------------------------------------------------------------------------ during the run
 
   public void describe(String newText, List<String> newArguments) {
-    text = ShownText.of(newText);
-    arguments = newArguments.stream().map(ShownText::of).toList();
+    text = ShownText.inline(newText);
+    arguments = newArguments.stream().map(ShownText::inline).toList();
   }
 
   public void concern(String storeKey) {
@@ -217,8 +217,8 @@ public final class Span implements Comparable<Span> {
 
   /// Like [#finish()], and sets the result.
   public void finish(String newResult, List<String> values, boolean hasFailed) {
-    result = ShownText.of(newResult);
-    returned = values.stream().map(ShownText::of).toList();
+    result = ShownText.inline(newResult);
+    returned = values.stream().map(ShownText::inline).toList();
     failed = hasFailed;
     finish();
   }

@@ -10,7 +10,7 @@ import dev.dcore.kernel.monitoring.TraceFields;
 /// @param name the message, which names the application, the exception and the line that threw it
 public record ApplicationFailure(String name) implements TraceEvent {
   public ApplicationFailure {
-    name = ShownText.of(name);
+    name = ShownText.inline(name);
   }
 
   @Override

@@ -13,7 +13,7 @@ import dev.dcore.kernel.monitoring.TraceFields;
 public record Traffic(int from, int to, long sentNanos, boolean lost, String name, Level level)
     implements TraceEvent {
   public Traffic {
-    name = ShownText.of(name);
+    name = ShownText.inline(name);
   }
 
   @Override

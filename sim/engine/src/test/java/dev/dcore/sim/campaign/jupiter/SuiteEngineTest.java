@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -181,6 +182,26 @@ final class SuiteEngineTest {
     System.setProperty("dcore.seed", seed);
     expect(
         run(selectMethod(Unannotated.Buggy.class, "losesAnUpdate")), ".* FAILED .*expected: <2>");
+  }
+
+  @Test
+  void aReplayKeepsTheOtherFindingsOfItsTestAndTheirReports() throws IOException {
+    System.setProperty("dcore.seeds.shrink", "0");
+    DiscoverySelector test = selectClass(Unannotated.RacyAndDeadlocking.class);
+    List<String> _ = run(test);
+
+    for (MatchResult seed :
+        Pattern.compile("dcore.seed=(\\d+)").matcher(index()).results().toList()) {
+      System.setProperty("dcore.seed", seed.group(1));
+      expect(run(test), "both.. FAILED ");
+
+      assertHas(index(), "<h1>1 deadlock, 1 data race");
+      for (String title : List.of("deadlock", "data race")) {
+        String page = index().replaceFirst("(?s).*href=\"([^\"]*)html\">" + title + ".*", "$1txt");
+        assertHas(Files.readString(module.resolve("target/dcore-reports/" + page)), "\n\n" + title);
+      }
+    }
+    assertTrue(System.getProperties().containsKey("dcore.seed"));
   }
 
   @Test

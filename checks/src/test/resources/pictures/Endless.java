@@ -1,0 +1,7 @@
+public class Endless {
+  public static void main(String[] arguments) throws Exception {
+    while (true) {
+      Thread.sleep(1);
+    }
+  }
+}
